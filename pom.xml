@@ -24,6 +24,7 @@
     <module>client</module>
     <module>node</module>
     <module>ops</module>
+    <module>ops/lab</module>
   </modules>
 
   <properties>
@@ -35,6 +36,7 @@
     <!-- Runtime -->
     <bolt.version>1.6.4</bolt.version>
     <caffeine.version>3.3.1</caffeine.version>
+    <commons-csv.version>1.14.1</commons-csv.version>
     <error-prone.version>2.42.0</error-prone.version>
     <grpc.version>1.83.1</grpc.version>
     <gson.version>2.14.0</gson.version>
@@ -63,6 +65,7 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <byte-buddy.version>1.18.3</byte-buddy.version>
+    <commonmark.version>0.33.0</commonmark.version>
     <jmh.version>1.37</jmh.version>
     <junit.version>5.14.4</junit.version>
     <kubernetes-model.version>24.0.0</kubernetes-model.version>
@@ -123,6 +126,17 @@
         <groupId>io.silkkv</groupId>
         <artifactId>silkkv-node</artifactId>
         <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-ops</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-ops</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
       </dependency>
 
       <dependency>
@@ -251,6 +265,12 @@
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
       </dependency>
+      <!-- CSV files to load. -->
+      <dependency>
+        <groupId>org.apache.commons</groupId>
+        <artifactId>commons-csv</artifactId>
+        <version>${commons-csv.version}</version>
+      </dependency>
       <!-- Interactive shell: history and completion. -->
       <dependency>
         <groupId>org.jline</groupId>
@@ -271,7 +291,7 @@
       </dependency>
       <!--
         Benchmarks against RheaKV only. Its own libraries are older than ours, so nothing of its tree
-        comes along: ops/pom.xml lists what its processes run with. Bolt is its RPC.
+        comes along: ops/lab/pom.xml lists what its processes run with. Bolt is its RPC.
       -->
       <dependency>
         <groupId>com.alipay.sofa</groupId>
@@ -327,6 +347,17 @@
         <artifactId>guava</artifactId>
         <version>${guava.version}</version>
       </dependency>
+      <!-- Commons CSV and the libraries of tests. -->
+      <dependency>
+        <groupId>commons-io</groupId>
+        <artifactId>commons-io</artifactId>
+        <version>2.20.0</version>
+      </dependency>
+      <dependency>
+        <groupId>commons-codec</groupId>
+        <artifactId>commons-codec</artifactId>
+        <version>1.19.0</version>
+      </dependency>
       <!-- gRPC and protobuf's JSON support. -->
       <dependency>
         <groupId>com.google.code.gson</groupId>
@@ -366,6 +397,12 @@
         <groupId>io.kubernetes</groupId>
         <artifactId>client-java-api</artifactId>
         <version>${kubernetes-model.version}</version>
+      </dependency>
+      <!-- Reads the manual, whose links and commands are tested. -->
+      <dependency>
+        <groupId>org.commonmark</groupId>
+        <artifactId>commonmark-ext-gfm-tables</artifactId>
+        <version>${commonmark.version}</version>
       </dependency>
       <!-- Starts nodes in containers and cleans up after tests. -->
       <dependency>

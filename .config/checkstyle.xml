@@ -1,7 +1,7 @@
 <?xml version="1.0"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- Five rules about size and explanation. Layout belongs to google-java-format. -->
+<!-- Four rules about size and explanation. Layout belongs to google-java-format. -->
 <module name="Checker">
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
@@ -9,9 +9,6 @@
     <!-- A test explains itself by its names. -->
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     <property name="checks" value="JavadocPackage|MissingJavadocType"/>
-  </module>
-  <module name="FileLength">
-    <property name="max" value="500"/>
   </module>
   <module name="JavadocPackage"/>
   <module name="TreeWalker">

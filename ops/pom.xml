@@ -12,7 +12,7 @@
 
   <artifactId>silkkv-ops</artifactId>
   <name>SilkKV ops</name>
-  <description>Command line, local clusters, fault injection, benchmarks</description>
+  <description>Command line, local clusters, the release archive</description>
 
   <dependencies>
     <dependency>
@@ -23,7 +23,7 @@
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-node</artifactId>
     </dependency>
-    <!-- Benchmarks drive the engine without a node around it. -->
+    <!-- Offline tools read an engine's files. -->
     <dependency>
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-engine</artifactId>
@@ -40,39 +40,14 @@
       <groupId>org.hdrhistogram</groupId>
       <artifactId>HdrHistogram</artifactId>
     </dependency>
-    <!-- The peer in benchmarks. Not shipped: it brings a second Netty that gRPC might choose. -->
-    <dependency>
-      <groupId>io.etcd</groupId>
-      <artifactId>jetcd-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <!-- The peer of the engine in benchmarks; not shipped either. -->
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
-      <classifier>linux64</classifier>
-      <scope>provided</scope>
-    </dependency>
-    <!-- Another peer; here to compile against, its processes run with dist/peers/rheakv. -->
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-rheakv-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>jraft-core</artifactId>
-      <scope>provided</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.alipay.sofa</groupId>
-      <artifactId>bolt</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <!-- Reads the cluster file of a local cluster. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-csv</artifactId>
     </dependency>
     <!-- JSON lines of load files, JSON results. -->
     <dependency>
@@ -95,11 +70,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.dropwizard.metrics</groupId>
-      <artifactId>metrics-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
@@ -114,33 +84,20 @@
       <artifactId>testcontainers</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>net.bytebuddy</groupId>
-      <artifactId>byte-buddy</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- This module sees all others, so the architecture is tested here. -->
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit-junit5</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
+        <artifactId>maven-jar-plugin</artifactId>
         <executions>
+          <!-- Clusters for the lab's tests. -->
           <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <!-- Byte Buddy, with which tests put bugs into nodes, names annotations that it does not bring. -->
-                <arg>-Xlint:-classfile</arg>
-              </compilerArgs>
-            </configuration>
+            <id>testkit</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
           </execution>
         </executions>
       </plugin>
@@ -168,70 +125,6 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- jetcd and its tree lie apart: only etcd's load generator of bench cluster sees them. -->
-          <execution>
-            <id>dist-peer-etcd</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>provided</includeScope>
-              <excludeGroupIds>org.rocksdb,com.alipay.sofa</excludeGroupIds>
-              <outputDirectory>${project.build.directory}/dist/peers/etcd</outputDirectory>
-            </configuration>
-          </execution>
-          <!-- RocksDB lies apart too: only the workers of bench engine see it. -->
-          <execution>
-            <id>dist-peer-rocksdb</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>provided</includeScope>
-              <includeGroupIds>org.rocksdb</includeGroupIds>
-              <outputDirectory>${project.build.directory}/dist/peers/rocksdb</outputDirectory>
-            </configuration>
-          </execution>
-          <!--
-            RheaKV's tree as its own pom resolves it, whatever versions we use: protobuf 3, Netty
-            4.1, RocksDB 8. Only its servers and its load generator see it.
-          -->
-          <execution>
-            <id>dist-peer-rheakv</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <outputDirectory>${project.build.directory}/dist/peers/rheakv</outputDirectory>
-              <artifactItems>
-                <artifactItem><groupId>com.alipay.sofa</groupId><artifactId>jraft-rheakv-core</artifactId><version>${jraft.version}</version></artifactItem>
-                <artifactItem><groupId>com.alipay.sofa</groupId><artifactId>jraft-core</artifactId><version>${jraft.version}</version></artifactItem>
-                <artifactItem><groupId>com.alipay.sofa</groupId><artifactId>bolt</artifactId><version>${bolt.version}</version></artifactItem>
-                <artifactItem><groupId>com.alipay.sofa</groupId><artifactId>hessian</artifactId><version>3.3.6</version></artifactItem>
-                <artifactItem><groupId>com.alipay.sofa.common</groupId><artifactId>sofa-common-tools</artifactId><version>1.0.12</version></artifactItem>
-                <artifactItem><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>3.5.1</version></artifactItem>
-                <artifactItem><groupId>com.lmax</groupId><artifactId>disruptor</artifactId><version>3.3.7</version></artifactItem>
-                <artifactItem><groupId>commons-io</groupId><artifactId>commons-io</artifactId><version>2.8.0</version></artifactItem>
-                <artifactItem><groupId>commons-lang</groupId><artifactId>commons-lang</artifactId><version>2.6</version></artifactItem>
-                <artifactItem><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>${metrics-core.version}</version></artifactItem>
-                <artifactItem><groupId>io.netty</groupId><artifactId>netty-all</artifactId><version>4.1.42.Final</version></artifactItem>
-                <artifactItem><groupId>io.protostuff</groupId><artifactId>protostuff-api</artifactId><version>1.6.0</version></artifactItem>
-                <artifactItem><groupId>io.protostuff</groupId><artifactId>protostuff-collectionschema</artifactId><version>1.6.0</version></artifactItem>
-                <artifactItem><groupId>io.protostuff</groupId><artifactId>protostuff-core</artifactId><version>1.6.0</version></artifactItem>
-                <artifactItem><groupId>io.protostuff</groupId><artifactId>protostuff-runtime</artifactId><version>1.6.0</version></artifactItem>
-                <artifactItem><groupId>net.java.dev.jna</groupId><artifactId>jna</artifactId><version>5.5.0</version></artifactItem>
-                <artifactItem><groupId>net.java.dev.jna</groupId><artifactId>jna-platform</artifactId><version>4.4.0</version></artifactItem>
-                <artifactItem><groupId>net.openhft</groupId><artifactId>affinity</artifactId><version>3.1.7</version></artifactItem>
-                <artifactItem><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>1.21</version></artifactItem>
-                <artifactItem><groupId>org.jctools</groupId><artifactId>jctools-core</artifactId><version>2.1.1</version></artifactItem>
-                <artifactItem><groupId>org.ow2.asm</groupId><artifactId>asm</artifactId><version>6.0</version></artifactItem>
-                <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>8.8.1</version><classifier>linux64</classifier></artifactItem>
-              </artifactItems>
             </configuration>
           </execution>
         </executions>

@@ -13,7 +13,7 @@ WORKDIR /src
 COPY . .
 # ops/docker/build sends a distribution instead of the sources; then there is nothing to do.
 RUN test -d ops/target/dist/lib \
-  || mvn -B -ntp -q -Dquick -DskipTests package -pl ops -am
+  || mvn -B -ntp -q -Dquick -DskipTests package
 
 FROM ${BASE_IMAGE}
 # The number is fixed, so that files in a volume have the same owner everywhere, and so that an
@@ -25,6 +25,8 @@ RUN groupadd --system --gid 7400 silkkv \
   && ln -s /opt/silkkv/bin/silkkv /usr/local/bin/silkkv
 COPY --from=build /src/ops/target/dist/bin /opt/silkkv/bin
 COPY --from=build /src/ops/target/dist/lib /opt/silkkv/lib
+# For bench and chaos; not on the class path of a node.
+COPY --from=build /src/ops/target/dist/lab /opt/silkkv/lab
 # Nodes start sooner from an archive of their classes, which fits this image's Java only; they start
 # without it too. Before the settings below, which are not for the node that makes it.
 RUN /opt/silkkv/bin/silkkv archive || true

@@ -8,16 +8,6 @@ import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.cluster.SilkTarget;
-import io.silkkv.ops.bench.load.ClosedLoop;
-import io.silkkv.ops.bench.load.Driver;
-import io.silkkv.ops.bench.load.LoadLimits;
-import io.silkkv.ops.bench.load.data.KeyFormat;
-import io.silkkv.ops.bench.load.data.Operation;
-import io.silkkv.ops.bench.load.data.Oracle;
-import io.silkkv.ops.bench.load.data.Values;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
@@ -27,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -46,19 +37,12 @@ import picocli.CommandLine.Option;
             + " -9 half-way, and then checks that every acknowledged write is there.",
     mixinStandardHelpOptions = true)
 final class DemoCommand implements Callable<Integer> {
-  private static final int IN_FLIGHT = 64;
-  private static final int VALUE_BYTES = 256;
   private static final int FIRST_PORT = 7500;
   private static final long FIRST_DATA_SHARD = 2;
-  private static final String PREFIX = "demo/";
-  private static final KeyFormat KEYS = new KeyFormat.Text(PREFIX);
   private static final Duration LIMIT = Duration.ofMinutes(1);
   private static final Duration CALL_LIMIT = Duration.ofSeconds(30);
 
   private final Console console;
-
-  /** Knows what each read may return: values follow from keys. */
-  private final Oracle oracle = new Oracle(KEYS, new Values(1, 1), 1);
 
   @Option(
       names = "--seconds",
@@ -110,66 +94,48 @@ final class DemoCommand implements Callable<Integer> {
 
   private boolean run(LocalCluster cluster) throws IOException, InterruptedException {
     try (AdminClient admin = new AdminClient(cluster.spec().endpoints(), Duration.ofSeconds(2));
-        SilkTarget silk =
-            new SilkTarget(
-                cluster.spec().endpoints(),
-                SilkTarget.Use.DEFAULTS,
-                CALL_LIMIT,
-                IN_FLIGHT,
-                console.nanoClock());
         KvClient client =
             KvClient.builder().endpoints(cluster.spec().endpoints()).deadline(CALL_LIMIT).build()) {
       String victim = admin.leader(FIRST_DATA_SHARD).orElse("n1");
       say(
           "writing for %d s with %d puts of %d bytes in flight; the leader is %s",
-          seconds, IN_FLIGHT, VALUE_BYTES, victim);
-      DemoTarget target = new DemoTarget(silk, KEYS);
-      DemoTable table = new DemoTable(console.out());
-      CompletableFuture<LoadResult> load =
-          CompletableFuture.supplyAsync(() -> write(target, table));
-      killAndStart(cluster.node(victim), victim, table);
-      LoadResult result = load.join();
-      table.finish(result.perSecond(), seconds);
-      OpFigures puts = result.operations().get(0);
-      if (puts.unanswered() > 0) {
-        say("%,d puts were never answered; they do not count as acknowledged", puts.unanswered());
+          seconds, DemoWrites.IN_FLIGHT, DemoWrites.VALUE_BYTES, victim);
+      DemoWrites writes = new DemoWrites(client.async(), console.nanoClock());
+      CompletableFuture<DemoWrites.Outcome> load = CompletableFuture.supplyAsync(writes::run);
+      try {
+        killAndStart(cluster.node(victim), writes);
+      } finally {
+        writes.stop();
       }
-      if (puts.errors() > 0) {
-        say("%,d puts failed; the first: %s", puts.errors(), result.firstErrors().get(0));
+      DemoWrites.Outcome puts = load.join();
+      if (puts.firstFailure() != null) {
+        int failed = puts.issued() - puts.acknowledged().cardinality();
+        say("%,d puts failed; the first: %s", failed, puts.firstFailure().getMessage());
       }
       awaitCaughtUp(cluster, admin, victim);
-      return verify(client, target.acknowledged(), puts.count());
+      return verify(client, puts.acknowledged(), puts.issued());
     }
   }
 
-  private LoadResult write(DemoTarget target, DemoTable table) {
-    try {
-      return new ClosedLoop(
-              console.nanoClock(), new LoadLimits(Duration.ZERO, 1, CALL_LIMIT.plusSeconds(5)))
-          .run(
-              seconds,
-              Long.MAX_VALUE,
-              number -> Operation.put(number, VALUE_BYTES),
-              Driver.async(target, IN_FLIGHT),
-              oracle,
-              progress -> table.seconds(progress.seconds(), progress.elapsedSeconds()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("the load was interrupted", e);
-    }
-  }
-
-  /** What happens to the leader while the load runs. */
-  private void killAndStart(NodeProcess node, String victim, DemoTable table)
+  /** What happens to the leader while the load runs, second by second. */
+  private void killAndStart(NodeProcess leader, DemoWrites writes)
       throws IOException, InterruptedException {
     int killAt = seconds / 2;
     int restartAt = killAt + Math.max(2, seconds / 4);
-    pause(killAt);
-    table.note(killAt, victim + " killed with -9");
-    node.kill();
-    pause(restartAt - killAt);
-    table.note(restartAt, victim + " started again");
-    node.start(List.of());
+    DemoTable table = new DemoTable(console.out());
+    long began = console.nanoClock().getAsLong();
+    for (int second = 1; second <= seconds; second++) {
+      pauseUntil(began + TimeUnit.SECONDS.toNanos(second));
+      if (second == killAt) {
+        table.second(writes.takeLatencies(), leader.id() + " killed with -9");
+        leader.kill();
+      } else if (second == restartAt) {
+        table.second(writes.takeLatencies(), leader.id() + " started again");
+        leader.start(List.of());
+      } else {
+        table.second(writes.takeLatencies(), "");
+      }
+    }
   }
 
   private void awaitCaughtUp(LocalCluster cluster, AdminClient admin, String victim)
@@ -181,20 +147,21 @@ final class DemoCommand implements Callable<Integer> {
 
   private boolean verify(KvClient client, BitSet acknowledged, long issued) {
     BitSet found = new BitSet();
-    long wrongBefore = oracle.figures().mismatches();
-    try (KvScan scan = client.scan(ScanOptions.prefix(PREFIX).pageBytes(1 << 20))) {
+    long wrong = 0;
+    try (KvScan scan = client.scan(ScanOptions.prefix(DemoWrites.PREFIX).pageBytes(1 << 20))) {
       while (scan.hasNext()) {
         KvEntry entry = scan.next();
-        long number = KEYS.index(entry.key());
+        int number = DemoWrites.number(entry.keyText());
         if (number < 0 || number >= issued) {
           throw new OpsException(
               ExitCode.FAULT, "the cluster holds a key that was never put: " + entry.keyText());
         }
-        found.set((int) number);
-        oracle.beginRead(number).answered(entry.value());
+        found.set(number);
+        if (!Arrays.equals(entry.value(), DemoWrites.value(number))) {
+          wrong++;
+        }
       }
     }
-    long wrong = oracle.figures().mismatches() - wrongBefore;
     BitSet missing = (BitSet) acknowledged.clone();
     missing.andNot(found);
     console
@@ -219,9 +186,10 @@ final class DemoCommand implements Callable<Integer> {
     return complete;
   }
 
-  private static void pause(int seconds) throws InterruptedException {
+  private void pauseUntil(long nanos) throws InterruptedException {
     // Nobody counts it down: this is a pause that an interrupt ends.
-    boolean unused = new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
+    boolean unused =
+        new CountDownLatch(1).await(nanos - console.nanoClock().getAsLong(), TimeUnit.NANOSECONDS);
   }
 
   private static void killAll(LocalCluster cluster) {

@@ -1,6 +1,7 @@
 package io.silkkv.ops;
 
 import io.silkkv.client.KvException;
+import io.silkkv.ops.base.CommandSet;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -8,6 +9,7 @@ import io.silkkv.ops.engine.EngineCommand;
 import io.silkkv.router.SuppressForbidden;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ServiceLoader;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
@@ -37,7 +39,17 @@ public final class OpsMain {
   }
 
   /** Runs one command and returns its exit code. */
-  static int run(Console console, String... args) {
+  public static int run(Console console, String... args) {
+    CommandLine commands = commandLine(console);
+    if (args.length == 0) {
+      commands.usage(console.err());
+      return ExitCode.BAD_INPUT;
+    }
+    return commands.execute(args);
+  }
+
+  /** All commands of this installation. */
+  public static CommandLine commandLine(Console console) {
     CommandLine commands =
         new CommandLine(new OpsMain())
             .addSubcommand(new UpCommand(console))
@@ -51,15 +63,10 @@ public final class OpsMain {
             .addSubcommand(new LoadCommand(console))
             .addSubcommand(new DigestCommand(console))
             .addSubcommand(new DemoCommand(console))
-            .addSubcommand(BenchCommand.commandLine(console))
             .addSubcommand(EngineCommand.commandLine(console))
             .addSubcommand(VolumeCommand.commandLine(console))
-            .addSubcommand(new ChaosCommand(console))
-            .addSubcommand(new ArchiveCommand(console))
-            .addSubcommand(new BenchEngineWorkerCommand(console))
-            .addSubcommand(new BenchStepWorkerCommand(console))
-            .addSubcommand(new BenchClusterWorkerCommand(console))
-            .addSubcommand(new RheaNodeCommand(console));
+            .addSubcommand(new ArchiveCommand(console));
+    ServiceLoader.load(CommandSet.class).forEach(set -> set.addTo(commands, console));
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     commands.setExecutionExceptionHandler(
@@ -73,11 +80,7 @@ public final class OpsMain {
           failure.printStackTrace(console.err());
           return ExitCode.FAULT;
         });
-    if (args.length == 0) {
-      commands.usage(console.err());
-      return ExitCode.BAD_INPUT;
-    }
-    return commands.execute(args);
+    return commands;
   }
 
   /** The real world; the only place that reads the process's clock. */

@@ -77,7 +77,7 @@ final class UpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    checkSettings(settings);
+    ClusterWish.checkSettings(settings);
     Path root = dir == null ? Path.of(System.getProperty("user.home"), ".silkkv") : dir;
     ClusterWish wish = new ClusterWish(nodes, basePort, shards, splitAt, UUID::randomUUID);
     long started = console.nanoClock().getAsLong();
@@ -110,25 +110,6 @@ final class UpCommand implements Callable<Integer> {
       Runtime.getRuntime().removeShutdownHook(hook);
       console.err().println("silkkv: no node runs any more; start the cluster again with 'up'");
       return ExitCode.FAULT;
-    }
-  }
-
-  /** What belongs to the cluster and not to one run has options of its own. */
-  static void checkSettings(List<String> settings) {
-    for (String setting : settings) {
-      if (!setting.contains("=")) {
-        throw new OpsException(ExitCode.BAD_INPUT, "--set " + setting + " is not KEY=VALUE");
-      }
-      if (setting.startsWith("cluster.")
-          || setting.startsWith("node.id=")
-          || setting.startsWith("node.data-dir=")) {
-        throw new OpsException(
-            ExitCode.BAD_INPUT,
-            "--set "
-                + setting
-                + " cannot be given here: it is decided by --nodes, --shards, --split-at, --dir and"
-                + " --base-port");
-      }
     }
   }
 

@@ -1,7 +1,4 @@
-/**
- * Around the cluster: the command line, local clusters, fault injection, history checking and
- * benchmarks. It drives nodes and clients; nothing depends on it.
- */
+/** The command line. It drives nodes and clients; only the lab depends on it. */
 @NullMarked
 package io.silkkv.ops;
 

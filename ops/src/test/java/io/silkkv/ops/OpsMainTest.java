@@ -42,8 +42,7 @@ class OpsMainTest {
   void withoutACommandTheCommandsAreListed() {
     assertThat(run()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(text(err))
-        .contains("up", "node", "kv", "status", "shard", "drain", "load", "digest", "demo", "bench")
-        .doesNotContain("bench-cluster-worker", "bench-step-worker", "rheakv-node");
+        .contains("up", "node", "kv", "status", "shard", "drain", "load", "digest", "demo");
   }
 
   @ParameterizedTest
@@ -73,33 +72,6 @@ class OpsMainTest {
         "load --in-flight 0 x|--in-flight is 0, but must be 1 to 2048",
         "digest --of-file /nowhere/x|load file /nowhere/x does not exist",
         "demo --seconds 1|--seconds is 1, but at least 6 are needed",
-        "bench|name a benchmark",
-        "bench engine|--systems silkkv-silk,rocksdb",
-        "bench engine --systems rocksbd|system 'rocksbd' is unknown; did you mean 'rocksdb'?",
-        "bench engine --systems rocksdb --workload brust|did you mean 'burst'?",
-        "bench engine --systems rocksdb-fixed|needs a rate",
-        "bench engine --systems rocksdb --mode closed --rate 5|--mode closed has no --rate",
-        "bench engine --systems rocksdb --device-limit fast|'fast' is not a rate",
-        "bench engine --systems rocksdb --memtable 1KB|--memtable is 1000 bytes",
-        "bench engine --systems rocksdb --seconds 0|--seconds is 0.0, but must be 1 to",
-        "bench speed --only fil-100|--only 'fil-100' is unknown; did you mean 'fill-100'?",
-        "bench speed --rounds 0|--rounds must be 1 to 100",
-        "bench space --keys 1|--keys is 1, but must be at least 10000",
-        "bench space --packages /no/file|--packages: cannot read /no/file",
-        "bench cluster --systems mysql|'mysql' is not a system: choose from silkkv",
-        "bench cluster --systems etcd,etcd|--systems names one twice",
-        "bench cluster --op post|'post' is not an operation: choose from put, get, mixed, scan",
-        "bench cluster --mode half|--mode is 'half': choose from open and closed",
-        "bench cluster --mode open|--mode open needs --rate",
-        "bench cluster --mode closed --rate 10|--mode closed has no --rate",
-        "bench cluster --rate 0|--rate is 0, but must be 1 to 10,000,000",
-        "bench cluster --inflight 0|--inflight is 0, but must be 1 to 2,048",
-        "bench cluster --inflight 8,8|--inflight names one twice: [8, 8]",
-        "bench cluster --rounds 0|--rounds is 0, but must be 1 to 100",
-        "bench cluster --seconds 0.5|--seconds is 0.5, but must be 1 to 3,600",
-        "bench cluster --fault fire|'fire' is not a fault: choose from none, kill-leader",
-        "bench cluster --fault kill-leader --seconds 2|needs rounds of at least 6 --seconds",
-        "bench cluster --dir .|--dir . exists; name a new directory",
         "engine|name a command: verify, stats, digest, dump-sst, dump-manifest",
         "engine verify /nowhere/x|/nowhere/x is not a directory",
         "engine dump-sst /nowhere/x.sst|there is no file /nowhere/x.sst",
@@ -129,17 +101,5 @@ class OpsMainTest {
     assertThat(text(err)).contains("a.tsv line 2: no TAB between key and value");
     assertThat(run("digest", "--of-file", file.toString(), "--on-error", "skip")).isZero();
     assertThat(text(out)).matches("count=1 sha256=[0-9a-f]{64}\n");
-  }
-
-  @Test
-  void aPeerThatIsNotInstalledIsNamedWithTheCommandThatInstallsIt() {
-    System.setProperty("silkkv.launcher", Path.of("bin/silkkv").toAbsolutePath().toString());
-    try {
-      assertThat(run("bench", "cluster", "--systems=silkkv,etcd", "--dir=" + dir.resolve("bench")))
-          .isEqualTo(ExitCode.BAD_INPUT);
-    } finally {
-      System.clearProperty("silkkv.launcher");
-    }
-    assertThat(text(err)).contains("apt-get install etcd-server");
   }
 }

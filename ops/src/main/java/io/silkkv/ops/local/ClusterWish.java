@@ -80,4 +80,23 @@ public record ClusterWish(
       throw new OpsException(ExitCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     }
   }
+
+  /** What belongs to the cluster and not to one run has options of its own. */
+  public static void checkSettings(List<String> settings) {
+    for (String setting : settings) {
+      if (!setting.contains("=")) {
+        throw new OpsException(ExitCode.BAD_INPUT, "--set " + setting + " is not KEY=VALUE");
+      }
+      if (setting.startsWith("cluster.")
+          || setting.startsWith("node.id=")
+          || setting.startsWith("node.data-dir=")) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT,
+            "--set "
+                + setting
+                + " cannot be given here: it is decided by --nodes, --shards, --split-at, --dir and"
+                + " --base-port");
+      }
+    }
+  }
 }

@@ -84,7 +84,9 @@ final class ContainerCluster implements AutoCloseable {
    */
   static String image() throws IOException, InterruptedException {
     Process build =
-        new ProcessBuilder("docker/build", "--local-base").redirectErrorStream(true).start();
+        new ProcessBuilder(Checkout.file("ops/docker/build").toString(), "--local-base")
+            .redirectErrorStream(true)
+            .start();
     String output =
         new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).trim();
     assertThat(build.waitFor()).as(output).isZero();

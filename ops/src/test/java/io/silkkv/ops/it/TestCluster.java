@@ -63,8 +63,7 @@ final class TestCluster implements AutoCloseable {
    */
   private static final class Prepared {
     private static final Launcher LAUNCHER =
-        new Launcher(
-            Path.of("bin/silkkv").toAbsolutePath(), Path.of(System.getProperty("java.home")));
+        new Launcher(Checkout.file("ops/bin/silkkv"), Path.of(System.getProperty("java.home")));
 
     static {
       try {

@@ -1,0 +1,155 @@
+package io.silkkv.ops.bench.engine;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.device.Commands;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Threads that would disturb what is measured if the kernel treated them like all others. On few
+ * processors an operation may find one of them in its way, or wait for one that waits for a
+ * processor itself, up to a tick of the kernel, of 4 ms. Another priority would not do: whoever
+ * runs keeps the processor for a while, whatever its priority, but for some classes of threads.
+ * Linux only. Thread-safe: they may also be released when the process is told to end.
+ */
+final class ScheduledThreads {
+  /** When threads run. */
+  private enum Turn {
+    WHEN_NO_OTHER_DOES("--idle", "0", "when no other thread does"),
+    LIKE_ALL_OTHERS("--other", "0", "like all others"),
+    BEFORE_ALL_OTHERS("--fifo", "1", "before all others");
+
+    private final String policy;
+    private final String priority;
+    private final String text;
+
+    Turn(String policy, String priority, String text) {
+      this.policy = policy;
+      this.priority = priority;
+      this.text = text;
+    }
+  }
+
+  private final Path directory;
+  private final String names;
+  private final Turn turn;
+
+  /** Those that were looked at, of this kind or not. */
+  @GuardedBy("this")
+  private final Set<Path> known = new HashSet<>();
+
+  @GuardedBy("this")
+  private final List<Path> arranged = new ArrayList<>();
+
+  @GuardedBy("this")
+  private @Nullable String complaint;
+
+  /**
+   * @param directory where the kernel shows them, each with its name in {@code comm}
+   * @param names a regular expression
+   */
+  private ScheduledThreads(Path directory, String names, Turn turn) {
+    this.directory = directory;
+    this.names = names;
+    this.turn = turn;
+  }
+
+  /**
+   * Those in which a JVM compiles. They go on for minutes after a start, with less and less to do:
+   * a system in Java would be measured with its start, and one in C++ without.
+   *
+   * @param tasks of the JVM, {@code /proc/self/task}
+   */
+  static ScheduledThreads ofCompiler(Path tasks) {
+    // Linux cuts names of threads to 15 characters.
+    return new ScheduledThreads(tasks, "C[12] Compiler.*", Turn.WHEN_NO_OTHER_DOES);
+  }
+
+  /**
+   * Those of the kernel that read and write what is behind a loop device. A disk needs no processor
+   * for that, and interrupts whoever has one when it is done.
+   *
+   * @param processes {@code /proc}
+   */
+  static ScheduledThreads ofLoopDevices(Path processes) {
+    return new ScheduledThreads(processes, "kworker/u.*", Turn.BEFORE_ALL_OTHERS);
+  }
+
+  /** Arranges it for those that are new since the last call. */
+  synchronized void arrange() throws IOException, InterruptedException {
+    for (Path thread : unknown()) {
+      if (name(thread).matches(names)) {
+        try {
+          schedule(thread, turn);
+          arranged.add(thread);
+        } catch (OpsException e) {
+          complaint = e.getMessage();
+        }
+      }
+    }
+  }
+
+  /** How they run now, for the notes of the run. */
+  synchronized String state() {
+    if (complaint != null) {
+      return Turn.LIKE_ALL_OTHERS.text + ": " + complaint;
+    }
+    return arranged.isEmpty()
+        ? Turn.LIKE_ALL_OTHERS.text + ": " + directory + " shows none"
+        : turn.text;
+  }
+
+  /** They run like all others again. */
+  synchronized void release() throws InterruptedException {
+    for (Path thread : arranged) {
+      schedule(thread, Turn.LIKE_ALL_OTHERS);
+    }
+    arranged.clear();
+  }
+
+  private static void schedule(Path thread, Turn turn) throws InterruptedException {
+    try {
+      String id = thread.getFileName().toString();
+      Commands.run(List.of("chrt", turn.policy, "--pid", turn.priority, id));
+    } catch (OpsException e) {
+      // Some end when there is nothing to do for them.
+      if (Files.exists(thread)) {
+        throw e;
+      }
+    }
+  }
+
+  @GuardedBy("this")
+  private List<Path> unknown() throws IOException {
+    Set<Path> present = new HashSet<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> threads = Files.newDirectoryStream(directory, "[0-9]*")) {
+        threads.forEach(present::add);
+      }
+    }
+    List<Path> unknown = new ArrayList<>(present);
+    unknown.removeAll(known);
+    known.clear();
+    known.addAll(present);
+    return unknown;
+  }
+
+  private static String name(Path thread) throws IOException {
+    try {
+      return Files.readString(thread.resolve("comm")).strip();
+    } catch (IOException e) {
+      if (Files.exists(thread)) {
+        throw e;
+      }
+      return "";
+    }
+  }
+}

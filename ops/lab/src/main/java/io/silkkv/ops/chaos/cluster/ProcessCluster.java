@@ -1,0 +1,289 @@
+package io.silkkv.ops.chaos.cluster;
+
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.device.RamDisk;
+import io.silkkv.ops.local.ClusterSpec;
+import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.ops.local.NodeProcess;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.LongSupplier;
+
+/**
+ * Nodes as processes of this machine. They say that they are at 127.0.0.1, where a proxy stands;
+ * they listen at 127.0.0.2 with the same ports. Linux only: elsewhere there is no second loopback
+ * address, and no way to see who opened a connection.
+ */
+public final class ProcessCluster implements ChaosCluster {
+  private static final String LISTEN_HOST = "127.0.0.2";
+  private static final byte[] LISTEN_ADDRESS = {127, 0, 0, 2};
+
+  /** For machines that are busy with other work: nothing is judged yet. */
+  private static final Duration START_LIMIT = Duration.ofMinutes(5);
+
+  private static final Duration STOP_LIMIT = Duration.ofSeconds(30);
+
+  private final LocalCluster cluster;
+  private final List<String> settings;
+  private final long diskBytes;
+  private final TcpProxy proxy;
+  private final Optional<FakeClocks> clocks;
+
+  /** Of each node; empty when all share the disk of their directory. */
+  private final Map<String, RamDisk> disks = new LinkedHashMap<>();
+
+  /**
+   * How the processes are made.
+   *
+   * @param settings {@code key=value} for all nodes
+   * @param diskBytes size of a disk in memory that each node has for itself, so that it can fail; 0
+   *     for none. Needs root; data does not outlive {@link #close} then
+   * @param launcher starts nodes
+   * @param seed of delays and losses
+   */
+  public record Options(List<String> settings, long diskBytes, Launcher launcher, long seed) {
+    public Options {
+      settings = List.copyOf(settings);
+    }
+  }
+
+  /**
+   * @param root directory of the cluster's data and logs
+   * @param wish a new cluster
+   */
+  public static ProcessCluster open(
+      Path root, ClusterWish wish, Options options, LongSupplier nanoClock) throws IOException {
+    LocalCluster cluster = LocalCluster.open(root, wish, options.launcher(), nanoClock);
+    boolean opened = false;
+    try {
+      ProcessCluster chaos = new ProcessCluster(cluster, options, nanoClock);
+      opened = true;
+      return chaos;
+    } finally {
+      if (!opened) {
+        cluster.close();
+      }
+    }
+  }
+
+  private ProcessCluster(LocalCluster cluster, Options options, LongSupplier nanoClock)
+      throws IOException {
+    this.cluster = cluster;
+    this.diskBytes = options.diskBytes();
+    this.settings = new ArrayList<>(options.settings());
+    this.settings.add("node.listen-host=" + LISTEN_HOST);
+    ClusterSpec spec = cluster.spec();
+    for (String node : diskBytes > 0 ? spec.nodeIds() : List.<String>of()) {
+      disks.put(
+          node,
+          RamDisk.journaled(
+              cluster.directory().root().resolve("disk-" + node),
+              cluster.directory().dataDirectory(node)));
+    }
+    this.clocks = FakeClocks.find(cluster.directory().root());
+    for (NodeProcess node : clocks.isPresent() ? cluster.nodes() : List.<NodeProcess>of()) {
+      node.setEnvironment(clocks.get().environment(node.id()));
+    }
+    List<TcpProxy.Door> doors = new ArrayList<>();
+    for (String node : spec.nodeIds()) {
+      for (String address : List.of(spec.address(node), spec.raftAddress(node))) {
+        int port = port(address);
+        doors.add(
+            new TcpProxy.Door(
+                node,
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                new InetSocketAddress(InetAddress.getByAddress(LISTEN_ADDRESS), port)));
+      }
+    }
+    this.proxy =
+        new TcpProxy(
+            doors,
+            new Origins(Path.of("/proc"), this::pids),
+            nanoClock,
+            new Random(options.seed()));
+  }
+
+  private static int port(String address) {
+    return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+  }
+
+  private static String direct(String address) {
+    return LISTEN_HOST + ":" + port(address);
+  }
+
+  private Map<String, Long> pids() {
+    Map<String, Long> pids = new LinkedHashMap<>();
+    for (NodeProcess node : cluster.nodes()) {
+      if (node.isAlive()) {
+        pids.put(node.id(), node.pid());
+      }
+    }
+    return pids;
+  }
+
+  @Override
+  public String describe() {
+    return cluster.spec().nodes()
+        + " processes on this machine, a TCP proxy between them"
+        + (disks.isEmpty() ? "" : ", each with a disk of its own");
+  }
+
+  @Override
+  public List<String> nodes() {
+    return cluster.spec().nodeIds();
+  }
+
+  @Override
+  public List<String> endpoints() {
+    return cluster.spec().endpoints();
+  }
+
+  @Override
+  public String adminAddress(String node) {
+    return direct(cluster.spec().address(node));
+  }
+
+  @Override
+  public String httpAddress(String node) {
+    return direct(cluster.spec().httpAddress(node));
+  }
+
+  @Override
+  public void start() throws IOException, InterruptedException {
+    for (Map.Entry<String, RamDisk> disk : disks.entrySet()) {
+      Files.createDirectories(cluster.directory().root().resolve("disk-" + disk.getKey()));
+      disk.getValue().create(diskBytes);
+    }
+    cluster.start(settings, START_LIMIT);
+  }
+
+  @Override
+  public void begin(String node) throws IOException {
+    cluster.node(node).start(settings);
+  }
+
+  @Override
+  public void awaitReady(String node, Duration limit) throws IOException, InterruptedException {
+    cluster.node(node).awaitReady(limit);
+  }
+
+  @Override
+  public void kill(String node) throws InterruptedException {
+    cluster.node(node).kill();
+  }
+
+  @Override
+  public boolean stop(String node) throws InterruptedException {
+    NodeProcess process = cluster.node(node);
+    process.requestStop();
+    if (process.awaitExit(STOP_LIMIT)) {
+      return process.exitCode() == ExitCode.OK;
+    }
+    process.kill();
+    return false;
+  }
+
+  @Override
+  public void pause(String node) throws IOException, InterruptedException {
+    cluster.node(node).pause();
+  }
+
+  @Override
+  public void resume(String node) throws IOException, InterruptedException {
+    cluster.node(node).resume();
+  }
+
+  @Override
+  public boolean isAlive(String node) {
+    return cluster.node(node).isAlive();
+  }
+
+  @Override
+  public long pid(String node) {
+    return cluster.node(node).pid();
+  }
+
+  @Override
+  public int exitCode(String node) {
+    return cluster.node(node).exitCode();
+  }
+
+  @Override
+  public String lastWords(String node) throws IOException {
+    NodeProcess process = cluster.node(node);
+    String end = process.isAlive() ? "runs" : NodeProcess.describe(process.exitCode());
+    return end + ". The end of " + process.logFile() + ":\n" + process.logTail();
+  }
+
+  @Override
+  public String threads(String node) throws IOException, InterruptedException {
+    return cluster.node(node).threads();
+  }
+
+  @Override
+  public Optional<Path> data(String node) {
+    return Optional.of(cluster.directory().dataDirectory(node));
+  }
+
+  @Override
+  public Optional<Network> network() {
+    return Optional.of(proxy);
+  }
+
+  @Override
+  public Optional<Delays> delays() {
+    return Optional.of(proxy);
+  }
+
+  @Override
+  public Optional<Disks> disks() {
+    return disks.isEmpty() ? Optional.empty() : Optional.of(new RamDisks(disks));
+  }
+
+  @Override
+  public Optional<Clocks> clocks() {
+    return clocks.map(found -> found);
+  }
+
+  @Override
+  public Optional<Limits> limits() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      cluster.close();
+    } finally {
+      proxy.close();
+      for (RamDisk disk : disks.values()) {
+        remove(disk);
+      }
+    }
+  }
+
+  private static void remove(RamDisk disk) throws IOException {
+    try {
+      disk.remove();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException(
+          "interrupted while the disk of "
+              + disk.directory()
+              + " was taken away; it is still there");
+    }
+  }
+}

@@ -1,0 +1,269 @@
+package io.silkkv.ops.device;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.SeekableByteChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A block device in memory with a file system on it: a file in a tmpfs, a loop device over the file
+ * (without the page cache in between), and ext4 on that. It answers in microseconds and always
+ * alike, so that what is measured is the limit and not the host's disk.
+ *
+ * <pre>
+ * ROOT/ram/         tmpfs, just large enough
+ * ROOT/ram/image    behind /dev/loopN
+ * DIRECTORY/        ext4 on /dev/loopN
+ * </pre>
+ *
+ * <p>Removing takes everything away in reverse order. Thread-safe: it may also be removed when the
+ * process is told to end.
+ */
+public final class RamDisk {
+  /** What ext4 and the image's own file system keep for themselves. */
+  private static final long OVERHEAD_BYTES = 64L << 20;
+
+  private static final int PIECE_BYTES = 1 << 20;
+
+  /** For the system that is measured, which finds no memory that the device has not used yet. */
+  private static final long SYSTEM_BYTES = 2L << 30;
+
+  private static final String INODES = "65536";
+  private static final int UMOUNT_TRIES = 50;
+  private static final int RESTORE_TRIES = 3_000;
+
+  private final Path root;
+  private final Path directory;
+  private final boolean journal;
+
+  /** What to do at the end, the last thing made first. */
+  @GuardedBy("this")
+  private final Deque<List<String>> undo = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private @Nullable String loop;
+
+  @GuardedBy("this")
+  private boolean removed;
+
+  private RamDisk(Path root, Path directory, boolean journal) {
+    this.root = root;
+    this.directory = directory;
+    this.journal = journal;
+  }
+
+  /**
+   * One to be measured: without a journal, whose commits would be a second writer that nobody
+   * counts, and with all its memory from the start: a page that is written for the first time takes
+   * several times as long, and a virtual machine may have to ask its host for it. Makes nothing
+   * yet.
+   *
+   * @param root an existing, empty directory
+   */
+  public static RamDisk measured(Path root) {
+    return new RamDisk(root, root.resolve("disk"), false);
+  }
+
+  /**
+   * One whose power can be cut: its journal brings it back to what was synced. Makes nothing yet.
+   *
+   * @param root an existing, empty directory
+   * @param directory where it is mounted; does not exist, or is empty
+   */
+  public static RamDisk journaled(Path root, Path directory) {
+    return new RamDisk(root, directory, true);
+  }
+
+  /**
+   * Makes the device and mounts it. After a failure, {@link #remove} takes away what was made.
+   *
+   * @param bytes space for data; a device to be measured takes it from memory at once, others as
+   *     they are filled
+   * @throws OpsException when this is not root, a tool is missing or a step fails
+   */
+  public synchronized void create(long bytes) throws IOException, InterruptedException {
+    if (removed) {
+      throw new IllegalStateException("the RAM disk in " + root + " is removed");
+    }
+    requireRoot(Path.of("/proc/self"));
+    // Whole megabytes: a device has whole sectors.
+    long imageBytes = ((bytes + OVERHEAD_BYTES + bytes / 20) >> 20) << 20;
+    long needed = journal ? bytes : imageBytes + SYSTEM_BYTES;
+    requireMemory(Path.of("/proc/meminfo"), bytes, needed);
+    Path ram = Files.createDirectory(root.resolve("ram"));
+    Files.createDirectories(directory);
+    String size = "size=" + (imageBytes + OVERHEAD_BYTES);
+    Commands.run(List.of("mount", "-t", "tmpfs", "-o", size, "none", ram.toString()));
+    undo.push(List.of("umount", ram.toString()));
+    Path image = ram.resolve("image");
+    try (SeekableByteChannel channel =
+        Files.newByteChannel(image, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
+      ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
+      for (long at = journal ? imageBytes - PIECE_BYTES : 0; at < imageBytes; at += PIECE_BYTES) {
+        channel.position(at).write(piece.clear());
+      }
+    }
+    loop = Commands.run(List.of("losetup", "--find", "--show", "--direct-io=on", image.toString()));
+    undo.push(List.of("losetup", "--detach", loop));
+    makeFileSystem(loop);
+    mount(loop);
+    undo.push(List.of("umount", directory.toString()));
+    Files.delete(directory.resolve("lost+found"));
+  }
+
+  private void mount(String device) throws InterruptedException {
+    Commands.run(List.of("mount", "-t", "ext4", "-o", "noatime", device, directory.toString()));
+  }
+
+  /**
+   * The file system is gone as after a power cut: nothing that is not synced reaches the device any
+   * more, and every call fails. Who uses it must be ended before {@link #restorePower}.
+   */
+  public synchronized void cutPower() throws InterruptedException {
+    Commands.run(List.of("xfs_io", "-x", "-c", "shutdown", directory.toString()));
+  }
+
+  /**
+   * The file system is back, with what had been synced. A process that got copies of all mounts
+   * when it began, as containers do, may keep the dead one for a while; until then the device comes
+   * back as dead as it was.
+   *
+   * @throws OpsException when that takes minutes
+   */
+  public synchronized void restorePower() throws InterruptedException {
+    for (int left = RESTORE_TRIES; left > 0; left--) {
+      runWhenFree(List.of("umount", directory.toString()));
+      mount(Objects.requireNonNull(loop));
+      if (takesFiles()) {
+        return;
+      }
+      pause();
+    }
+    throw new OpsException(
+        ExitCode.FAULT,
+        "the file system at "
+            + directory
+            + " stays dead: another process has a copy of the mount; look for it with 'grep "
+            + loop
+            + " /proc/*/mountinfo'");
+  }
+
+  private boolean takesFiles() {
+    try {
+      Files.delete(Files.createTempFile(directory, "power", ""));
+      return true;
+    } catch (IOException dead) {
+      return false;
+    }
+  }
+
+  /** Whole at once, so that the kernel does not go on with it while it is measured. */
+  private void makeFileSystem(String device) throws InterruptedException {
+    Commands.run(
+        List.of(
+            "mkfs.ext4",
+            "-q",
+            "-F",
+            "-m",
+            "0",
+            "-N",
+            INODES,
+            "-O",
+            journal ? "has_journal" : "^has_journal",
+            "-E",
+            "nodiscard,lazy_itable_init=0,lazy_journal_init=0",
+            device));
+  }
+
+  /**
+   * @param meminfo of the process file system; without one, nothing is checked
+   * @param bytes space for data on the device
+   * @param needed by the device, and by what must run beside it
+   * @throws OpsException when there is less
+   */
+  static void requireMemory(Path meminfo, long bytes, long needed) throws IOException {
+    if (!Files.isReadable(meminfo)) {
+      return;
+    }
+    for (String line : Files.readAllLines(meminfo)) {
+      if (line.startsWith("MemAvailable:")) {
+        long available = Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
+        if (available < needed) {
+          throw new OpsException(
+              ExitCode.BAD_INPUT,
+              "a device of "
+                  + ByteSize.text(bytes)
+                  + " in memory may need "
+                  + ByteSize.text(needed)
+                  + " with what runs beside it, more than the "
+                  + ByteSize.text(available)
+                  + " that are free. Lower --prefill, --seconds or --rate, or set --device-size");
+        }
+      }
+    }
+  }
+
+  /**
+   * @param own something that belongs to the user of this process
+   * @throws OpsException when that is not root
+   */
+  static void requireRoot(Path own) throws IOException {
+    if (((Number) Files.getAttribute(own, "unix:uid")).intValue() != 0) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "a device in memory (--device ram, --disks, --containers) is made and mounted, which needs"
+              + " root. Run as root, or leave out --disks, or name a directory with --device and"
+              + " leave out --device-limit");
+    }
+  }
+
+  /** Where the file system is mounted. */
+  public Path directory() {
+    return directory;
+  }
+
+  /** Takes away what was made; does nothing the second time. */
+  public synchronized void remove() throws IOException, InterruptedException {
+    removed = true;
+    while (!undo.isEmpty()) {
+      List<String> step = undo.peek();
+      runWhenFree(step);
+      undo.pop();
+    }
+    Files.deleteIfExists(directory);
+    Files.deleteIfExists(root.resolve("ram"));
+  }
+
+  /** A process that was just killed may hold its files for a moment. */
+  private static void runWhenFree(List<String> step) throws InterruptedException {
+    for (int left = UMOUNT_TRIES; ; left--) {
+      try {
+        Commands.run(step);
+        return;
+      } catch (OpsException e) {
+        if (left == 0) {
+          throw e;
+        }
+        pause();
+      }
+    }
+  }
+
+  private static void pause() throws InterruptedException {
+    // Nobody counts it down: this is a pause that an interrupt ends.
+    boolean unused = new CountDownLatch(1).await(100, TimeUnit.MILLISECONDS);
+  }
+}

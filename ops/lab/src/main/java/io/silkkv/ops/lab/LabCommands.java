@@ -1,0 +1,19 @@
+package io.silkkv.ops.lab;
+
+import io.silkkv.ops.base.CommandSet;
+import io.silkkv.ops.base.Console;
+import picocli.CommandLine;
+
+/** What the lab adds to the command line. */
+public final class LabCommands implements CommandSet {
+  @Override
+  public void addTo(CommandLine silkkv, Console console) {
+    silkkv
+        .addSubcommand(BenchCommand.commandLine(console))
+        .addSubcommand(new ChaosCommand(console))
+        .addSubcommand(new BenchEngineWorkerCommand(console))
+        .addSubcommand(new BenchStepWorkerCommand(console))
+        .addSubcommand(new BenchClusterWorkerCommand(console))
+        .addSubcommand(new RheaNodeCommand(console));
+  }
+}

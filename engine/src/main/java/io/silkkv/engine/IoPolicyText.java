@@ -1,6 +1,7 @@
 package io.silkkv.engine;
 
 import io.silkkv.engine.api.DeviceBudget;
+import io.silkkv.engine.api.Quantities;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
 import java.util.ArrayList;
@@ -9,13 +10,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** The text form of {@link IoPolicy}; the grammar stands there. */
 final class IoPolicyText {
-  private static final Pattern RATE = Pattern.compile("(\\d{1,18}) ?((?:[KMG]i?B)?)(?:/s)?");
   private static final List<String> OPTIONS =
       List.of(
           "budget",
@@ -63,9 +63,9 @@ final class IoPolicyText {
         rate(given, "floor"),
         rate(given, "threshold"),
         rate(given, "epsilon"),
-        number(given, "period-millis", base.periodMillis()),
+        duration(given, "period-millis", TimeUnit.MILLISECONDS, base.periodMillis()),
         weight(given.get("replication-weight"), base.replicationWeight()),
-        number(given, "pace-seconds", base.paceSeconds()),
+        duration(given, "pace-seconds", TimeUnit.SECONDS, base.paceSeconds()),
         learns(given.get("learn"), base.learns()),
         parts(given.get("parts"), base.parts()));
   }
@@ -100,17 +100,13 @@ final class IoPolicyText {
     return given;
   }
 
-  private static int number(Map<String, String> given, String name, int otherwise) {
+  private static int duration(
+      Map<String, String> given, String name, TimeUnit unit, int otherwise) {
     String text = given.get(name);
-    try {
-      // What no int holds is out of every range, and refused as that.
-      return text == null
-          ? otherwise
-          : (int) Math.max(-1, Math.min(Long.parseLong(text), Integer.MAX_VALUE));
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(
-          name + " '" + text + "' must be a whole number without a unit", e);
-    }
+    // What no int holds is out of every range, and refused as that.
+    return text == null
+        ? otherwise
+        : (int) Math.min(named(name, () -> Quantities.duration(text, unit)), Integer.MAX_VALUE);
   }
 
   private static @Nullable Long rate(Map<String, String> given, String name) {
@@ -119,29 +115,15 @@ final class IoPolicyText {
   }
 
   private static long rate(String name, String text) {
-    Matcher matcher = RATE.matcher(text.trim());
-    if (!matcher.matches()) {
-      throw new IllegalArgumentException(
-          name + " '" + text + "' is not a rate; write bytes per second, e.g. 200MB/s or 64MiB");
-    }
-    long unit = unit(matcher.group(2));
-    long number = Long.parseLong(matcher.group(1));
-    if (number > Long.MAX_VALUE / unit) {
-      throw new IllegalArgumentException(name + " '" + text + "' is too large");
-    }
-    return number * unit;
+    return named(name, () -> Quantities.bytesPerSecond(text));
   }
 
-  private static long unit(String suffix) {
-    return switch (suffix) {
-      case "KB" -> 1_000;
-      case "MB" -> 1_000_000;
-      case "GB" -> 1_000_000_000;
-      case "KiB" -> 1 << 10;
-      case "MiB" -> 1 << 20;
-      case "GiB" -> 1 << 30;
-      default -> 1;
-    };
+  private static long named(String name, LongSupplier parse) {
+    try {
+      return parse.getAsLong();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(name + " " + e.getMessage(), e);
+    }
   }
 
   private static double weight(@Nullable String text, double otherwise) {

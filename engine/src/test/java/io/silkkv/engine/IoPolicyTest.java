@@ -76,6 +76,12 @@ class IoPolicyTest {
   }
 
   @Test
+  void ratesAndDurationsTakeUnits() {
+    assertThat(IoPolicy.parse("silk:budget=1.5GB/s,pace-seconds=1m,period-millis=0.02s"))
+        .isEqualTo(IoPolicy.parse("silk:budget=1500000000,pace-seconds=60,period-millis=20"));
+  }
+
+  @Test
   void whatIsWrongIsNamed() {
     refused("", "unknown I/O policy");
     refused("slik:budget=1GB", "unknown I/O policy 'slik'");
@@ -84,7 +90,7 @@ class IoPolicyTest {
     refused("fixed:fast", "'fast' is not a rate");
     refused("fixed:1", "at least 1048576");
     refused("fixed:99999999999999GB", "too large");
-    refused("silk:pace-seconds=5s", "'5s' must be a whole number");
+    refused("silk:pace-seconds=5ms", "'5ms' is not a whole number of seconds");
     refused("silk:pace-seconds=3601", "pace-seconds must be 0 to 3600");
     refused("silk:read=100MB", "only beside budget");
     refused("silk:budget=100MB,read=200MB", "budget must be 200000000 to");

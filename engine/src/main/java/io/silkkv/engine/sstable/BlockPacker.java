@@ -104,16 +104,17 @@ final class BlockPacker implements AutoCloseable {
   /** Fills {@link #packed} and returns how many bytes it holds then. */
   private int compress(ByteSink contents, byte code) {
     int size = contents.size();
-    int most = Math.toIntExact(Math.max(LZ4.maxCompressedLength(size), Zstd.compressBound(size)));
+    ZstdCompressCtx context = code == SSTableFormat.LZ4 ? null : zstd;
+    int most =
+        context != null ? Math.toIntExact(Zstd.compressBound(size)) : LZ4.maxCompressedLength(size);
     int needed = SSTableFormat.RAW_LENGTH_BYTES + most + SSTableFormat.TRAILER_BYTES;
     if (packed.length < needed) {
       packed = new byte[needed];
     }
     LittleEndian.putInt(packed, 0, size);
     int at = SSTableFormat.RAW_LENGTH_BYTES;
-    ZstdCompressCtx context = zstd;
     int count =
-        context != null && code != SSTableFormat.LZ4
+        context != null
             ? context.compressByteArray(packed, at, most, contents.array(), 0, size)
             : LZ4.compress(contents.array(), 0, size, packed, at, most);
     return at + count;

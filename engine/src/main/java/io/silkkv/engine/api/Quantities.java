@@ -1,0 +1,114 @@
+package io.silkkv.engine.api;
+
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads the sizes, rates and durations of settings. Case and spaces around a number do not matter.
+ *
+ * <pre>
+ * size     = number ["B" | prefix ["B" | "i" | "iB"]]
+ * prefix   = "K" | "M" | "G" | "T"
+ * rate     = size ["/s"]
+ * duration = number | number unit {number unit}
+ * unit     = "ns" | "us" | "ms" | "s" | "m" | "min" | "h" | "d"
+ * number   = ["+"] digits ["." digits]
+ * </pre>
+ *
+ * <p>KB, MB, GB and TB are powers of 1000. The other units are powers of 1024: {@code 2GiB}, {@code
+ * 2Gi} as in Kubernetes, {@code 2g} as in {@code -Xmx}. Each method throws an {@link
+ * IllegalArgumentException} that quotes the text and shows a form that works.
+ */
+public final class Quantities {
+  private static final String NUMBER = "\\+?(\\d{1,40}(?:\\.\\d{1,40})?)\\s*";
+  private static final Pattern PLAIN = Pattern.compile(NUMBER);
+  private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:b?|([kmgt])(i?b?))");
+  private static final Pattern RATE = Pattern.compile(SIZE.pattern() + "(?:/s)?");
+  private static final Pattern PERIOD = Pattern.compile(NUMBER + "([a-z]+)\\s*");
+
+  private static final Map<String, TimeUnit> TIME_UNITS =
+      Map.of(
+          "ns", TimeUnit.NANOSECONDS,
+          "us", TimeUnit.MICROSECONDS,
+          "ms", TimeUnit.MILLISECONDS,
+          "s", TimeUnit.SECONDS,
+          "m", TimeUnit.MINUTES,
+          "min", TimeUnit.MINUTES,
+          "h", TimeUnit.HOURS,
+          "d", TimeUnit.DAYS);
+
+  private Quantities() {}
+
+  /** A size, rounded to whole bytes. */
+  public static long bytes(String text) {
+    return size(text, SIZE, "is not a size; write for example 4096, 64MiB, 1.5GiB or 1GB");
+  }
+
+  /** A rate, rounded to whole bytes per second. */
+  public static long bytesPerSecond(String text) {
+    return size(text, RATE, "is not a rate; write for example 200MB/s or 64MiB/s");
+  }
+
+  private static long size(String text, Pattern form, String complaint) {
+    Matcher size = form.matcher(normalized(text));
+    if (!size.matches()) {
+      throw refused(text, complaint);
+    }
+    BigDecimal number = new BigDecimal(size.group(1));
+    String prefix = size.group(2);
+    if (prefix == null) {
+      return whole(text, number, 1, "bytes");
+    }
+    BigDecimal base = BigDecimal.valueOf(size.group(3).equals("b") ? 1000 : 1024);
+    BigDecimal bytes = number.multiply(base.pow("kmgt".indexOf(prefix) + 1));
+    return whole(text, bytes.setScale(0, RoundingMode.HALF_UP), 1, "bytes");
+  }
+
+  /**
+   * A duration. It is never rounded, because 0 often means "never".
+   *
+   * @param unit of the result, and of a number that has none
+   */
+  public static long duration(String text, TimeUnit unit) {
+    String units = unit.name().toLowerCase(Locale.ROOT);
+    String normalized = normalized(text);
+    if (PLAIN.matcher(normalized).matches()) {
+      return whole(text, new BigDecimal(normalized), 1, units);
+    }
+    BigDecimal nanos = BigDecimal.ZERO;
+    Matcher part = PERIOD.matcher(normalized);
+    do {
+      TimeUnit given = part.lookingAt() ? TIME_UNITS.get(part.group(2)) : null;
+      if (given == null) {
+        throw refused(text, "is not a duration; write " + units + ", or for example 10s or 1h30m");
+      }
+      nanos = nanos.add(new BigDecimal(part.group(1)).multiply(new BigDecimal(given.toNanos(1))));
+      part.region(part.end(), normalized.length());
+    } while (part.regionStart() < normalized.length());
+    return whole(text, nanos, unit.toNanos(1), units);
+  }
+
+  private static long whole(String text, BigDecimal amount, long divisor, String units) {
+    BigDecimal[] parts = amount.divideAndRemainder(BigDecimal.valueOf(divisor));
+    if (parts[1].signum() != 0) {
+      throw refused(text, "is not a whole number of " + units);
+    }
+    if (parts[0].compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0) {
+      throw refused(text, "is too large");
+    }
+    return parts[0].longValueExact();
+  }
+
+  private static String normalized(String text) {
+    return text.strip().toLowerCase(Locale.ROOT);
+  }
+
+  private static IllegalArgumentException refused(String text, String complaint) {
+    return new IllegalArgumentException("'" + text + "' " + complaint);
+  }
+}

@@ -2,22 +2,55 @@ package io.silkkv.engine.api;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Ordered edits that become visible together. Keys and values are kept as views, not copied, until
  * the engine has written them. Not thread-safe.
  */
 public final class WriteBatch {
-  /** One edit of a batch. */
+  /**
+   * One edit of a batch. Tell the kinds apart with {@link #match} or {@link #accept}, not with
+   * instanceof: then a new kind does not compile until every place handles it.
+   */
   public sealed interface Mutation {
     Slice key();
+
+    /** The result of the function for this kind. */
+    <R> R match(Function<Put, R> put, Function<Delete, R> delete, Function<DeleteRange, R> range);
+
+    /** Runs the action for this kind. */
+    void accept(Consumer<Put> put, Consumer<Delete> delete, Consumer<DeleteRange> range);
   }
 
   /** Sets a key to a value. */
-  public record Put(Slice key, Slice value) implements Mutation {}
+  public record Put(Slice key, Slice value) implements Mutation {
+    @Override
+    public <R> R match(
+        Function<Put, R> put, Function<Delete, R> delete, Function<DeleteRange, R> range) {
+      return put.apply(this);
+    }
+
+    @Override
+    public void accept(Consumer<Put> put, Consumer<Delete> delete, Consumer<DeleteRange> range) {
+      put.accept(this);
+    }
+  }
 
   /** Removes a key; no error when it is absent. */
-  public record Delete(Slice key) implements Mutation {}
+  public record Delete(Slice key) implements Mutation {
+    @Override
+    public <R> R match(
+        Function<Put, R> put, Function<Delete, R> delete, Function<DeleteRange, R> range) {
+      return delete.apply(this);
+    }
+
+    @Override
+    public void accept(Consumer<Put> put, Consumer<Delete> delete, Consumer<DeleteRange> range) {
+      delete.accept(this);
+    }
+  }
 
   /**
    * Removes all keys of {@code [start, end)}.
@@ -35,6 +68,17 @@ public final class WriteBatch {
     @Override
     public Slice key() {
       return start;
+    }
+
+    @Override
+    public <R> R match(
+        Function<Put, R> put, Function<Delete, R> delete, Function<DeleteRange, R> range) {
+      return range.apply(this);
+    }
+
+    @Override
+    public void accept(Consumer<Put> put, Consumer<Delete> delete, Consumer<DeleteRange> range) {
+      range.accept(this);
     }
   }
 
@@ -62,11 +106,7 @@ public final class WriteBatch {
   public WriteBatch add(Mutation mutation) {
     mutations.add(mutation);
     sizeBytes += mutation.key().length();
-    if (mutation instanceof Put put) {
-      sizeBytes += put.value().length();
-    } else if (mutation instanceof DeleteRange range) {
-      sizeBytes += range.end().length();
-    }
+    sizeBytes += mutation.match(Put::value, delete -> Slice.EMPTY, DeleteRange::end).length();
     return this;
   }
 

@@ -15,6 +15,14 @@ public enum ValueKind {
     return code;
   }
 
+  /** Whether the entry has no value and only hides older entries of its key. */
+  public boolean isTombstone() {
+    return switch (this) {
+      case DELETE -> true;
+      case PUT -> false;
+    };
+  }
+
   /**
    * @throws IllegalArgumentException for a code that no kind has
    */

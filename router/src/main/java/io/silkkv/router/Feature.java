@@ -1,0 +1,32 @@
+package io.silkkv.router;
+
+/**
+ * What a cluster may use only once all its nodes understand it: a kind of log entry, a stored
+ * format, a field of the shard map.
+ *
+ * <p>Each node reports the level that it supports. When all nodes of the map report more than the
+ * cluster's level, the coordinator raises that level in the map. It is never lowered, and a node
+ * below it cannot join. A node that reports nothing has level 0. Such a node would drop the field
+ * when it rewrites the map, but while it is a member there is no level to drop.
+ *
+ * <p>Ask the map before <em>proposing</em> something new, never while applying: replicas learn of a
+ * new map at different times, and must follow the log alone.
+ */
+public enum Feature {
+  /** Log entries that close a client's session, and tombstones in the session table. */
+  CLOSE_SESSION(1);
+
+  /** The highest level that this build understands. */
+  public static final int SUPPORTED_LEVEL = 1;
+
+  private final int level;
+
+  Feature(int level) {
+    this.level = level;
+  }
+
+  /** The lowest level of a cluster that may use it. */
+  public int level() {
+    return level;
+  }
+}

@@ -67,6 +67,8 @@ public final class OpsMain {
             .addSubcommand(VolumeCommand.commandLine(console))
             .addSubcommand(new ArchiveCommand(console));
     ServiceLoader.load(CommandSet.class).forEach(set -> set.addTo(commands, console));
+    commands.addSubcommand(new CompletionCommand(commands));
+    commands.addSubcommand(new HelpCommand(commands));
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     commands.setExecutionExceptionHandler(

@@ -46,6 +46,19 @@ class OpsMainTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"help,silkkv [", "help load,silkkv load [", "help kv put,silkkv kv put ["})
+  void helpShowsTheUsageOfAnyCommand(String line, String usage) {
+    assertThat(run(line.split(" "))).isZero();
+    assertThat(text(out)).startsWith("Usage: " + usage);
+  }
+
+  @Test
+  void completionKnowsCommandsAndTheirOptions() {
+    assertThat(run("completion")).isZero();
+    assertThat(text(out)).contains("complete -F _complete_silkkv", "silkkv_kv_scan", "--keys-only");
+  }
+
+  @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
@@ -76,6 +89,9 @@ class OpsMainTest {
         "engine verify /nowhere/x|/nowhere/x is not a directory",
         "engine dump-sst /nowhere/x.sst|there is no file /nowhere/x.sst",
         "node --config x|start a node through bin/silkkv",
+        "help kv putt|did you mean 'put'?",
+        "help load x|'load' has no subcommands",
+        "completion fish|Choices: bash, zsh",
         "stats|Unmatched argument",
         "statsu|Did you mean",
       })

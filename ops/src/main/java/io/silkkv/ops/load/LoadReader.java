@@ -39,6 +39,11 @@ public final class LoadReader implements Closeable {
     this.number = number;
   }
 
+  /** Reads from the beginning. */
+  public LoadReader(InputStream in, LoadFormat format) {
+    this(in, format, 0, 0);
+  }
+
   /** The next line that is not empty; null at the end. */
   public @Nullable LoadLine next() throws IOException {
     while (true) {

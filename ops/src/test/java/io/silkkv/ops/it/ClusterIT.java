@@ -39,6 +39,8 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What is acknowledged survives. One cluster of three processes with four shards for all tests. */
@@ -109,6 +111,21 @@ class ClusterIT {
 
   @Test
   @Order(1)
+  @EnabledOnOs(OS.LINUX)
+  void aNodeRunsFromTheClassArchiveAndSaysNothingOfIt() throws IOException {
+    // A JVM that refuses an archive closes it before the node starts.
+    Path maps = Path.of("/proc", String.valueOf(cluster.node("n1").pid()), "maps");
+    assertThat(Files.readString(maps))
+        .contains("classes-" + Runtime.version().feature() + ".archive");
+    assertThat(Files.readAllLines(cluster.node("n1").logFile().resolveSibling("node.out")))
+        .singleElement()
+        .asString()
+        .startsWith("ready ");
+  }
+
+  @Test
+  @Order(1)
+  @EnabledOnOs(OS.LINUX)
   void aNodeWithIdleShardsStaysSmall() throws IOException {
     for (String id : cluster.local().spec().nodeIds()) {
       Path status = Path.of("/proc", String.valueOf(cluster.node(id).pid()), "status");

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The example of compose, as the README tells it. It publishes the ports of compose.yaml. */
 @Tag("containers")
+@Tag("long")
 class ComposeIT {
   /** Apart from a cluster that the user may have. */
   private static final String PROJECT = "silkkv-readme-it";
@@ -68,7 +69,7 @@ class ComposeIT {
 
   /** Commands of the README's first console block, and what it says that they print. */
   private static List<String> consoleBlock() throws IOException {
-    String readme = Files.readString(Path.of("README.md"));
+    String readme = Files.readString(Path.of("../docs/containers.md"));
     int start = readme.indexOf("```console\n") + "```console\n".length();
     return readme.substring(start, readme.indexOf("```", start)).lines().toList();
   }

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>{@code -Dsilkkv.groups=100} for as many as the product promises; a usual build takes fewer.
  */
+@Tag("long")
 class ManyGroupsIT {
   private static final int SHARDS = Integer.getInteger("silkkv.groups", 24);
 

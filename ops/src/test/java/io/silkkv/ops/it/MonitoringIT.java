@@ -9,6 +9,7 @@ import com.google.gson.JsonParser;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.deploy.MonitoringFiles;
 import io.silkkv.ops.deploy.MonitoringFiles.Query;
+import io.silkkv.ops.local.ClusterWish;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -44,10 +45,11 @@ class MonitoringIT {
   static void start() throws Exception {
     // A policy that knows rates, and memtables so small that there are tables.
     cluster =
-        TestCluster.start(
+        TestCluster.inThisJvm(
             dir.resolve("nodes"),
-            2,
-            List.of("io.device-rate=200MB/s", "engine.memtable-bytes=1MiB"));
+            ClusterWish.exactly(3, TestPorts.inARow(30), 2),
+            "io.device-rate=200MB/s",
+            "engine.memtable-bytes=1MiB");
   }
 
   @AfterAll
@@ -116,6 +118,16 @@ class MonitoringIT {
   }
 
   @Test
+  void everyPromisedMetricAndRouteExists() throws Exception {
+    List<String> promised = Files.readAllLines(Checkout.file("ops/api/metrics.txt"));
+    eventually(() -> assertThat(metrics("n1")).containsAll(promised));
+    String node = "http://" + cluster.local().spec().httpAddress("n1");
+    for (String route : List.of("/livez", "/readyz?verbose", "/status", "/events")) {
+      eventually(() -> assertThat(get(node + route)).isNotEmpty());
+    }
+  }
+
+  @Test
   @Tag("prometheus")
   void prometheusAnswersEveryQueryAndSeesALostQuorum() throws Exception {
     int port = TestPorts.one();
@@ -143,13 +155,12 @@ class MonitoringIT {
       TestCluster.within(LIMIT)
           .untilAsserted(
               () -> assertThat(alerts(prometheus)).doesNotContain("NodeDown", "NoQuorum"));
-      cluster.node("n1").kill();
-      cluster.node("n2").kill();
+      cluster.embedded().stop("n1");
+      cluster.embedded().stop("n2");
       // Named as soon as it is seen; sent after the time that the rule waits.
       TestCluster.within(LIMIT)
           .untilAsserted(() -> assertThat(alerts(prometheus)).contains("NodeDown", "NoQuorum"));
-      cluster.restart("n1");
-      cluster.restart("n2");
+      cluster.embedded().start(List.of("n1", "n2"));
     } finally {
       process.destroyForcibly().waitFor();
     }

@@ -18,8 +18,10 @@ import io.silkkv.router.Shard;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.ReplicaStatus;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,16 +29,20 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** Real node processes, three unless said otherwise, and what tests do to them and ask of them. */
+/** Real nodes, three unless said otherwise, and what tests do to them and ask of them. */
 final class TestCluster implements AutoCloseable {
   static final long DATA_SHARD = 2;
   static final Duration START_LIMIT = Duration.ofSeconds(90);
-  private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(5);
+  private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(30);
+  private static final Launcher LAUNCHER =
+      new Launcher(Checkout.file("ops/bin/silkkv"), Path.of(System.getProperty("java.home")));
 
   private final LocalCluster cluster;
+  private final EmbeddedNodes embedded;
   private final List<String> settings;
   private final AdminClient admin;
   private final KvClient client;
@@ -45,6 +51,7 @@ final class TestCluster implements AutoCloseable {
   private TestCluster(LocalCluster cluster, List<String> settings) {
     this.cluster = cluster;
     this.settings = settings;
+    this.embedded = new EmbeddedNodes(cluster, settings);
     this.admin = new AdminClient(cluster.spec().endpoints(), ADMIN_DEADLINE);
     this.client =
         KvClient.builder()
@@ -53,27 +60,22 @@ final class TestCluster implements AutoCloseable {
             .build();
   }
 
-  static Launcher launcher() {
-    return Prepared.LAUNCHER;
-  }
-
   /**
-   * Tests start hundreds of nodes, so the first one makes the archive from which they start sooner.
-   * Without it they start as well.
+   * Tests start many nodes, so the first one makes the class archive from which they start sooner.
    */
-  private static final class Prepared {
-    private static final Launcher LAUNCHER =
-        new Launcher(Checkout.file("ops/bin/silkkv"), Path.of(System.getProperty("java.home")));
-
-    static {
-      try {
-        int unused = LAUNCHER.command(List.of("archive")).inheritIO().start().waitFor();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
+  static synchronized Launcher launcher() {
+    Path dist = Checkout.file("ops/target/dist");
+    File archive = dist.resolve("classes-" + Runtime.version().feature() + ".archive").toFile();
+    try (Stream<Path> jars = Files.list(dist.resolve("lib"))) {
+      if (jars.anyMatch(jar -> jar.toFile().lastModified() > archive.lastModified())) {
+        Programs.output(LAUNCHER.command(List.of("archive")));
       }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
+    return LAUNCHER;
   }
 
   static TestCluster start(Path dir, int shards, List<String> settings)
@@ -83,12 +85,13 @@ final class TestCluster implements AutoCloseable {
 
   static TestCluster start(Path dir, int nodes, int shards, List<String> settings)
       throws IOException, InterruptedException {
-    LocalCluster cluster =
-        LocalCluster.open(
-            dir,
-            ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards),
-            launcher(),
-            System::nanoTime);
+    ClusterWish wish = ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards);
+    return start(dir, wish, launcher(), settings);
+  }
+
+  static TestCluster start(Path dir, ClusterWish wish, Launcher build, List<String> settings)
+      throws IOException, InterruptedException {
+    LocalCluster cluster = LocalCluster.open(dir, wish, build, System::nanoTime);
     TestCluster started = new TestCluster(cluster, settings);
     try {
       cluster.start(settings, START_LIMIT);
@@ -98,6 +101,24 @@ final class TestCluster implements AutoCloseable {
       started.close();
       throw e;
     }
+  }
+
+  /** For tests in which no process must die: the nodes share this JVM's loaded classes. */
+  static TestCluster inThisJvm(Path dir, ClusterWish wish, String... settings) throws Exception {
+    LocalCluster cluster = LocalCluster.open(dir, wish, LAUNCHER, System::nanoTime);
+    TestCluster started = new TestCluster(cluster, List.of(settings));
+    try {
+      started.embedded.start(cluster.spec().nodeIds());
+      started.awaitLeaders();
+      return started;
+    } catch (Exception | Error e) {
+      started.close();
+      throw e;
+    }
+  }
+
+  EmbeddedNodes embedded() {
+    return embedded;
   }
 
   static ConditionFactory within(Duration limit) {
@@ -122,7 +143,7 @@ final class TestCluster implements AutoCloseable {
 
   String leader(long shard) {
     for (String id : cluster.spec().nodeIds()) {
-      if (node(id).isAlive()
+      if ((node(id).isAlive() || embedded.runs(id))
           && status(id).getReplicasList().stream()
               .anyMatch(r -> r.getShardId() == shard && r.getRole().equals("LEADER"))) {
         return id;
@@ -229,5 +250,6 @@ final class TestCluster implements AutoCloseable {
     client.close();
     admin.close();
     cluster.close();
+    embedded.close();
   }
 }

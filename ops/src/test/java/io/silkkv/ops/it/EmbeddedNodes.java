@@ -1,0 +1,55 @@
+package io.silkkv.ops.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.node.KvNode;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.ops.local.LocalCluster;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** The nodes of a local cluster's directory, run in this JVM. */
+final class EmbeddedNodes implements AutoCloseable {
+  private final LocalCluster cluster;
+  private final List<String> settings;
+  private final Map<String, KvNode> running = new ConcurrentHashMap<>();
+  private final Map<String, Integer> exitCodes = new ConcurrentHashMap<>();
+
+  EmbeddedNodes(LocalCluster cluster, List<String> settings) {
+    this.cluster = cluster;
+    this.settings = settings;
+  }
+
+  /** Returns when all of them are ready. */
+  void start(List<String> ids) throws Exception {
+    for (String id : ids) {
+      cluster.directory().writeNodeConfig(cluster.spec(), id, !cluster.founded());
+      Path file = cluster.directory().configFile(id);
+      NodeConfig config = NodeConfigLoader.load(file, Map.of(), settings, 640 << 20);
+      FaultHandler faults = new FaultHandler(code -> exitCodes.put(id, code));
+      running.put(id, KvNode.start(config, faults, System::nanoTime));
+    }
+    for (String id : ids) {
+      running.get(id).ready().get(TestCluster.START_LIMIT.toSeconds(), TimeUnit.SECONDS);
+    }
+  }
+
+  boolean runs(String id) {
+    return running.containsKey(id);
+  }
+
+  void stop(String id) {
+    running.remove(id).close();
+  }
+
+  @Override
+  public void close() {
+    List.copyOf(running.keySet()).forEach(this::stop);
+    assertThat(exitCodes).as("nodes that would have ended their process").isEmpty();
+  }
+}

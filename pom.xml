@@ -89,8 +89,12 @@
     <test.jvm.args/>
     <!-- Free for the command line, e.g. -Dtest.args=-Xmx4g. -->
     <test.args/>
-    <!-- Integration tests that need more than a JDK, by tag. -Dtest.excluded-groups=none runs them. -->
+    <!-- Tags of tests that need more than a JDK. -Dtest.excluded-groups=none runs them. -->
     <test.excluded-groups>browser,containers,prometheus,root</test.excluded-groups>
+    <!-- The tag of tests that take minutes; the profile "long" runs them. -->
+    <test.excluded-long>long</test.excluded-long>
+    <!-- For tests and their set-up without a limit of their own: it ends what hangs, not what is slow. -->
+    <test.timeout>10m</test.timeout>
   </properties>
 
   <dependencyManagement>
@@ -474,6 +478,21 @@
           <version>3.11.0</version>
         </plugin>
         <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-assembly-plugin</artifactId>
+          <version>3.8.0</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>exec-maven-plugin</artifactId>
+          <version>3.6.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>license-maven-plugin</artifactId>
+          <version>2.7.1</version>
+        </plugin>
+        <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.2</version>
@@ -543,6 +562,10 @@
             <!-- Many tests wait, for a disk or for an election: two classes at a time take half as long. -->
             <forkCount>2</forkCount>
             <reuseForks>true</reuseForks>
+            <excludedGroups>${test.excluded-groups},${test.excluded-long}</excludedGroups>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <includes>
               <include>**/*Test.java</include>
@@ -559,12 +582,17 @@
             <!-- Clusters of processes keep a small machine busy: with two at a time, tests wait for each other. -->
             <forkCount>1</forkCount>
             <reuseForks>true</reuseForks>
-            <excludedGroups>${test.excluded-groups}</excludedGroups>
+            <excludedGroups>${test.excluded-groups},${test.excluded-long}</excludedGroups>
+            <systemPropertyVariables>
+              <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+            </systemPropertyVariables>
             <!-- Testcontainers without images of its own, which a machine may not be able to pull. -->
             <environmentVariables>
               <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
               <TESTCONTAINERS_CHECKS_DISABLE>true</TESTCONTAINERS_CHECKS_DISABLE>
               <TESTCONTAINERS_HOST_OVERRIDE>127.0.0.1</TESTCONTAINERS_HOST_OVERRIDE>
+              <!-- Nodes of tests end before the optimizing compiler has paid for its CPU. -->
+              <SILKKV_JAVA_OPTS>-XX:TieredStopAtLevel=1</SILKKV_JAVA_OPTS>
             </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
             <includes>
@@ -721,6 +749,14 @@
   </build>
 
   <profiles>
+    <!-- -Plong: also sabotage, chaos, upgrades, and the benchmarks' own tests. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <test.excluded-long>none</test.excluded-long>
+        <test.timeout>30m</test.timeout>
+      </properties>
+    </profile>
     <!-- -Dquick: compile and test only, for the inner loop. -->
     <profile>
       <id>quick</id>

@@ -1,4 +1,4 @@
-# A SilkKV node, and every other command of the launcher. ops/README.md says how to run it.
+# A SilkKV node, and every other command of the launcher. docs/containers.md says how to run it.
 #
 #   ops/docker/build              builds the distribution here, and an image from it
 #   docker build -f ops/docker/Dockerfile .
@@ -13,7 +13,7 @@ WORKDIR /src
 COPY . .
 # ops/docker/build sends a distribution instead of the sources; then there is nothing to do.
 RUN test -d ops/target/dist/lib \
-  || mvn -B -ntp -q -Dquick -DskipTests package
+  || mvn -B -ntp -q -Dquick -Dno-release -DskipTests package
 
 FROM ${BASE_IMAGE}
 # The number is fixed, so that files in a volume have the same owner everywhere, and so that an

@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One transfer of leadership under a small load; whether its limit is kept decides nothing. */
+@Tag("long")
 class BenchAvailabilityIT {
   @TempDir private Path dir;
 

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A short run of {@code bench cluster} against SilkKV alone: that needs nothing which the build
  * does not bring along.
  */
+@Tag("long")
 class BenchClusterIT {
   @TempDir private Path dir;
 

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The benchmark of engines as a user types it, but tiny. No figure is judged: machines differ. */
+@Tag("long")
 class BenchEngineIT {
   private static final Path BLKIO = Path.of("/sys/fs/cgroup/blkio");
 

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The quick profile of the chaos suite in containers: partitions, disks, processors. */
 @Tag("containers")
+@Tag("long")
 class ChaosContainersIT {
   private static final int SECONDS_EACH = 12;
   private static final List<String> NEMESES =

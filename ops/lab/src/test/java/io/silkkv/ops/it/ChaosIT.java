@@ -20,10 +20,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The quick profile of the chaos suite: each nemesis in its turn, judged by itself. */
+@Tag("long")
 class ChaosIT {
   private static final int RATE = 150;
   static final List<String> SETTINGS =

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>{@code -Dsilkkv.chaos.seconds=N} gives each of them more time than a usual build does.
  */
 @Tag("root")
+@Tag("long")
 class ChaosMachineIT {
   private static final long DISK_BYTES = 512L << 20;
   private static final List<String> NEMESES =

@@ -16,10 +16,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** More is written than the network carries. */
+@Tag("long")
 class FullLinksIT {
   private static final int BYTES_PER_SECOND = 2_000_000;
 

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * the first finding of the judges; what they did not see shows when replicas are compared at the
  * end.
  */
+@Tag("long")
 class SabotageIT {
 
   /** Logs stay: a checkpoint would heal what a crash left in a replica, as it should. */

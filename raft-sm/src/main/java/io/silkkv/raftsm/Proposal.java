@@ -21,6 +21,7 @@ final class Proposal {
   private final Runnable whenDone;
   private final AtomicBoolean done = new AtomicBoolean();
   private volatile boolean appended;
+  private volatile boolean applying;
 
   /** A command whose caller waits. */
   static final class Waiting {
@@ -79,6 +80,15 @@ final class Proposal {
 
   boolean appended() {
     return appended;
+  }
+
+  /** The applying thread has taken the entry. */
+  void markApplying() {
+    applying = true;
+  }
+
+  boolean applying() {
+    return applying;
   }
 
   boolean isDone() {

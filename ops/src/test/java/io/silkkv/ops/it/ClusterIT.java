@@ -89,7 +89,7 @@ class ClusterIT {
   }
 
   private void load(Path path, RecordSink sink) throws Exception {
-    try (LoadReader reader = new LoadReader(Files.newInputStream(path), LoadFormat.TSV, 0, 0)) {
+    try (LoadReader reader = new LoadReader(Files.newInputStream(path), LoadFormat.TSV)) {
       new BulkLoader(
               reader,
               sink,

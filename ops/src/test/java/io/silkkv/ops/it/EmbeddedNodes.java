@@ -10,6 +10,7 @@ import io.silkkv.ops.local.LocalCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
@@ -49,7 +50,15 @@ final class EmbeddedNodes implements AutoCloseable {
 
   @Override
   public void close() {
-    List.copyOf(running.keySet()).forEach(this::stop);
+    // Together: one after the other, each would wait to hand its leaders to the rest.
+    CompletableFuture.allOf(
+            running.keySet().stream()
+                .map(
+                    id ->
+                        CompletableFuture.runAsync(
+                            () -> stop(id), task -> new Thread(task).start()))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
     assertThat(exitCodes).as("nodes that would have ended their process").isEmpty();
   }
 }

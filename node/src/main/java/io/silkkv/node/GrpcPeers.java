@@ -3,6 +3,7 @@ package io.silkkv.node;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.member.Peers;
 import io.silkkv.node.rpc.NodeChannels;
+import io.silkkv.router.Feature;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.v1.AdminGrpc;
@@ -62,7 +63,11 @@ record GrpcPeers(NodeChannels channels) implements Peers {
 
   @Override
   public CompletableFuture<Boolean> join(NodeInfo asked, NodeInfo joining) {
-    JoinClusterRequest request = JoinClusterRequest.newBuilder().setNode(joining.toProto()).build();
+    JoinClusterRequest request =
+        JoinClusterRequest.newBuilder()
+            .setNode(joining.toProto())
+            .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+            .build();
     return this.<JoinClusterResponse>ask(
             asked, SHORT_SECONDS, (admin, out) -> admin.joinCluster(request, out))
         .thenApply(Optional::isPresent);

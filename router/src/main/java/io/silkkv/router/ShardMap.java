@@ -27,6 +27,7 @@ public final class ShardMap {
   private final Shard meta;
   private final List<Shard> shards;
   private final List<NodeInfo> nodes;
+  private final int featureLevel;
   private final Map<Long, Shard> shardsById;
   private final Map<String, NodeInfo> nodesById;
 
@@ -39,6 +40,16 @@ public final class ShardMap {
    */
   public ShardMap(
       long version, UUID clusterId, Shard meta, List<Shard> shards, List<NodeInfo> nodes) {
+    this(version, clusterId, meta, shards, nodes, 0);
+  }
+
+  private ShardMap(
+      long version,
+      UUID clusterId,
+      Shard meta,
+      List<Shard> shards,
+      List<NodeInfo> nodes,
+      int featureLevel) {
     if (version < 1) {
       throw new IllegalArgumentException("a shard map's version starts at 1 but is " + version);
     }
@@ -51,6 +62,7 @@ public final class ShardMap {
     this.meta = meta;
     this.shards = List.copyOf(shards);
     this.nodes = List.copyOf(nodes);
+    this.featureLevel = featureLevel;
     this.nodesById = indexNodes(this.nodes);
     this.shardsById = indexShards(meta, this.shards);
     checkCoverage(this.shards);
@@ -111,6 +123,23 @@ public final class ShardMap {
   /** The nodes, in the order in which they were given. */
   public List<NodeInfo> nodes() {
     return nodes;
+  }
+
+  /** What all nodes understand; only grows. */
+  public int featureLevel() {
+    return featureLevel;
+  }
+
+  /** Whether all nodes understand a feature. */
+  public boolean allows(Feature feature) {
+    return featureLevel >= feature.level();
+  }
+
+  /** The next version, with a higher feature level; this map when the level is not higher. */
+  public ShardMap withFeatureLevel(int level) {
+    return level <= featureLevel
+        ? this
+        : new ShardMap(version + 1, clusterId, meta, shards, nodes, level);
   }
 
   /** The data shard of a key. */
@@ -196,7 +225,7 @@ public final class ShardMap {
     }
     merged.sort(Comparator.comparing(Shard::start, KeyOrder::compare));
     try {
-      return new ShardMap(version, clusterId, meta, merged, nodes);
+      return new ShardMap(version, clusterId, meta, merged, nodes, featureLevel);
     } catch (IllegalArgumentException partial) {
       // Expected while a split is half known; the caller fetches the whole map.
       return null;
@@ -214,7 +243,17 @@ public final class ShardMap {
   /** The next version of this map. */
   ShardMap changed(List<NodeInfo> newNodes, UnaryOperator<Shard> change) {
     return new ShardMap(
-        version + 1, clusterId, change.apply(meta), shards.stream().map(change).toList(), newNodes);
+        version + 1,
+        clusterId,
+        change.apply(meta),
+        shards.stream().map(change).toList(),
+        newNodes,
+        featureLevel);
+  }
+
+  /** The next version, with other data shards. */
+  ShardMap withShards(List<Shard> others) {
+    return new ShardMap(version + 1, clusterId, meta, others, nodes, featureLevel);
   }
 
   /** The message form. */
@@ -222,6 +261,7 @@ public final class ShardMap {
     io.silkkv.v1.ShardMap.Builder message =
         io.silkkv.v1.ShardMap.newBuilder()
             .setVersion(version)
+            .setFeatureLevel(featureLevel)
             .setClusterId(UuidBytes.of(clusterId))
             .setMeta(meta.toProto());
     for (Shard shard : shards) {
@@ -244,13 +284,15 @@ public final class ShardMap {
         UuidBytes.parse("cluster id", message.getClusterId()),
         Shard.fromProto(message.getMeta()),
         message.getShardsList().stream().map(Shard::fromProto).toList(),
-        message.getNodesList().stream().map(NodeInfo::fromProto).toList());
+        message.getNodesList().stream().map(NodeInfo::fromProto).toList(),
+        message.getFeatureLevel());
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ShardMap map
         && version == map.version
+        && featureLevel == map.featureLevel
         && clusterId.equals(map.clusterId)
         && meta.equals(map.meta)
         && shards.equals(map.shards)

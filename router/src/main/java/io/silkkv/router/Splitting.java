@@ -98,7 +98,7 @@ public final class Splitting {
               replicas(shard, voters),
               ShardMap.groupId(map.clusterId(), split.newShardId())));
     }
-    return new ShardMap(map.version() + 1, map.clusterId(), map.meta(), shards, map.nodes());
+    return map.withShards(shards);
   }
 
   private static List<ReplicaRef> replicas(Shard parent, Set<String> voters) {

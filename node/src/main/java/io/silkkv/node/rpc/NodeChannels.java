@@ -111,6 +111,9 @@ public final class NodeChannels implements AutoCloseable {
   private ManagedChannel open(String address) {
     return NettyChannelBuilder.forTarget("dns:///" + address)
         .usePlaintext()
+        .userAgent("silkkv-node")
+        // The JVM's https.proxyHost is for the web, not for traffic inside a cluster.
+        .proxyDetector(target -> null)
         .eventLoopGroup(threads.loops())
         .channelType(threads.channelType())
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)

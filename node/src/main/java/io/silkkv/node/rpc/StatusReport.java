@@ -12,6 +12,7 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.router.Feature;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -70,6 +71,7 @@ final class StatusReport {
             .setNodeId(identity.nodeId())
             .setPeerId(identity.peerId())
             .setVersion(identity.version())
+            .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
             .setReady(health.ready())
             .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)

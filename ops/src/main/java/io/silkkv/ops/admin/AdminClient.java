@@ -31,6 +31,7 @@ import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.TransferLeadershipRequest;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException when none answers
    */
   public ClusterMap map() {
-    StringBuilder failures = new StringBuilder();
+    List<String> failures = new ArrayList<>();
     for (String endpoint : endpoints) {
       try {
         GetShardMapResponse answer = shardMap(endpoint);
@@ -85,15 +86,15 @@ public final class AdminClient implements AutoCloseable {
         addLeadersOfOthers(map, endpoint, leaders);
         return new ClusterMap(map, leaders);
       } catch (StatusRuntimeException e) {
-        failures.append("\n  ").append(endpoint).append(": ").append(text(e));
+        String why = text(e);
+        failures.add(why.equals("not reachable") ? endpoint : endpoint + " (" + why + ")");
       }
     }
     throw new OpsException(
         ExitCode.UNAVAILABLE,
-        "no node answers:"
-            + failures
-            + "\nIs the cluster up? Start one here with 'silkkv up', or name another node with"
-            + " --endpoint");
+        "no node answers at "
+            + String.join(", ", failures)
+            + "; start a cluster with 'silkkv up', or name a running node with --endpoint");
   }
 
   private GetShardMapResponse shardMap(String endpoint) {
@@ -307,7 +308,12 @@ public final class AdminClient implements AutoCloseable {
     return create.apply(
         channels.computeIfAbsent(
             address,
-            target -> NettyChannelBuilder.forTarget("dns:///" + target).usePlaintext().build()));
+            target ->
+                NettyChannelBuilder.forTarget("dns:///" + target)
+                    .usePlaintext()
+                    // The JVM's https.proxyHost is for the web, not for a cluster.
+                    .proxyDetector(unused -> null)
+                    .build()));
   }
 
   /** Short words for the usual cases, because a table or a list has little room. */

@@ -1,5 +1,5 @@
 # Alerts for Prometheus; it scrapes /metrics of every node as job silkkv. Each has a paragraph of its
-# name in ops/runbooks.md.
+# name in docs/runbooks.md.
 groups:
   - name: silkkv
     rules:
@@ -9,27 +9,27 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          runbook: ops/runbooks.md#nodedown
+          runbook: docs/runbooks.md#nodedown
       - alert: NodeNotReady
         expr: silkkv_node_ready == 0
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has been up for ten minutes and is not ready"
-          runbook: ops/runbooks.md#nodenotready
+          runbook: docs/runbooks.md#nodenotready
       - alert: NoQuorum
         expr: sum by (shard) (silkkv_replica_role{role="leader"}) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
           summary: "shard {{ $labels.shard }} has no leader: it neither reads nor writes"
-          runbook: ops/runbooks.md#noquorum
+          runbook: docs/runbooks.md#noquorum
       - alert: LeaderFlapping
         expr: max by (shard) (changes(silkkv_replica_term[15m])) > 4
         labels: {severity: warning}
         annotations:
           summary: "shard {{ $labels.shard }} had {{ $value }} elections in 15 minutes"
-          runbook: ops/runbooks.md#leaderflapping
+          runbook: docs/runbooks.md#leaderflapping
       - alert: ReplicaLag
         expr: >-
           max by (shard) (silkkv_replica_committed_index) - on (shard) group_right ()
@@ -38,7 +38,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is {{ $value }} entries behind in shard {{ $labels.shard }}"
-          runbook: ops/runbooks.md#replicalag
+          runbook: docs/runbooks.md#replicalag
       - alert: DebtGrowing
         expr: >-
           sum by (instance) (silkkv_engine_debt_bytes) > 4e9
@@ -47,33 +47,33 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "compaction of {{ $labels.instance }} is {{ $value | humanize1024 }}B behind, and more by the hour"
-          runbook: ops/runbooks.md#debtgrowing
+          runbook: docs/runbooks.md#debtgrowing
       - alert: DiskWatermark
         expr: disk_free_bytes / disk_total_bytes < 0.15
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
-          runbook: ops/runbooks.md#diskwatermark
+          runbook: docs/runbooks.md#diskwatermark
       - alert: DiskFull
         expr: disk_free_bytes / disk_total_bytes < 0.05
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
-          runbook: ops/runbooks.md#diskfull
+          runbook: docs/runbooks.md#diskfull
       - alert: WritesRefused
         expr: silkkv_disk_full == 1
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has no room on its disk: its shards take deletes only"
-          runbook: ops/runbooks.md#writesrefused
+          runbook: docs/runbooks.md#writesrefused
       - alert: DiskSlow
         expr: silkkv_disk_slow == 1
         for: 1m
         labels: {severity: warning}
         annotations:
           summary: "the disk of {{ $labels.instance }} is too slow for leaders"
-          runbook: ops/runbooks.md#diskslow
+          runbook: docs/runbooks.md#diskslow
       - alert: FsyncSlow
         expr: >-
           sum by (instance) (rate(silkkv_raft_log_sync_seconds_sum[5m]))
@@ -82,7 +82,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} takes {{ $value | humanizeDuration }} to sync its log"
-          runbook: ops/runbooks.md#fsyncslow
+          runbook: docs/runbooks.md#fsyncslow
       - alert: SlowCalls
         expr: >-
           histogram_quantile(0.99, sum by (le, instance, class)
@@ -91,37 +91,37 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "p99 of {{ $labels.class }} at {{ $labels.instance }} is {{ $value | humanizeDuration }}"
-          runbook: ops/runbooks.md#slowcalls
+          runbook: docs/runbooks.md#slowcalls
       - alert: Overloaded
         expr: sum by (instance) (rate(silkkv_calls_failed_total{reason="overloaded"}[5m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} calls per second"
-          runbook: ops/runbooks.md#overloaded
+          runbook: docs/runbooks.md#overloaded
       - alert: DamagedReplica
         expr: silkkv_replica_damaged == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} has a file of shard {{ $labels.shard }} that cannot be read"
-          runbook: ops/runbooks.md#damagedreplica
+          runbook: docs/runbooks.md#damagedreplica
       - alert: RepairedReplica
         expr: increase(silkkv_replica_repairs_total[1h]) > 0
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} replaced damaged files of shard {{ $labels.shard }}"
-          runbook: ops/runbooks.md#repairedreplica
+          runbook: docs/runbooks.md#repairedreplica
       - alert: Restarts
         expr: changes(process_start_time_seconds{job="silkkv"}[30m]) > 2
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} started {{ $value }} times in half an hour"
-          runbook: ops/runbooks.md#restarts
+          runbook: docs/runbooks.md#restarts
       - alert: LongPauses
         expr: max by (instance) (jvm_gc_pause_seconds_max{job="silkkv"}) > 0.5
         for: 2m
         labels: {severity: warning}
         annotations:
           summary: "the collector of {{ $labels.instance }} stopped it for {{ $value | humanizeDuration }}"
-          runbook: ops/runbooks.md#longpauses
+          runbook: docs/runbooks.md#longpauses

@@ -10,14 +10,14 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The example in README.md, compiled and run: its lines between the two marks are the README's. */
+/** Compiles and runs the example of docs/java-client.md, which stands between the two marks. */
 @Timeout(60)
 class ReadmeExampleTest {
   @Test
   void theExampleWorksAsPrinted() throws IOException {
     try (FakeCluster cluster = new FakeCluster(3, "m")) {
       String endpoint = cluster.node("n1").address();
-      // README begin
+      // example begin
       try (KvClient client = KvClient.builder().endpoint(endpoint).build()) {
         client.put("user:1", "Ada");
         KvEntry user = client.get("user:1").orElseThrow();
@@ -43,15 +43,15 @@ class ReadmeExampleTest {
       } catch (KvException failure) {
         System.err.println(failure.reason() + ", applied perhaps: " + failure.maybeApplied());
       }
-      // README end
+      // example end
     }
     Path here = Path.of("src/test/java/io/silkkv/client/ReadmeExampleTest.java");
     String source = Files.readString(here);
     String example =
         source.substring(
-            source.indexOf("// README begin\n") + "// README begin\n".length(),
-            source.indexOf("      // README end"));
-    assertThat(Files.readString(Path.of("README.md")))
+            source.indexOf("// example begin\n") + "// example begin\n".length(),
+            source.indexOf("      // example end"));
+    assertThat(Files.readString(Path.of("../docs/java-client.md")))
         .contains("```java\n" + example.stripTrailing().stripIndent() + "\n```");
   }
 }

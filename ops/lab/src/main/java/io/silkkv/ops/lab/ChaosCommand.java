@@ -39,7 +39,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "chaos",
     description =
-        "Faults against a cluster of its own, under load, with checkers. See ops/chaos.md.",
+        "Faults against a cluster of its own, under load, with checkers. See docs/testing.md.",
     mixinStandardHelpOptions = true)
 final class ChaosCommand implements Callable<Integer> {
   private static final int FIRST_PORT = 23_800;
@@ -178,7 +178,7 @@ final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A node setting, see node/README.md; may be repeated.")
+      description = "A node setting, see docs/configuration.md; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
   @Option(names = "--list", description = "Lists the nemeses and ends.")

@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * while the load goes on: it has to fetch a checkpoint. For one thread.
  */
 final class ReturnStep {
-  /** The time that is promised: ops/README.md. */
+  /** The time that is promised: docs/benchmarks.md. */
   private static final double RETURN_LIMIT_SECONDS = 30;
 
   private static final double P99_RATIO_LIMIT = 2;

@@ -105,8 +105,8 @@ final class SilkSystem implements ClusterSystem {
     facts.put(
         "settings",
         settings.isEmpty()
-            ? "defaults (node/README.md)"
-            : "defaults (node/README.md) but " + String.join("; ", settings));
+            ? "defaults (docs/configuration.md)"
+            : "defaults (docs/configuration.md) but " + String.join("; ", settings));
     facts.put("log_fsync", "true");
     return facts;
   }

@@ -52,7 +52,7 @@ public final class SilkVariants {
             ExitCode.BAD_INPUT,
             "--variant is '"
                 + text
-                + "', but must be NAME:key=value with a setting of node/README.md, e.g."
+                + "', but must be NAME:key=value with a setting of docs/configuration.md, e.g."
                 + " deep:raft.pipeline-entries=8; --systems then takes silkkv-deep");
       }
       List<String> settings =

@@ -1,0 +1,160 @@
+package io.silkkv.ops.docs;
+
+import io.silkkv.node.config.Setting;
+import io.silkkv.ops.OpsMain;
+import io.silkkv.ops.base.Console;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.MissingParameterException;
+import picocli.CommandLine.ParameterException;
+
+/** Finds what the pages of a source tree name, but the product does not have. */
+final class DocsCheck {
+  private static final Pattern SOURCE =
+      Pattern.compile(".*\\.(java|proto|xml|yaml|yml|json|html|service)|Dockerfile|silkkv|run");
+  private static final Pattern PAGE_NAME =
+      Pattern.compile("(?<![\\w./-])[\\w./-]*\\w\\.md\\b(#[\\w-]+)?");
+  private static final Pattern TEST_NAME =
+      Pattern.compile("\\b([A-Z]\\w*[a-z](?:Test|IT))\\b(?:[.#](\\w+))?");
+  private static final Pattern SETTING =
+      Pattern.compile("(?:--set[ =]['\"]?|--variant[ =]['\"]?\\w+:)(?!key=)([\\w.-]+)=");
+
+  private final Path root;
+  private final List<Path> files = new ArrayList<>();
+  private final List<String> problems = new ArrayList<>();
+  private final Set<String> settings =
+      Arrays.stream(Setting.values()).map(Setting::key).collect(Collectors.toSet());
+  private final CommandLine commands;
+
+  private DocsCheck(Path root) {
+    this.root = root;
+    PrintStream none =
+        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    commands = OpsMain.commandLine(new Console(none, none, false, () -> 0, Map.of()));
+  }
+
+  /** One line for each problem, beginning with its file. */
+  static List<String> problems(Path root) throws IOException {
+    DocsCheck check = new DocsCheck(root);
+    check.collect(root);
+    for (Path file : check.files) {
+      String name = file.getFileName().toString();
+      if (name.endsWith(".md")) {
+        check.page(Page.read(file));
+      } else if (SOURCE.matcher(name).matches()) {
+        check.source(file);
+      }
+    }
+    return check.problems;
+  }
+
+  private void collect(Path directory) throws IOException {
+    try (Stream<Path> children = Files.list(directory)) {
+      for (Path child : children.sorted().toList()) {
+        if (Files.isRegularFile(child)) {
+          files.add(child);
+        } else if (Files.isDirectory(child)
+            && !child.getFileName().toString().matches("target|\\.(?!ci$|config$).*")) {
+          collect(child);
+        }
+      }
+    }
+  }
+
+  private void page(Page page) throws IOException {
+    Path file = page.file();
+    for (String link : page.relativeLinks()) {
+      link(file, file.getParent(), link);
+    }
+    for (String line : page.shellLines()) {
+      commands(file, line, /* complete= */ true);
+      names(file, line);
+    }
+    for (String span : page.codeSpans()) {
+      commands(file, span, /* complete= */ false);
+      names(file, span);
+    }
+  }
+
+  /** Sources name pages from the root. A test that reads a missing page fails by itself. */
+  private void source(Path file) throws IOException {
+    if (!root.relativize(file).toString().contains("src/test/")) {
+      String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+      for (MatchResult name : find(PAGE_NAME, text)) {
+        link(file, root, name.group().replaceFirst("^.*/(?=docs/)|^[./]+", ""));
+      }
+    }
+  }
+
+  private void link(Path file, Path base, String link) throws IOException {
+    String[] parts = link.split("#", 2);
+    Path target = parts[0].isEmpty() ? file : base.resolve(parts[0]);
+    if (!Files.exists(target)) {
+      report(file, "no file " + link);
+    } else if (parts.length == 2 && !Page.read(target).anchors().contains(parts[1])) {
+      report(file, "no heading " + link);
+    }
+  }
+
+  /** Parses and never executes. A sentence may name a command without its arguments. */
+  private void commands(Path file, String line, boolean complete) {
+    for (List<String> arguments : ShellLine.launcherCalls(line)) {
+      try {
+        commands.parseArgs(arguments.toArray(String[]::new));
+      } catch (ParameterException refused) {
+        boolean onlyShort =
+            refused instanceof MissingParameterException
+                && refused.getCommandLine().getUnmatchedArguments().isEmpty();
+        if (complete || !onlyShort) {
+          report(file, "silkkv " + String.join(" ", arguments) + ": " + refused.getMessage());
+        }
+      }
+    }
+  }
+
+  private void names(Path file, String code) throws IOException {
+    for (MatchResult setting : find(SETTING, code)) {
+      if (!settings.contains(setting.group(1))) {
+        report(file, "no setting " + setting.group(1));
+      }
+    }
+    for (MatchResult test : find(TEST_NAME, code)) {
+      if (!exists(test)) {
+        report(file, "no test " + test.group());
+      }
+    }
+  }
+
+  private boolean exists(MatchResult test) throws IOException {
+    String method = test.group(2);
+    for (Path file : files) {
+      if (file.endsWith(test.group(1) + ".java")
+          && (method == null || Files.readString(file).contains("void " + method + "("))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static List<MatchResult> find(Pattern pattern, String text) {
+    return pattern.matcher(text).results().toList();
+  }
+
+  private void report(Path file, String problem) {
+    problems.add(root.relativize(file) + ": " + problem);
+  }
+}

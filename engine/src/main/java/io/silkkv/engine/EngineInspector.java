@@ -5,7 +5,6 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.io.FileSystem;
@@ -210,7 +209,7 @@ public final class EngineInspector {
       long written = 0;
       for (entries.seekToFirst(); entries.valid() && written < limit; entries.next()) {
         String value =
-            entries.kind() == ValueKind.DELETE ? "" : " " + entries.value().length() + " bytes";
+            entries.kind().isTombstone() ? "" : " " + entries.value().length() + " bytes";
         lines.accept(
             text(entries.key()) + " @" + entries.sequence() + " " + entries.kind() + value);
         written++;

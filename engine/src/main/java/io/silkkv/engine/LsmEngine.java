@@ -46,6 +46,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -246,14 +247,11 @@ public final class LsmEngine implements StorageEngine {
     try {
       long sequence = position.sequence() - batch.count();
       for (WriteBatch.Mutation mutation : batch.mutations()) {
-        sequence++;
-        if (mutation instanceof WriteBatch.Put put) {
-          active.add(ValueKind.PUT, put.key(), sequence, put.value());
-        } else if (mutation instanceof WriteBatch.DeleteRange range) {
-          active.addRange(range.start(), range.end(), sequence);
-        } else {
-          active.add(ValueKind.DELETE, mutation.key(), sequence, Slice.EMPTY);
-        }
+        long at = ++sequence;
+        mutation.accept(
+            put -> active.add(ValueKind.PUT, put.key(), at, put.value()),
+            delete -> active.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
+            range -> active.addRange(range.start(), range.end(), at));
       }
     } catch (RuntimeException | Error e) {
       // Half of the batch may be in the memtable: it must never become visible or durable.
@@ -344,8 +342,8 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
-  public List<@Nullable VersionedValue> getAll(List<Slice> keys) {
-    return state.getAll(keys);
+  public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
+    return state.getAll(keys, loaded);
   }
 
   @Override

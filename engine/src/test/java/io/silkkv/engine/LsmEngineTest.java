@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LsmEngineTest {
@@ -293,6 +294,34 @@ class LsmEngineTest {
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(1000));
       fixture.resources.heartbeat().beat();
       assertThat(fixture.told.flushesWanted).as("nothing was written").isEqualTo(1);
+    }
+  }
+
+  @Test
+  void getAllTellsEachLengthAndStopsWhenTheCallerThrows() {
+    try (EngineFixture fixture = new EngineFixture(new MemFileSystem(), EngineFixture.TINY)) {
+      for (String key : List.of("a", "aa", "aaa")) {
+        fixture.put(key, key);
+        fixture.rotate("").join();
+      }
+      fixture.put("m", "memory");
+      fixture.delete("aa");
+      List<Slice> keys = Stream.of("m", "a", "aa", "aaa", "a", "x").map(Slice::utf8).toList();
+      List<Integer> lengths = new ArrayList<>();
+
+      assertThat(fixture.engine.getAll(keys, lengths::add)).hasSize(6);
+      assertThat(lengths).containsExactlyInAnyOrder(6, 1, 3, 1);
+
+      RuntimeException tooMuch = new IllegalArgumentException();
+      assertThatThrownBy(
+              () ->
+                  fixture.engine.getAll(
+                      keys.subList(1, 5),
+                      length -> {
+                        throw tooMuch;
+                      }))
+          .isSameAs(tooMuch);
+      assertThat(fixture.resources.cacheBlocksInUse()).isZero();
     }
   }
 }

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,10 +65,24 @@ public interface StorageEngine extends AutoCloseable {
    * what is absent. May read files, each block once.
    */
   default List<@Nullable VersionedValue> getAll(List<Slice> keys) {
+    return getAll(keys, length -> {});
+  }
+
+  /**
+   * {@link #getAll(List)} for a caller that bounds its memory.
+   *
+   * @param loaded told the length of each value before the next is read, in any order. What it
+   *     throws ends the call and reaches the caller
+   */
+  default List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
     try (ReadView view = view()) {
       List<@Nullable VersionedValue> values = new ArrayList<>(keys.size());
       for (Slice key : keys) {
-        values.add(view.get(key));
+        VersionedValue found = view.get(key);
+        if (found != null) {
+          loaded.accept(found.value().length());
+        }
+        values.add(found);
       }
       return values;
     }

@@ -157,8 +157,13 @@ final class RangeMerge {
 
   /** A range deletion that stays would delete it when it has no sequence any more. */
   private boolean isZeroed(MergingIterator all, long sequence) {
+    boolean standsAlone =
+        switch (all.kind()) {
+          case PUT -> true;
+          case DELETE -> false;
+        };
     return zeroes
-        && all.kind() == ValueKind.PUT
+        && standsAlone
         && live.noneBelow(sequence)
         && (ranges.isEmpty() || ranges.newestOf(all.key(), Long.MAX_VALUE) == 0);
   }
@@ -266,7 +271,7 @@ final class RangeMerge {
   private boolean isDeadDeletion(MergingIterator all) {
     // A merge within level 0 leaves older tables beside its result.
     return compaction.outputLevel() > 0
-        && all.kind() == ValueKind.DELETE
+        && all.kind().isTombstone()
         && live.noneBelow(all.sequence())
         && !compaction.shape().mayHoldDeeper(compaction.outputLevel(), all.key());
   }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,11 +89,11 @@ public final class PublishedState {
     }
   }
 
-  /** The newest values of several keys. */
-  public List<@Nullable VersionedValue> getAll(List<Slice> keys) {
+  /** The newest values of several keys; {@code loaded} is told the length of each. */
+  public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
     Moment now = now();
     try {
-      return now.state.getAll(keys, now.sequence, IoClass.CLIENT_READ);
+      return now.state.getAll(keys, now.sequence, IoClass.CLIENT_READ, loaded);
     } finally {
       now.state.release();
     }

@@ -3,7 +3,6 @@ package io.silkkv.engine.read;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
-import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
@@ -17,6 +16,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,7 +70,8 @@ final class ReadState {
   }
 
   /** {@link #get} of several keys, in their order. Blocks that they share are read once. */
-  List<@Nullable VersionedValue> getAll(List<Slice> keys, long sequence, IoClass why) {
+  List<@Nullable VersionedValue> getAll(
+      List<Slice> keys, long sequence, IoClass why, IntConsumer loaded) {
     List<Integer> order = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
       order.add(i);
@@ -80,8 +81,9 @@ final class ReadState {
     @Nullable Found[] found = new Found[keys.size()];
     for (int i = 0; i < found.length; i++) {
       found[i] = inMemtables(sorted.get(i), sequence);
+      Found.report(found[i], loaded);
     }
-    version.getAll(sorted, found, sequence, why, sources);
+    version.getAll(sorted, found, sequence, why, sources, loaded);
     @Nullable VersionedValue[] values = new VersionedValue[keys.size()];
     for (int i = 0; i < found.length; i++) {
       values[order.get(i)] = value(found[i]);
@@ -101,9 +103,13 @@ final class ReadState {
   }
 
   private @Nullable VersionedValue value(@Nullable Found found) {
-    return found == null || found.kind() == ValueKind.DELETE
-        ? null
-        : new VersionedValue(found.value(), keyVersions ? found.sequence() : 0);
+    if (found == null) {
+      return null;
+    }
+    return switch (found.kind()) {
+      case PUT -> new VersionedValue(found.value(), keyVersions ? found.sequence() : 0);
+      case DELETE -> null;
+    };
   }
 
   /** What memtables and cached blocks say. */

@@ -2,7 +2,6 @@ package io.silkkv.engine.read;
 
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import java.util.List;
@@ -259,9 +258,13 @@ final class UserCursor implements Cursor {
 
   /** Whether the entry at hand, which is visible, is a value that nothing has deleted. */
   private boolean isLive(Slice at) {
-    if (entries.kind() == ValueKind.DELETE) {
-      return false;
-    }
+    return switch (entries.kind()) {
+      case PUT -> survivesRanges(at);
+      case DELETE -> false;
+    };
+  }
+
+  private boolean survivesRanges(Slice at) {
     for (RangeDeletions each : ranges) {
       if (each.newestOf(at, sequence) > entries.sequence()) {
         return false;

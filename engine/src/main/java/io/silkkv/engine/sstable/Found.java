@@ -2,6 +2,8 @@ package io.silkkv.engine.sstable;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
+import java.util.function.IntConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a table says about a key: the newest entry that the reader may see.
@@ -13,6 +15,13 @@ import io.silkkv.engine.base.ValueKind;
 public record Found(ValueKind kind, long sequence, Slice value) {
   /** Stands for "only a file can tell". */
   public static final Found UNKNOWN = new Found(ValueKind.DELETE, -1, Slice.EMPTY);
+
+  /** Tells the length of a value that was found; nothing for a tombstone or null. */
+  public static void report(@Nullable Found found, IntConsumer length) {
+    if (found != null && !found.kind.isTombstone()) {
+      length.accept(found.value.length());
+    }
+  }
 
   /** Whether this is {@link #UNKNOWN}; no entry has a negative sequence. */
   public boolean isUnknown() {

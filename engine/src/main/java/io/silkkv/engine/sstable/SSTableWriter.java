@@ -183,7 +183,7 @@ public final class SSTableWriter {
               + " bytes is larger than "
               + SSTableFormat.MAX_ENTRY_BYTES);
     }
-    if (kind == ValueKind.DELETE && !value.isEmpty()) {
+    if (kind.isTombstone() && !value.isEmpty()) {
       throw new IllegalArgumentException("deletion of " + key + " has a value");
     }
   }
@@ -228,7 +228,7 @@ public final class SSTableWriter {
       smallest = key.copy();
     }
     entries++;
-    deletions += kind == ValueKind.DELETE ? 1 : 0;
+    deletions += kind.isTombstone() ? 1 : 0;
     rawKeyBytes += key.length();
     rawValueBytes += value.length();
     smallestSequence = Math.min(smallestSequence, sequence);

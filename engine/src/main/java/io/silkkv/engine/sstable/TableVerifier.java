@@ -2,7 +2,6 @@ package io.silkkv.engine.sstable;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -128,7 +127,7 @@ final class TableVerifier {
     lastKey = key.copy();
     lastSequence = data.sequence();
     entries++;
-    deletions += data.kind() == ValueKind.DELETE ? 1 : 0;
+    deletions += data.kind().isTombstone() ? 1 : 0;
     rawKeyBytes += key.length();
     rawValueBytes += data.value().length();
     smallestSequence = Math.min(smallestSequence, lastSequence);

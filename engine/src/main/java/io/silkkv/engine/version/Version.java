@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -148,9 +149,15 @@ public final class Version {
    * @param keys ascending
    * @param found what is known; null elements are looked up, and set when there is something
    * @param sources told where each of them was
+   * @param loaded told the length of each value before the next is read
    */
   public void getAll(
-      List<Slice> keys, @Nullable Found[] found, long sequence, IoClass why, ReadSources sources) {
+      List<Slice> keys,
+      @Nullable Found[] found,
+      long sequence,
+      IoClass why,
+      ReadSources sources,
+      IntConsumer loaded) {
     boolean[] known = new boolean[found.length];
     for (int i = 0; i < found.length; i++) {
       known[i] = found[i] != null;
@@ -160,6 +167,7 @@ public final class Version {
         for (int i = 0; i < found.length; i++) {
           if (found[i] == null && file.metadata().covers(keys.get(i))) {
             found[i] = file.orDeleted(lookup.find(keys.get(i), sequence), keys.get(i), sequence);
+            Found.report(found[i], loaded);
           }
         }
       }
@@ -169,7 +177,7 @@ public final class Version {
       int next = 0;
       while (next < found.length) {
         TableFile file = found[next] == null ? covering(level, keys.get(next)) : null;
-        next = file == null ? next + 1 : getAll(file, keys, found, next, sequence, why);
+        next = file == null ? next + 1 : getAll(file, keys, found, next, sequence, why, loaded);
       }
       countNew(found, known, level, sources);
     }
@@ -198,12 +206,14 @@ public final class Version {
       @Nullable Found[] found,
       int first,
       long sequence,
-      IoClass why) {
+      IoClass why,
+      IntConsumer loaded) {
     try (TableLookup lookup = file.reader().lookup(why)) {
       int at = first;
       for (; at < found.length && file.metadata().covers(keys.get(at)); at++) {
         if (found[at] == null) {
           found[at] = file.orDeleted(lookup.find(keys.get(at), sequence), keys.get(at), sequence);
+          Found.report(found[at], loaded);
         }
       }
       return at;

@@ -11,12 +11,15 @@
     <property name="checks" value="JavadocPackage|MissingJavadocType"/>
   </module>
   <module name="JavadocPackage"/>
+  <module name="SuppressWarningsFilter"/>
   <module name="TreeWalker">
+    <module name="SuppressWarningsHolder"/>
     <module name="MethodLength">
       <property name="max" value="70"/>
     </module>
     <module name="ParameterNumber">
       <property name="max" value="7"/>
+      <property name="ignoreOverriddenMethods" value="true"/>
     </module>
     <module name="MissingJavadocType"/>
   </module>

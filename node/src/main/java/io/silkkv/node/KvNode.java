@@ -16,6 +16,7 @@ import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.member.Coordinator;
 import io.silkkv.node.member.GroupChanger;
@@ -104,7 +105,9 @@ public final class KvNode implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       // Also what the Raft library throws: a process that does not start must end.
       throw new StartException(
-          FaultHandler.EXIT_CODE, "cannot start in " + config.node().dataDir() + ": " + e, e);
+          FaultHandler.EXIT_CODE,
+          "cannot start in " + config.get(Setting.NODE_DATA_DIR) + ": " + e,
+          e);
     } finally {
       if (!started) {
         closers.close();
@@ -121,14 +124,17 @@ public final class KvNode implements AutoCloseable {
     IoCounters io = new IoCounters();
     LocalFileSystem files =
         new LocalFileSystem(
-            io, new DirectIo(config.engine().directIo(), config.engine().directIoBufferBytes()));
+            io,
+            new DirectIo(
+                config.get(Setting.ENGINE_DIRECT_IO),
+                config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES)));
     directory =
         closers.add(
             "data directory",
             DataDirectory.open(
                 files,
-                config.node().dataDir(),
-                new DataDirectory.Owner(config.cluster().id(), self.id()),
+                config.get(Setting.NODE_DATA_DIR),
+                new DataDirectory.Owner(config.get(Setting.CLUSTER_ID), self.id()),
                 Options.claim(config)));
     String peerId = directory.identity().peerId();
     ShardMapHolder maps = loadMap();
@@ -138,7 +144,7 @@ public final class KvNode implements AutoCloseable {
     NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, nanoTime));
     EventLog events = new EventLog(InstantSource.system());
     NodeListener listener = new NodeListener(faults, events);
-    EngineSettings engine = new EngineSettings(Options.engine(config));
+    EngineSettings engine = new EngineSettings(config.engineOptions());
     DiskWatch disk = watch(files, faults, nanoTime);
     server =
         closers.add("Raft server", startRaft(engine, channels, listener, disk::room, nanoTime));
@@ -174,7 +180,7 @@ public final class KvNode implements AutoCloseable {
                 state,
                 nanoTime));
     NodeMetrics metrics = metrics(io, replicas, resources);
-    Meters.add(metrics, state, config.node().dataDir());
+    Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
     listen(threads, state, metrics, events);
     handover = new Handover(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
@@ -184,7 +190,7 @@ public final class KvNode implements AutoCloseable {
   }
 
   private void warnOfOpenPorts() {
-    if (config.node().allowNonLoopback()) {
+    if (config.get(Setting.NODE_ALLOW_NON_LOOPBACK)) {
       LOG.warn(
           "node.allow-non-loopback is on: connections are neither encrypted nor authenticated");
     }
@@ -195,9 +201,9 @@ public final class KvNode implements AutoCloseable {
         files,
         io,
         new EngineResources.Options(
-            config.engine().memtableBudgetBytes(),
-            config.engine().blockCacheBytes(),
-            config.engine().ioPolicy()),
+            config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES),
+            config.get(Setting.ENGINE_BLOCK_CACHE_BYTES),
+            config.ioPolicy()),
         nanoTime,
         nanoTime.getAsLong());
   }
@@ -209,8 +215,8 @@ public final class KvNode implements AutoCloseable {
         self.address(),
         self.raft(),
         self.http(),
-        config.node().dataDir(),
-        config.engine().ioPolicy());
+        config.get(Setting.NODE_DATA_DIR),
+        config.ioPolicy());
   }
 
   private NodeMetrics metrics(IoCounters io, ReplicaDirectory replicas, EngineResources resources) {
@@ -228,9 +234,9 @@ public final class KvNode implements AutoCloseable {
     DiskWatch watch =
         new DiskWatch(
             files,
-            config.node().dataDir(),
-            config.node().diskReserveBytes(),
-            config.node().diskSlowMillis(),
+            config.get(Setting.NODE_DATA_DIR),
+            config.get(Setting.NODE_DISK_RESERVE_BYTES),
+            config.get(Setting.NODE_DISK_SLOW_MILLIS),
             faults,
             nanoTime);
     closers.add("disk watch", watch).start();
@@ -242,7 +248,7 @@ public final class KvNode implements AutoCloseable {
     VolumeProbe probe =
         new VolumeProbe(files, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
     new Volume(directory, probe, InstantSource.system())
-        .calibrate(config.engine().ioPolicy(), config.engine().ioProbeMillis(), resources);
+        .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), resources);
   }
 
   /** From here on the node can be reached. */
@@ -417,7 +423,7 @@ public final class KvNode implements AutoCloseable {
     members.close();
     services.beginShutdown();
     resources.freeFlushes();
-    handover.run(config.node().shutdownMillis());
+    handover.run(config.get(Setting.NODE_SHUTDOWN_MILLIS));
     // Before the connections: whoever still waits is told why.
     services.close();
     closers.close();

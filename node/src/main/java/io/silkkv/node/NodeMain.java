@@ -1,12 +1,12 @@
 package io.silkkv.node;
 
-import com.sun.management.HotSpotDiagnosticMXBean;
+import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.router.SuppressForbidden;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class NodeMain {
       Arguments arguments = parse(args);
       NodeConfig config =
           NodeConfigLoader.load(
-              arguments.config(), System.getenv(), arguments.overrides(), directMemoryBytes());
+              arguments.config(), System.getenv(), arguments.overrides(), Capacity.ofThisProcess());
       FaultHandler faults = new FaultHandler(Runtime.getRuntime()::halt);
       KvNode node = KvNode.start(config, faults, System::nanoTime);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, config), "silkkv-stop"));
@@ -72,16 +72,6 @@ public final class NodeMain {
     return new Arguments(config, overrides);
   }
 
-  /** Off-heap memory that this process may use; by default the JVM allows as much as heap. */
-  private static long directMemoryBytes() {
-    long given =
-        Long.parseLong(
-            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
-                .getVMOption("MaxDirectMemorySize")
-                .getValue());
-    return given > 0 ? given : Runtime.getRuntime().maxMemory();
-  }
-
   private static String readyLine(NodeConfig config) {
     NodeConfig.Member self = config.self();
     return "ready node="
@@ -99,7 +89,7 @@ public final class NodeMain {
     // The handover keeps its own limit; closing gets as long again.
     StopLimit.watch(
         Thread.currentThread(),
-        2L * config.node().shutdownMillis(),
+        2L * config.get(Setting.NODE_SHUTDOWN_MILLIS),
         code -> Runtime.getRuntime().halt(code));
     node.close();
     Runtime.getRuntime().halt(0);

@@ -1,11 +1,12 @@
 package io.silkkv.node;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.rpc.RequestPathOptions;
 import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.view.ViewOptions;
 import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.ReplicaOptions;
@@ -25,13 +26,12 @@ final class Options {
 
   /** The map of the cluster that the configuration describes. */
   static ShardMap initialMap(NodeConfig config) {
-    NodeConfig.Cluster cluster = config.cluster();
     List<ByteString> splits =
-        cluster.splitAt().isEmpty()
-            ? SplitPoints.evenly(cluster.shards())
-            : SplitPoints.parse(cluster.splitAt());
+        config.get(Setting.CLUSTER_SPLIT_AT).isEmpty()
+            ? SplitPoints.evenly(config.get(Setting.CLUSTER_SHARDS))
+            : SplitPoints.parse(config.get(Setting.CLUSTER_SPLIT_AT));
     List<NodeInfo> nodes =
-        cluster.nodes().stream()
+        config.get(Setting.CLUSTER_NODES).stream()
             .map(
                 member ->
                     new NodeInfo(
@@ -40,31 +40,15 @@ final class Options {
                         member.raft().toString(),
                         member.http().toString()))
             .toList();
-    return ShardMap.initial(cluster.id(), nodes, splits);
-  }
-
-  /** Options that the engines start with. */
-  static EngineOptions engine(NodeConfig config) {
-    NodeConfig.Engine engine = config.engine();
-    return EngineSettings.with(
-        EngineOptions.DEFAULTS.toBuilder()
-            .memtableBytes(engine.memtableBytes())
-            .compression(engine.compression())
-            .dictionaryBytes(engine.dictionaryBytes())
-            .bloomBitsPerKey(engine.bloomBitsPerKey())
-            .bloomBitsPerKeyLast(engine.bloomBitsPerKeyLast())
-            .prefixes(engine.keyPrefix())
-            .keyVersions(engine.keyVersions())
-            .build(),
-        engine.options());
+    return ShardMap.initial(config.get(Setting.CLUSTER_ID), nodes, splits);
   }
 
   /** Whether an empty data directory may be used, and as whose. */
   static DataDirectory.Claim claim(NodeConfig config) {
-    if (config.cluster().bootstrap()) {
+    if (config.get(Setting.CLUSTER_BOOTSTRAP)) {
       return DataDirectory.Claim.FOUND;
     }
-    return config.cluster().join() ? DataDirectory.Claim.JOIN : DataDirectory.Claim.REFUSE;
+    return config.get(Setting.CLUSTER_JOIN) ? DataDirectory.Claim.JOIN : DataDirectory.Claim.REFUSE;
   }
 
   /** A node as the shard map should know it. */
@@ -79,11 +63,29 @@ final class Options {
   }
 
   static RequestPathOptions rpc(NodeConfig config) {
-    NodeConfig.Limits limits = config.limits();
     return RequestPathOptions.of(
-        new Limits(limits.keyBytes(), limits.valueBytes(), limits.batchBytes()),
-        config.requests(),
-        config.views());
+        new Limits(
+            config.get(Setting.LIMITS_KEY_BYTES),
+            config.get(Setting.LIMITS_VALUE_BYTES),
+            config.get(Setting.LIMITS_BATCH_BYTES)),
+        requests(config),
+        new ViewOptions(
+            Duration.ofMillis(config.get(Setting.VIEWS_LEASE_MILLIS)),
+            config.get(Setting.VIEWS_MAX),
+            config.get(Setting.VIEWS_HELD_BYTES)));
+  }
+
+  private static RequestOptions requests(NodeConfig config) {
+    return new RequestOptions(
+        config.get(Setting.REQUESTS_SEPARATION),
+        config.get(Setting.REQUESTS_LONG_BYTES),
+        config.get(Setting.REQUESTS_LONG_WRITE_WORKERS),
+        config.get(Setting.REQUESTS_LONG_READ_WORKERS),
+        config.get(Setting.REQUESTS_DISK_READ_WORKERS),
+        config.get(Setting.REQUESTS_QUEUE_REQUESTS),
+        config.get(Setting.REQUESTS_QUEUE_BYTES),
+        config.get(Setting.REQUESTS_SCAN_BYTES),
+        Duration.ofNanos(1_000L * config.get(Setting.REQUESTS_SCAN_MICROS)));
   }
 
   private static ReplicaOptions replicas(NodeConfig config) {
@@ -91,37 +93,39 @@ final class Options {
     return new ReplicaOptions(
         SessionOptions.DEFAULT,
         new ProposalOptions(
-            config.raft().pipelineEntries(),
-            config.raft().largeEntries(),
-            config.requests().separation() ? config.requests().longBytes() : Integer.MAX_VALUE,
+            config.get(Setting.RAFT_PIPELINE_ENTRIES),
+            config.get(Setting.RAFT_LARGE_ENTRIES),
+            config.get(Setting.REQUESTS_SEPARATION)
+                ? config.get(Setting.REQUESTS_LONG_BYTES)
+                : Integer.MAX_VALUE,
             defaults.entryBytes(),
             defaults.commandBytes(),
             defaults.queuedCommands(),
-            config.raft().pendingBytes(),
-            config.raft().returnWaitMicros(),
+            config.get(Setting.RAFT_PENDING_BYTES),
+            config.get(Setting.RAFT_RETURN_WAIT_MICROS),
             defaults.retryMillis()),
-        config.raft().sessionBytes(),
-        config.raft().unflushedLogBytes());
+        config.get(Setting.RAFT_SESSION_BYTES),
+        config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES));
   }
 
   static ReplicaServerOptions server(NodeConfig config, String peerId) {
     RaftSettings defaults = RaftSettings.defaults();
-    NodeConfig.Raft raft = config.raft();
     return new ReplicaServerOptions(
         peerId,
-        config.node().dataDir(),
+        config.get(Setting.NODE_DATA_DIR),
         config.listen().raft().host(),
         config.listen().raft().port(),
         new RaftSettings(
-            Duration.ofMillis(raft.electionTimeoutMinMillis()),
-            Duration.ofMillis(raft.electionTimeoutMaxMillis()),
+            Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MIN_MILLIS)),
+            Duration.ofMillis(config.get(Setting.RAFT_ELECTION_TIMEOUT_MAX_MILLIS)),
             defaults.leaseRatio(),
             defaults.readTimeout(),
             defaults.entryBytes(),
             defaults.segmentBytes(),
-            raft.keepLogEntries()),
+            config.get(Setting.RAFT_KEEP_LOG_ENTRIES)),
         replicas(config),
-        TransferOptions.DEFAULT.withRates(raft.transferRate(), raft.transferUrgentRate()),
-        config.cluster().shards() + 1);
+        TransferOptions.DEFAULT.withRates(
+            config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),
+        config.get(Setting.CLUSTER_SHARDS) + 1);
   }
 }

@@ -1,7 +1,7 @@
 package io.silkkv.node;
 
 /** The node cannot start; the message says why and what to do, the code is the process's. */
-final class StartException extends RuntimeException {
+public final class StartException extends RuntimeException {
   static final int BAD_INPUT = 2;
 
   /** What is on the disk is damaged, and only a person can decide what to do. */
@@ -18,7 +18,8 @@ final class StartException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  int exitCode() {
+  /** One of those that {@link NodeMain} lists. */
+  public int exitCode() {
     return exitCode;
   }
 }

@@ -1,18 +1,25 @@
 package io.silkkv.node.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
-import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.exceptions.ReaderException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
@@ -22,20 +29,43 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class ConfigSource {
   /** Variables of the launcher, which share the prefix but are no settings. */
   private static final Set<String> LAUNCHER_VARIABLES =
-      Set.of("SILKKV_JAVA_HOME", "SILKKV_JAVA_OPTS", "SILKKV_MEMORY_MIB");
+      Set.of("SILKKV_JAVA_HOME", "SILKKV_JAVA_OPTS", "SILKKV_MEMORY_MIB", "SILKKV_REBUILD");
 
-  private final Map<Setting, Object> values = new EnumMap<>(Setting.class);
+  /** What Kubernetes sets in each pod for a Service whose name begins with "silkkv". */
+  static final Pattern SERVICE_LINK =
+      Pattern.compile(".*_(SERVICE_HOST|SERVICE_PORT_.*|PORT|PORT_\\d+_(TCP|UDP|SCTP).*)");
+
+  private static final int FILE_BYTES_MAX = 3 << 20;
+
+  /** Edit distance up to which an unknown variable is taken for a typo. */
+  private static final int TYPO_DISTANCE = 3;
+
+  private final Map<String, Setting<?>> byKey = new TreeMap<>();
+  private final Map<String, Setting<?>> byVariable = new TreeMap<>();
+  private final Map<Setting<?>, Object> values = new HashMap<>();
   private final List<String> violations;
+  private final List<String> warnings;
 
-  ConfigSource(List<String> violations) {
+  ConfigSource(List<String> violations, List<String> warnings) {
     this.violations = violations;
+    this.warnings = warnings;
+    for (Setting<?> setting : Setting.values()) {
+      byKey.put(setting.key(), setting);
+      byVariable.put(setting.variable(), setting);
+    }
   }
 
+  /** Takes UTF-8, and UTF-16 or UTF-32 with a byte order mark. */
   void readFile(Path file) {
-    try {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(FILE_BYTES_MAX + 1);
+      if (bytes.length > FILE_BYTES_MAX) {
+        violations.add(file + " is larger than 3MiB; is it the configuration file?");
+        return;
+      }
       Object root =
           new Load(LoadSettings.builder().setLabel(file.toString()).build())
-              .loadFromString(Files.readString(file));
+              .loadFromInputStream(new ByteArrayInputStream(bytes));
       if (root instanceof Map<?, ?> map) {
         flatten(file, "", map);
       } else {
@@ -43,10 +73,15 @@ final class ConfigSource {
       }
     } catch (NoSuchFileException e) {
       violations.add("configuration file " + file + " does not exist");
+    } catch (AccessDeniedException e) {
+      violations.add("this user has no permission to read configuration file " + file);
     } catch (IOException e) {
-      violations.add("cannot read configuration file " + file + ": " + e);
+      violations.add("cannot read configuration file " + file + ": " + e.getMessage());
     } catch (YamlEngineException e) {
-      violations.add(file + " is not valid YAML: " + e.getMessage());
+      violations.add(
+          e instanceof ReaderException || e.getCause() instanceof CharacterCodingException
+              ? file + " is not plain UTF-8 text; save it as UTF-8"
+              : file + " is not valid YAML: " + e.getMessage());
     }
   }
 
@@ -54,32 +89,41 @@ final class ConfigSource {
     map.forEach(
         (name, value) -> {
           String key = prefix + name;
-          if (Setting.ofKey(key).isEmpty() && value instanceof Map<?, ?> section) {
+          if (!byKey.containsKey(key) && value instanceof Map<?, ?> section) {
             flatten(file, key + ".", section);
-          } else {
+          } else if (value != null || !isSection(key)) {
             put(key, value == null ? "" : value, "in " + file);
           }
         });
   }
 
+  /** A section is empty when all its settings are commented out. */
+  private boolean isSection(String name) {
+    return byKey.keySet().stream().anyMatch(key -> key.startsWith(name + "."));
+  }
+
+  /** Other programs set variables too, so unknown ones only warn. Their values may be secrets. */
   void readEnvironment(Map<String, String> environment) {
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith("SILKKV_") && !LAUNCHER_VARIABLES.contains(name)) {
-            Setting.ofVariable(name)
-                .ifPresentOrElse(
-                    setting -> values.put(setting, value),
-                    () ->
-                        violations.add(
-                            "unknown environment variable "
-                                + name
-                                + suggestion(
-                                    name,
-                                    Arrays.stream(Setting.values())
-                                        .map(Setting::variable)
-                                        .toList())));
-          }
-        });
+    List<String> links = new ArrayList<>();
+    for (Map.Entry<String, String> variable : new TreeMap<>(environment).entrySet()) {
+      String name = variable.getKey();
+      if (!name.startsWith(Setting.VARIABLE_PREFIX) || LAUNCHER_VARIABLES.contains(name)) {
+        continue;
+      }
+      Setting<?> setting = byVariable.get(name);
+      if (SERVICE_LINK.matcher(name).matches()) {
+        links.add(name);
+      } else if (setting != null) {
+        values.put(setting, variable.getValue());
+      } else {
+        String nearest = nearest(name, byVariable.keySet());
+        String hint = distance(name, nearest) <= TYPO_DISTANCE ? suggest(nearest) : "";
+        warnings.add("unknown environment variable " + name + " is ignored" + hint);
+      }
+    }
+    if (!links.isEmpty()) {
+      warnings.add("variables that look like Kubernetes service links are ignored: " + links);
+    }
   }
 
   /** Takes {@code key=value}. */
@@ -93,27 +137,25 @@ final class ConfigSource {
   }
 
   private void put(String key, Object value, String where) {
-    Setting.ofKey(key)
-        .ifPresentOrElse(
-            setting -> values.put(setting, value),
-            () ->
-                violations.add(
-                    "unknown setting '"
-                        + key
-                        + "' "
-                        + where
-                        + suggestion(
-                            key, Arrays.stream(Setting.values()).map(Setting::key).toList())));
+    Setting<?> setting = byKey.get(key);
+    if (setting == null) {
+      violations.add(
+          "unknown setting '" + key + "' " + where + suggest(nearest(key, byKey.keySet())));
+    } else {
+      values.put(setting, value);
+    }
   }
 
-  Map<Setting, Object> values() {
+  Map<Setting<?>, Object> values() {
     return values;
   }
 
-  private static String suggestion(String typed, List<String> known) {
-    List<String> byDistance = new ArrayList<>(known);
-    byDistance.sort(Comparator.comparingInt(candidate -> distance(typed, candidate)));
-    return "; did you mean '" + byDistance.get(0) + "'?";
+  private static String nearest(String typed, Set<String> known) {
+    return Collections.min(known, Comparator.comparingInt(name -> distance(typed, name)));
+  }
+
+  private static String suggest(String name) {
+    return "; did you mean '" + name + "'?";
   }
 
   /** Levenshtein distance, one row at a time. */

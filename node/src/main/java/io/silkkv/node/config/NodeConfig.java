@@ -1,106 +1,51 @@
 package io.silkkv.node.config;
 
+import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.TierCompression;
-import io.silkkv.engine.api.PrefixRule;
-import io.silkkv.node.request.RequestOptions;
-import io.silkkv.node.view.ViewOptions;
-import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.function.Function;
 
-/**
- * The checked configuration of one node. Units and defaults stand in {@link Setting}.
- *
- * @param cluster what all nodes agree on
- * @param node this process
- * @param limits largest key, value and batch
- * @param engine memory of the storage engines
- * @param raft replication
- * @param requests classes of requests and their queues
- * @param views pinned for scans
- */
-public record NodeConfig(
-    Cluster cluster,
-    Node node,
-    Limits limits,
-    Engine engine,
-    Raft raft,
-    RequestOptions requests,
-    ViewOptions views) {
-
-  /** What all nodes agree on. */
-  public record Cluster(
-      UUID id,
-      boolean bootstrap,
-      boolean join,
-      int shards,
-      List<String> splitAt,
-      List<Member> nodes) {}
-
+/** The checked configuration of one node: a value for each {@link Setting}. Immutable. */
+public final class NodeConfig {
   /** One founding node and where it listens. */
   public record Member(String id, NodeAddress address, NodeAddress raft, NodeAddress http) {}
 
-  /**
-   * This process.
-   *
-   * @param listenHost null for the hosts under which others reach it
-   * @param diskReserveBytes what writes must leave free on the volume; negative: a part of it
-   * @param diskSlowMillis longest time of a probe of the disk that is not slow; 0: none is
-   */
-  public record Node(
-      String id,
-      Path dataDir,
-      @Nullable String listenHost,
-      boolean allowNonLoopback,
-      long shutdownMillis,
-      long diskReserveBytes,
-      int diskSlowMillis) {}
+  private final Map<Setting<?>, Function<NodeConfig, ?>> values;
+  private final Capacity capacity;
+  private final List<String> warnings;
 
-  /** Sizes in bytes. */
-  public record Limits(int keyBytes, int valueBytes, int batchBytes) {}
+  NodeConfig(
+      Map<Setting<?>, Function<NodeConfig, ?>> values, Capacity capacity, List<String> warnings) {
+    this.values = Map.copyOf(values);
+    this.capacity = capacity;
+    this.warnings = List.copyOf(warnings);
+  }
 
-  /**
-   * Sizes in bytes.
-   *
-   * @param options more options of engines, by their names there; they come last
-   */
-  public record Engine(
-      long memtableBytes,
-      long memtableBudgetBytes,
-      long blockCacheBytes,
-      boolean directIo,
-      long directIoBufferBytes,
-      TierCompression compression,
-      int dictionaryBytes,
-      int bloomBitsPerKey,
-      int bloomBitsPerKeyLast,
-      PrefixRule keyPrefix,
-      boolean keyVersions,
-      Map<String, String> options,
-      IoPolicy ioPolicy,
-      int ioProbeMillis) {}
+  /** What was given, or else the default. */
+  @SuppressWarnings("unchecked") // Each value was read by the setting that is its key.
+  public <T> T get(Setting<T> setting) {
+    return (T) Objects.requireNonNull(values.get(setting)).apply(this);
+  }
 
-  /** Times in milliseconds where the name says nothing else, sizes in bytes. */
-  public record Raft(
-      int electionTimeoutMinMillis,
-      int electionTimeoutMaxMillis,
-      long unflushedLogBytes,
-      int keepLogEntries,
-      int pipelineEntries,
-      int largeEntries,
-      int returnWaitMicros,
-      long transferRate,
-      long transferUrgentRate,
-      long pendingBytes,
-      long sessionBytes) {}
+  /** What the settings were sized for. */
+  public Capacity capacity() {
+    return capacity;
+  }
+
+  /** Input that was ignored, for the log. */
+  public List<String> warnings() {
+    return warnings;
+  }
 
   /** The entry of {@code cluster.nodes} that is this process. */
   public Member self() {
-    return cluster.nodes().stream()
-        .filter(member -> member.id().equals(node.id()))
+    return get(Setting.CLUSTER_NODES).stream()
+        .filter(member -> member.id().equals(get(Setting.NODE_ID)))
         .findFirst()
         .orElseThrow();
   }
@@ -108,13 +53,50 @@ public record NodeConfig(
   /** Where this process listens: {@link #self} with the host that it binds. */
   public Member listen() {
     Member self = self();
-    String host = node.listenHost();
-    return host == null
+    String host = get(Setting.NODE_LISTEN_HOST);
+    return host.equals("advertised")
         ? self
         : new Member(
             self.id(),
             new NodeAddress(host, self.address().port()),
             new NodeAddress(host, self.raft().port()),
             new NodeAddress(host, self.http().port()));
+  }
+
+  /** {@code io.policy}, with {@code io.device-rate} as the budget that it leaves open. */
+  public IoPolicy ioPolicy() {
+    String policy = get(Setting.IO_POLICY).strip();
+    String rate = get(Setting.IO_DEVICE_RATE).strip();
+    boolean known = !rate.equals("measured");
+    if (policy.equals("auto") || policy.equals("silk")) {
+      policy = known ? "silk:budget=" + rate : "silk";
+    } else if (known && policy.startsWith("silk:") && !policy.contains("budget=")) {
+      policy = "silk:budget=" + rate + "," + policy.substring("silk:".length());
+    }
+    return IoPolicy.parse(policy);
+  }
+
+  /** What engines start with: the settings for them, overridden by {@code engine.options}. */
+  public EngineOptions engineOptions() {
+    Map<String, String> overrides = new LinkedHashMap<>();
+    for (String option : get(Setting.ENGINE_OPTIONS)) {
+      String[] parts = option.split("=", 2);
+      overrides.put(parts[0].strip(), parts.length == 1 ? "" : parts[1]);
+    }
+    return EngineSettings.with(
+        EngineOptions.DEFAULTS.toBuilder()
+            .memtableBytes(get(Setting.ENGINE_MEMTABLE_BYTES))
+            .compression(
+                new TierCompression(
+                    get(Setting.ENGINE_COMPRESSION_UPPER),
+                    get(Setting.ENGINE_COMPRESSION_MIDDLE),
+                    get(Setting.ENGINE_COMPRESSION_LAST)))
+            .dictionaryBytes(get(Setting.ENGINE_DICTIONARY_BYTES))
+            .bloomBitsPerKey(get(Setting.ENGINE_BLOOM_BITS))
+            .bloomBitsPerKeyLast(get(Setting.ENGINE_BLOOM_BITS_LAST))
+            .prefixes(get(Setting.ENGINE_KEY_PREFIX))
+            .keyVersions(get(Setting.ENGINE_KEY_VERSIONS))
+            .build(),
+        overrides);
   }
 }

@@ -3,15 +3,21 @@ package io.silkkv.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.IoPolicy;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class NodeConfigLoaderTest {
   private static final String GOOD =
@@ -26,8 +32,6 @@ class NodeConfigLoaderTest {
       node: {id: n1, data-dir: data}
       """;
 
-  private static final long DIRECT_BYTES = 640 << 20;
-
   @TempDir Path directory;
   private Path file;
 
@@ -37,52 +41,140 @@ class NodeConfigLoaderTest {
   }
 
   private NodeConfig load(String... overrides) {
-    return NodeConfigLoader.load(file, Map.of(), List.of(overrides), DIRECT_BYTES);
+    return NodeConfigLoader.load(file, Map.of(), List.of(overrides), Capacity.SMALL);
   }
 
   @Test
   void readsTheFileAndFillsInDefaults() {
     NodeConfig config = load();
-    assertThat(config.cluster().shards()).isEqualTo(4);
-    assertThat(config.cluster().bootstrap()).isTrue();
+    assertThat(config.get(Setting.CLUSTER_SHARDS)).isEqualTo(4);
+    assertThat(config.get(Setting.CLUSTER_BOOTSTRAP)).isTrue();
     assertThat(config.self().raft()).isEqualTo(new NodeAddress("127.0.0.1", 7401));
-    assertThat(config.engine().memtableBytes()).isEqualTo(64L << 20);
-    assertThat(config.limits().valueBytes()).isEqualTo(2 << 20);
-    assertThat(config.node().dataDir()).isAbsolute();
+    assertThat(config.get(Setting.ENGINE_MEMTABLE_BYTES)).isEqualTo(64L << 20);
+    assertThat(config.get(Setting.LIMITS_VALUE_BYTES)).isEqualTo(2 << 20);
+    assertThat(config.get(Setting.NODE_DATA_DIR)).isAbsolute();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    // heap, off-heap, CPUs: cache, memtable budget, memtable, readers
+    "128, 192, 1, 32, 76, 19, 4",
+    "256, 640, 32, 64, 256, 64, 4",
+    "4096, 1600, 2, 1792, 640, 64, 8",
+    "65536, 16000, 32, 32512, 6400, 64, 64"
+  })
+  void defaultsFollowTheMachine(
+      long heap, long direct, int cpus, long cache, long budget, long memtable, int readers) {
+    NodeConfig config =
+        NodeConfigLoader.load(
+            file, Map.of(), List.of(), new Capacity(heap << 20, direct << 20, cpus));
+    assertThat(config.get(Setting.ENGINE_BLOCK_CACHE_BYTES) >> 20).isEqualTo(cache);
+    assertThat(config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES) >> 20).isEqualTo(budget);
+    assertThat(config.get(Setting.ENGINE_MEMTABLE_BYTES) >> 20).isEqualTo(memtable);
+    assertThat(config.get(Setting.REQUESTS_DISK_READ_WORKERS)).isEqualTo(readers);
   }
 
   @Test
-  void memtablesFitIntoTheMemoryOfTheProcessUnlessTheyAreGiven() {
-    assertThat(load().engine())
-        .returns(256L << 20, NodeConfig.Engine::memtableBudgetBytes)
-        .returns(64L << 20, NodeConfig.Engine::memtableBytes);
-    assertThat(NodeConfigLoader.load(file, Map.of(), List.of(), 200 << 20).engine())
-        .returns(80L << 20, NodeConfig.Engine::memtableBudgetBytes)
-        .returns(20L << 20, NodeConfig.Engine::memtableBytes);
-    assertThat(load("engine.memtable-budget-bytes=100MiB").engine())
-        .returns(100L << 20, NodeConfig.Engine::memtableBudgetBytes)
-        .returns(25L << 20, NodeConfig.Engine::memtableBytes);
+  void autoFollowsWhatIsGiven() {
+    NodeConfig config = load("engine.memtable-budget-bytes=100MiB", "engine.memtable-bytes=auto");
+    assertThat(config.get(Setting.ENGINE_MEMTABLE_BYTES)).isEqualTo(25L << 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "engine.block-cache-bytes, heap of 256MiB",
+    "engine.memtable-budget-bytes, off-heap limit of 640MiB",
+    "engine.direct-io-buffer-bytes, off-heap limit of 640MiB"
+  })
+  void memoryThatDoesNotFitIsRefusedByName(String key, String limit) {
+    assertThatThrownBy(() -> load(key + "=1GiB"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContainingAll(key + " is 1024MiB", limit, "SILKKV_MEMORY_MIB");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "raft.return-wait-micros, 11ms",
+    "engine.memtable-bytes, 10",
+    "node.shutdown-millis, 30d",
+    "node.shutdown-millis, 1GB",
+    "views.held-bytes, 10s",
+    "views.max, -1",
+    "cluster.shards, 1001",
+    "cluster.id, production",
+    "node.data-dir, ~anna/data",
+    "node.data-dir, $HOME/data"
+  })
+  void aBadValueIsRefusedByName(String key, String value) {
+    assertThatThrownBy(() -> load(key + "=" + value))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageStartingWith(key + ": '" + value + "'");
+  }
+
+  @Test
+  void takesUnits() {
+    NodeConfig config =
+        load(
+            "node.shutdown-millis=1m30s",
+            "views.lease-millis=250",
+            "requests.scan-micros=1.5ms",
+            "node.disk-reserve-bytes=1GB",
+            "engine.memtable-bytes=16Mi",
+            "views.held-bytes=1.5GiB",
+            "raft.transfer-rate=10MB/s");
+    assertThat(config.get(Setting.NODE_SHUTDOWN_MILLIS)).isEqualTo(90_000);
+    assertThat(config.get(Setting.VIEWS_LEASE_MILLIS)).isEqualTo(250);
+    assertThat(config.get(Setting.REQUESTS_SCAN_MICROS)).isEqualTo(1500);
+    assertThat(config.get(Setting.NODE_DISK_RESERVE_BYTES)).isEqualTo(1_000_000_000);
+    assertThat(config.get(Setting.ENGINE_MEMTABLE_BYTES)).isEqualTo(16 << 20);
+    assertThat(config.get(Setting.VIEWS_HELD_BYTES)).isEqualTo(1536L << 20);
+    assertThat(config.get(Setting.RAFT_TRANSFER_RATE)).isEqualTo(10_000_000);
+  }
+
+  @Test
+  void aTildeIsTheHomeDirectory() {
+    String home = System.getenv().getOrDefault("HOME", System.getProperty("user.home"));
+    assertThat(load("node.data-dir=~/trial").get(Setting.NODE_DATA_DIR))
+        .isEqualTo(Path.of(home, "trial"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE"})
+  void readsFilesWithAByteOrderMarkAndCrlf(Charset charset) throws IOException {
+    Files.write(
+        file, ("\ufeff" + GOOD.replace("n1", "köln").replace("\n", "\r\n")).getBytes(charset));
+    assertThat(load().self().id()).isEqualTo("köln");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ISO-8859-1", "UTF-16LE"})
+  void otherEncodingsAreRefusedWithTheRemedy(Charset charset) throws IOException {
+    Files.write(file, ("# Köln\n" + GOOD).getBytes(charset));
+    assertThatThrownBy(this::load).hasMessageEndingWith("save it as UTF-8");
+  }
+
+  @Test
+  void aSectionMayBeEmpty() throws IOException {
+    Files.writeString(file, GOOD + "engine:\n  # bloom-bits: 12\n");
+    assertThat(load().get(Setting.ENGINE_BLOOM_BITS)).isEqualTo(10);
   }
 
   @Test
   void theIoPolicyFollowsFromTheDeviceRateUnlessItIsGiven() {
-    assertThat(load().engine().ioPolicy()).isEqualTo(IoPolicy.parse("silk"));
-    assertThat(load("io.policy=silk:learn=off").engine().ioPolicy())
+    assertThat(load().ioPolicy()).isEqualTo(IoPolicy.parse("silk"));
+    assertThat(load("io.policy=silk:learn=off").ioPolicy())
         .isEqualTo(IoPolicy.parse("silk:learn=off"));
-    assertThat(load("io.device-rate=200MB/s").engine().ioPolicy())
-        .isEqualTo(IoPolicy.silk(200_000_000));
-    assertThat(load("io.device-rate=200MB/s", "io.policy=silk:parts=priorities-only").engine())
-        .extracting(NodeConfig.Engine::ioPolicy)
+    assertThat(load("io.device-rate=200MB/s").ioPolicy()).isEqualTo(IoPolicy.silk(200_000_000));
+    assertThat(load("io.device-rate=200MB/s", "io.policy=silk:parts=priorities-only").ioPolicy())
         .isEqualTo(IoPolicy.parse("silk:budget=200MB/s,parts=priorities-only"));
-    assertThat(load("io.device-rate=200MB/s", "io.policy=none").engine().ioPolicy())
+    assertThat(load("io.device-rate=200MB/s", "io.policy=none").ioPolicy())
         .isEqualTo(IoPolicy.none());
-    assertThat(load("io.policy=fixed:90MB/s").engine().ioPolicy())
-        .isEqualTo(new IoPolicy.Fixed(90_000_000));
-    assertThat(load("io.policy=silk:budget=100MB/s").engine().ioPolicy())
+    assertThat(load("io.policy=fixed:90MB/s").ioPolicy()).isEqualTo(new IoPolicy.Fixed(90_000_000));
+    assertThat(load("io.policy=silk:budget=100MB/s").ioPolicy())
         .isEqualTo(IoPolicy.silk(100_000_000));
-    assertThat(load("io.probe-millis=0").engine().ioProbeMillis()).isZero();
+    assertThat(load("io.probe-millis=0").get(Setting.IO_PROBE_MILLIS)).isZero();
     assertThatThrownBy(() -> load("io.probe-millis=60001"))
-        .hasMessageContaining("io.probe-millis is '60001', but must be milliseconds, 0 to 60000");
+        .hasMessageContaining("io.probe-millis: '60001' must be at most 60000ms");
     assertThatThrownBy(() -> load("io.device-rate=fast")).hasMessageContaining("'fast'");
   }
 
@@ -95,10 +187,10 @@ class NodeConfigLoaderTest {
             file,
             environment,
             List.of("cluster.shards=6", "requests.queue-requests=9"),
-            DIRECT_BYTES);
-    assertThat(config.cluster().shards()).isEqualTo(6);
-    assertThat(config.engine().memtableBytes()).isEqualTo(8L << 20);
-    assertThat(config.requests().queueRequests()).isEqualTo(9);
+            Capacity.SMALL);
+    assertThat(config.get(Setting.CLUSTER_SHARDS)).isEqualTo(6);
+    assertThat(config.get(Setting.ENGINE_MEMTABLE_BYTES)).isEqualTo(8L << 20);
+    assertThat(config.get(Setting.REQUESTS_QUEUE_REQUESTS)).isEqualTo(9);
   }
 
   @Test
@@ -118,22 +210,41 @@ class NodeConfigLoaderTest {
   }
 
   @Test
-  void namesAnUnknownVariable() {
-    assertThatThrownBy(
-            () ->
-                NodeConfigLoader.load(
-                    file, Map.of("SILKKV_NODE_IDD", "n1"), List.of(), DIRECT_BYTES))
-        .hasMessageContaining("SILKKV_NODE_IDD")
-        .hasMessageContaining("SILKKV_NODE_ID'");
+  void unknownVariablesOnlyWarn() {
+    Map<String, String> environment =
+        Map.of(
+            "SILKKV_NODE_IDD",
+            "n2",
+            "SILKKV_HOME",
+            "/opt/silkkv",
+            "SILKKV_JAVA_OPTS",
+            "-ea",
+            "SILKKV_SERVICE_HOST",
+            "127.0.0.1",
+            "SILKKV_NODE_PORT_7400_TCP_ADDR",
+            "127.0.0.1");
+    assertThat(NodeConfigLoader.load(file, environment, List.of(), Capacity.SMALL).warnings())
+        .containsExactly(
+            "unknown environment variable SILKKV_HOME is ignored",
+            "unknown environment variable SILKKV_NODE_IDD is ignored; did you mean 'SILKKV_NODE_ID'?",
+            "variables that look like Kubernetes service links are ignored:"
+                + " [SILKKV_NODE_PORT_7400_TCP_ADDR, SILKKV_SERVICE_HOST]");
+  }
+
+  @Test
+  void noSettingCanCollideWithAServiceLinkOrAnotherSetting() {
+    assertThat(Setting.values())
+        .extracting(Setting::variable)
+        .doesNotHaveDuplicates()
+        .noneMatch(ConfigSource.SERVICE_LINK.asMatchPredicate());
   }
 
   @Test
   void tellsEveryProblemAtOnce() {
     assertThatThrownBy(
             () -> load("requests.disk-read-workers=none", "limits.key-bytes=1GiB", "node.id=n9"))
-        .hasMessageContaining(
-            "requests.disk-read-workers is 'none', but must be number, at least 1")
-        .hasMessageContaining("limits.key-bytes is 1073741824 bytes")
+        .hasMessageContaining("requests.disk-read-workers: 'none' must be a whole number")
+        .hasMessageContaining("limits.key-bytes: '1GiB' must be at most 16KiB")
         .hasMessageContaining("2 problems");
   }
 
@@ -187,24 +298,26 @@ class NodeConfigLoaderTest {
   void refusesSplitKeysThatDoNotMatchTheNumberOfShards() {
     assertThatThrownBy(() -> load("cluster.split-at=g,m"))
         .hasMessageContaining("cluster.split-at has 2 keys, which makes 3 shards");
-    assertThat(load("cluster.split-at=g,m,t").cluster().splitAt()).containsExactly("g", "m", "t");
+    assertThat(load("cluster.split-at=g,m,t").get(Setting.CLUSTER_SPLIT_AT))
+        .containsExactly("g", "m", "t");
   }
 
   @Test
   void moreOptionsOfTheEnginesAreCheckedByTheirNames() {
-    assertThat(load("engine.options=l0-compaction-trigger=8,block-bytes=8KiB").engine().options())
-        .containsEntry("l0-compaction-trigger", "8")
-        .containsEntry("block-bytes", "8KiB");
+    assertThat(load("engine.options=l0-compaction-trigger=8,block-bytes=8KiB").engineOptions())
+        .returns(8, EngineOptions::l0CompactionTrigger)
+        .returns(8 << 10, EngineOptions::blockBytes);
     assertThatThrownBy(() -> load("engine.options=block-bytes=1,trigger=2"))
         .hasMessageContaining("block-bytes must be 64 to 16777216, not '1'")
         .hasMessageContaining("there is no engine option 'trigger'");
   }
 
   @Test
-  void theSettingsReferenceInTheReadmeIsComplete() throws IOException {
-    String readme = Files.readString(Path.of("README.md"));
-    for (Setting setting : Setting.values()) {
-      assertThat(readme).contains(setting.toMarkdown());
-    }
+  void theManualListsEverySetting() throws IOException {
+    List<String> rows = Stream.of(Setting.values()).map(Setting::toMarkdown).toList();
+    Path table = Files.write(Path.of("target/settings.md"), rows);
+    assertThat(rows)
+        .as("docs/configuration.md has the rows of %s", table.toAbsolutePath())
+        .isSubsetOf(Files.readAllLines(Path.of("../docs/configuration.md")));
   }
 }

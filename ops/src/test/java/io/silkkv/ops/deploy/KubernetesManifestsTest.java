@@ -13,8 +13,10 @@ import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1StatefulSet;
+import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.config.Setting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -177,13 +179,13 @@ class KubernetesManifestsTest {
     int replicas = at(pods, "spec.replicas").getAsInt();
     for (int i = 0; i < replicas; i++) {
       NodeConfig config = load(file, "silkkv-" + i, environment(pods));
-      assertThat(config.cluster().nodes()).hasSize(replicas);
-      assertThat(config.cluster().bootstrap()).isFalse();
+      assertThat(config.get(Setting.CLUSTER_NODES)).hasSize(replicas);
+      assertThat(config.get(Setting.CLUSTER_BOOTSTRAP)).isFalse();
       assertThat(config.self().address().toString())
           .isEqualTo(
               "silkkv-" + i + ".silkkv-nodes." + text(kustomization(), "namespace") + ".svc:7400");
-      assertThat(config.node().shutdownMillis() / 1000 + 15)
-          .isLessThan(at(pods, "spec.template.spec.terminationGracePeriodSeconds").getAsLong());
+      assertThat(config.get(Setting.NODE_SHUTDOWN_MILLIS) / 1000 + 15)
+          .isLessThan(at(pods, "spec.template.spec.terminationGracePeriodSeconds").getAsInt());
     }
   }
 
@@ -214,7 +216,7 @@ class KubernetesManifestsTest {
     all.put("SILKKV_NODE_ID", pod);
     all.put("SILKKV_NODE_DATA_DIR", "/var/lib/silkkv/data");
     all.put("SILKKV_NODE_LISTEN_HOST", "0.0.0.0");
-    return NodeConfigLoader.load(file, all, List.of(), 640 << 20);
+    return NodeConfigLoader.load(file, all, List.of(), Capacity.SMALL);
   }
 
   private static Stream<JsonElement> stream(JsonElement root, String path) {

@@ -1,0 +1,29 @@
+package io.silkkv.node.config;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.lang.management.ManagementFactory;
+
+/**
+ * What a node may use. Settings that are {@code auto} follow from it, and the others must fit.
+ *
+ * @param heapBytes limit of the heap
+ * @param directBytes limit of off-heap memory
+ * @param processors CPUs, after affinity and quotas
+ */
+public record Capacity(long heapBytes, long directBytes, int processors) {
+  /** For one of several nodes in a JVM: the memory of a node of {@code silkkv up}. */
+  public static final Capacity SMALL = new Capacity(256L << 20, 640L << 20, 2);
+
+  /** All of this JVM, whose limits the launcher derives from the machine. */
+  public static Capacity ofThisProcess() {
+    long heap = Runtime.getRuntime().maxMemory();
+    long direct =
+        Long.parseLong(
+            ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .getVMOption("MaxDirectMemorySize")
+                .getValue());
+    // Without the flag, the JVM allows as much as heap.
+    return new Capacity(
+        heap, direct > 0 ? direct : heap, Runtime.getRuntime().availableProcessors());
+  }
+}

@@ -14,9 +14,11 @@ import org.jspecify.annotations.Nullable;
  * once. The {@link Block}s that describe slots stay as well, and become others: of a block that
  * enters the cache and leaves it nothing is garbage.
  *
- * <p>All of it is made at once. If it came with the first blocks, a reader would now and then wait
- * for an array of megabytes, each collection until the cache is full would copy new descriptions,
- * and a heap in use might have no room for such arrays any more.
+ * <p>A cache of up to 512 MiB is made at once. If it came with the first blocks, a reader would now
+ * and then wait for an array of megabytes, each collection until the cache is full would copy new
+ * descriptions, and a heap in use might have no room for such arrays any more. A larger one grows
+ * with its blocks all the same: zeroing gigabytes would delay the start, and take memory that a
+ * node with little data never needs.
  *
  * <p>Arrays are cut into chunks of 64 KiB. A chunk is empty, or cut into slots of one size for
  * small blocks (half a chunk, a third, and so on down to a 32nd: what a block leaves of its slot is
@@ -45,6 +47,8 @@ final class BlockMemory {
    * of two bytes, which wastes nothing where the collector gives large arrays whole regions.
    */
   private static final int CHUNKS_PER_ARRAY = 127;
+
+  private static final long MOST_BYTES_AT_ONCE = 512L << 20;
 
   /** A block may take this part of the whole at most. */
   private static final int LARGEST_PART = 8;
@@ -104,12 +108,9 @@ final class BlockMemory {
     this.previous = new int[chunks];
     Arrays.fill(partial, NONE);
     empty.set(0, chunks);
-    for (int array = 0; array < arrays.length; array++) {
-      int first = array * CHUNKS_PER_ARRAY;
-      arrays[array] = new byte[(endOfArray(first) - first) * chunkBytes];
-    }
-    for (int chunk = 0; chunk < chunks; chunk++) {
-      for (int slot = 0; slot < chunkBytes / USUAL_SLOT_BYTES; slot++) {
+    int chunksAtOnce = bytes <= MOST_BYTES_AT_ONCE ? chunks : 0;
+    for (int chunk = 0; chunk < chunksAtOnce; chunk++) {
+      for (int slot = 0; slot < Math.max(1, chunkBytes / USUAL_SLOT_BYTES); slot++) {
         Block unused = blockAt(chunk, slot);
       }
     }
@@ -265,10 +266,19 @@ final class BlockMemory {
     int number = chunk * MOST_SLOTS + slot;
     Block block = blocks.getPlain(number);
     if (block == null) {
-      block = new Block(cache, arrays[chunk / CHUNKS_PER_ARRAY], number);
+      block = new Block(cache, arrayOf(chunk), number);
       blocks.setRelease(number, block);
     }
     return block;
+  }
+
+  /** The array of a chunk, which is made if need be. */
+  private byte[] arrayOf(int chunk) {
+    int array = chunk / CHUNKS_PER_ARRAY;
+    if (arrays[array] == null) {
+      arrays[array] = new byte[(endOfArray(chunk) - array * CHUNKS_PER_ARRAY) * chunkBytes];
+    }
+    return arrays[array];
   }
 
   /** Slots of a chunk that are not free, a bit each. */

@@ -23,6 +23,9 @@ public final class SlabPool implements AutoCloseable {
 
   private static final int HARD_LIMIT_FACTOR = 2;
 
+  /** A budget of gigabytes is for many busy shards, which a node may never have. */
+  private static final long MOST_BYTES_AHEAD = 256L << 20;
+
   private final long budgetBytes;
   private final int slabBytes;
   private final long hardLimitSlabs;
@@ -116,10 +119,10 @@ public final class SlabPool implements AutoCloseable {
    * Makes slabs ahead, so that writes need not wait while the system finds and zeroes memory for
    * them. Meanwhile the pool works as always.
    *
-   * @param bytes that should exist afterwards, used ones included
+   * @param bytes that should exist afterwards, used ones included; 256 MiB at most are made
    */
   public void fill(long bytes) {
-    while (startOne(bytes)) {
+    while (startOne(Math.min(bytes, MOST_BYTES_AHEAD))) {
       release(create());
     }
   }

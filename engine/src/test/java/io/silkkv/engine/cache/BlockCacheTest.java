@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import com.sun.management.ThreadMXBean;
 import io.silkkv.engine.cache.BlockCache.Kind;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -310,5 +312,22 @@ final class BlockCacheTest {
     assertThat(cache.peek(1, 1)).isNull();
 
     assertThat(cache.hits() + cache.misses()).isZero();
+  }
+
+  @Test
+  void aLargeCacheTakesMemoryAsItFills() {
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+    BlockCache large = new BlockCache(1L << 30);
+    int blocks = (20 << 20) / BLOCK;
+    for (int offset = 0; offset < blocks; offset++) {
+      Block block = large.reserve(1, offset, Kind.DATA, BLOCK);
+      fill(block, 1, offset);
+      large.publish(block).release();
+    }
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(64 << 20);
+    for (int offset = 0; offset < blocks; offset++) {
+      check(large.peek(1, offset), 1, offset);
+    }
   }
 }

@@ -1,5 +1,5 @@
 # Three nodes on one machine, and with --profile monitoring Prometheus and Grafana.
-# ops/README.md, Containers, shows it in use.
+# docs/containers.md shows it in use.
 #
 #   SILKKV_IMAGE      an image that exists; otherwise it is built from the sources
 #   BASE_IMAGE, BUILD_IMAGE   what it is built on, see ops/docker/Dockerfile

@@ -1,6 +1,4 @@
-# kubectl apply -k ops/kubernetes/first-start    once, to create the cluster
-# kubectl apply -k ops/kubernetes                from then on
-# ops/README.md, Kubernetes, says why there are two.
+# What both ../ and ../first-start apply. Set the image and the namespace here.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 # Also part of the names in config.yaml: change both.

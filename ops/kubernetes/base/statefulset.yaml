@@ -24,8 +24,7 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "7402"
     spec:
-      # Else a Service of this name sets variables that begin with SILKKV_, which the node takes for
-      # settings that it does not know.
+      # Their variables would begin with SILKKV_, and the node would warn of them.
       enableServiceLinks: false
       automountServiceAccountToken: false
       # Moving leaders away and flushing, node.shutdown-millis, and time to close files.
@@ -67,7 +66,7 @@ spec:
             - {name: client, containerPort: 7400}
             - {name: raft, containerPort: 7401}
             - {name: http, containerPort: 7402}
-          # Replay of the log comes after this; it only delays readiness.
+          # Answered before tables are opened and logs replayed; those only delay readiness.
           startupProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 2

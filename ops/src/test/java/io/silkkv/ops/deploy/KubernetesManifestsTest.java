@@ -32,8 +32,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The manifests against Kubernetes' schema, against each other, and against the node. */
 class KubernetesManifestsTest {
-  private static final Path DIRECTORY = Path.of("kubernetes");
-  private static final Path FIRST_START = DIRECTORY.resolve("first-start/kustomization.yaml");
+  private static final Path DIRECTORY = Path.of("kubernetes/base");
+  private static final Path FIRST_START =
+      DIRECTORY.resolveSibling("first-start/kustomization.yaml");
   private static final Map<String, Class<?>> MODELS =
       Map.of(
           "v1/Namespace", V1Namespace.class,
@@ -115,7 +116,10 @@ class KubernetesManifestsTest {
           .containsExactlyInAnyOrderElementsOf(
               Stream.concat(named.stream(), Stream.of("kustomization.yaml")).toList());
     }
-    assertThat(strings(YamlFiles.one(FIRST_START), "resources")).containsExactly("..");
+    // Kustomize takes a base that contains its overlay for a cycle.
+    assertThat(strings(YamlFiles.one(FIRST_START), "resources")).containsExactly("../base");
+    assertThat(strings(YamlFiles.one(DIRECTORY.resolveSibling("kustomization.yaml")), "resources"))
+        .containsExactly("base");
   }
 
   @Test
@@ -162,7 +166,7 @@ class KubernetesManifestsTest {
                 pod,
                 "affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution.0.topologyKey"))
         .isEqualTo("kubernetes.io/hostname");
-    // Variables of Services named silkkv would be unknown settings.
+    // Variables of Services named silkkv would cause a warning.
     assertThat(at(pod, "enableServiceLinks").getAsBoolean()).isFalse();
   }
 

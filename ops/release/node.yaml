@@ -1,0 +1,64 @@
+# A SilkKV node. As it stands, this is a cluster of one on loopback:
+#
+#   silkkv node --config node.yaml --set cluster.bootstrap=true    the first start
+#   silkkv node --config node.yaml                                 from then on
+#
+# docs/configuration.md lists all settings. Those commented out here show their defaults.
+# A variable such as SILKKV_NODE_ID overrides this file, and --set overrides both.
+# Sizes take units like 64MiB or 1GB, times like 500ms or 10s.
+
+cluster:
+  # The same on all nodes, and different for each cluster. Make one with uuidgen.
+  id: 0c1d2e3f-5111-4b1b-8000-000000000004
+
+  # The founding nodes, the same list on each. Three survive the loss of one.
+  # Clients use address, replicas raft-address, probes and Prometheus http-address.
+  nodes:
+    - id: n1
+      address: 127.0.0.1:7400
+      raft-address: 127.0.0.1:7401
+      http-address: 127.0.0.1:7402
+
+  # True for the first start of the founding nodes only. Left on, it would let a node
+  # that lost its disk come back empty under its old identity.
+  # bootstrap: false
+
+  # True for a node that joins later, or that lost its disk.
+  # join: false
+
+  # Shards of a new cluster. Later, use silkkv shard split.
+  # shards: 1
+
+node:
+  # Which entry of cluster.nodes this is.
+  id: n1
+
+  # Relative to the working directory, which is /var/lib/silkkv under systemd.
+  data-dir: data
+
+  # Needed for addresses that other machines reach. Connections are neither encrypted
+  # nor authenticated, so use a trusted network.
+  # allow-non-loopback: false
+
+  # Writes are refused when less disk space is free.
+  # disk-reserve-bytes: auto
+
+  # Time to move leaders away and flush at a clean stop.
+  # shutdown-millis: 10s
+
+# These follow the machine's memory and CPUs, and the log shows the result.
+# On a shared machine, give the node its share with SILKKV_MEMORY_MIB.
+engine:
+  # block-cache-bytes: auto
+  # memtable-budget-bytes: auto
+requests:
+  # disk-read-workers: auto
+
+io:
+  # Sustained bandwidth of the volume, e.g. 200MB/s. Set it for cloud volumes that burst.
+  # device-rate: measured
+
+raft:
+  # Raise both on a network with high latency.
+  # election-timeout-min-millis: 1s
+  # election-timeout-max-millis: 2s

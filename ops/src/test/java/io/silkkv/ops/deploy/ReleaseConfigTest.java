@@ -1,0 +1,47 @@
+package io.silkkv.ops.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.node.config.Capacity;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.config.Setting;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The configuration and the systemd unit of a release, against the node. */
+class ReleaseConfigTest {
+  private static final Path FILE = Path.of("release/node.yaml");
+
+  private final NodeConfig shipped = load(FILE);
+
+  private static NodeConfig load(Path file) {
+    return NodeConfigLoader.load(file, Map.of(), List.of(), Capacity.SMALL);
+  }
+
+  @Test
+  void settingsInCommentsExistAndShowTheirDefaults(@TempDir Path dir) throws IOException {
+    String text = Files.readString(FILE).replaceAll("(?m)^  # ([a-z-]+: )", "  $1");
+    assertThat(text).contains("\n  bootstrap: false");
+    NodeConfig uncommented = load(Files.writeString(dir.resolve("node.yaml"), text));
+    for (Setting<?> setting : Setting.values()) {
+      Object value = uncommented.get(setting);
+      assertThat(value).as(setting.key()).isEqualTo(shipped.get(setting));
+    }
+  }
+
+  @Test
+  void systemdWaitsForACleanStop() throws IOException {
+    Properties unit = new Properties();
+    unit.load(new StringReader(Files.readString(Path.of("release/silkkv.service"))));
+    assertThat(1000 * Integer.parseInt(unit.getProperty("TimeoutStopSec")))
+        .isGreaterThan(2 * shipped.get(Setting.NODE_SHUTDOWN_MILLIS));
+  }
+}

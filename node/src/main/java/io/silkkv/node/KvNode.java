@@ -6,15 +6,16 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.EngineException;
-import io.silkkv.engine.io.DirectIo;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
@@ -41,6 +42,7 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -56,7 +58,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A running node. It starts in the order of its constructor, from the disk outwards to the network;
- * {@link #close} first hands its work to the others and then goes the other way. Thread-safe.
+ * {@link #close} first hands its work to the others and then goes the other way. Several may run in
+ * one JVM, each with its own {@link io.silkkv.node.config.Capacity}. Thread-safe.
  */
 public final class KvNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
@@ -96,6 +99,13 @@ public final class KvNode implements AutoCloseable {
               ? StartException.IN_USE
               : StartException.BAD_INPUT;
       throw new StartException(code, String.valueOf(e.getMessage()), e);
+    } catch (NativeLibraryException e) {
+      throw new StartException(StartException.BAD_INPUT, String.valueOf(e.getMessage()), e);
+    } catch (AccessDeniedException e) {
+      throw new StartException(
+          StartException.BAD_INPUT,
+          "no permission for " + e.getFile() + "; node.data-dir must belong to the node's user",
+          e);
     } catch (LogDamagedException e) {
       throw new StartException(StartException.DAMAGED, String.valueOf(e.getMessage()), e);
     } catch (EngineException e) {
@@ -120,22 +130,12 @@ public final class KvNode implements AutoCloseable {
     this.config = config;
     this.closers = closers;
     NodeConfig.Member self = config.self();
-    warnOfOpenPorts();
+    Host.log(config);
     IoCounters io = new IoCounters();
-    LocalFileSystem files =
-        new LocalFileSystem(
-            io,
-            new DirectIo(
-                config.get(Setting.ENGINE_DIRECT_IO),
-                config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES)));
-    directory =
-        closers.add(
-            "data directory",
-            DataDirectory.open(
-                files,
-                config.get(Setting.NODE_DATA_DIR),
-                new DataDirectory.Owner(config.get(Setting.CLUSTER_ID), self.id()),
-                Options.claim(config)));
+    LocalFileSystem files = new LocalFileSystem(io, Options.directIo(config));
+    directory = closers.add("data directory", openDirectory(files));
+    AdminHttp http = closers.add("HTTP", startHttp());
+    Host.loadLibraries(directory.root());
     String peerId = directory.identity().peerId();
     ShardMapHolder maps = loadMap();
     resources = closers.add("engine resources", resources(files, io, nanoTime));
@@ -181,7 +181,7 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
     NodeMetrics metrics = metrics(io, replicas, resources);
     Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
-    listen(threads, state, metrics, events);
+    listen(threads, http, metrics, events);
     handover = new Handover(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
@@ -189,11 +189,20 @@ public final class KvNode implements AutoCloseable {
     watchReadiness(state, catchUp);
   }
 
-  private void warnOfOpenPorts() {
-    if (config.get(Setting.NODE_ALLOW_NON_LOOPBACK)) {
-      LOG.warn(
-          "node.allow-non-loopback is on: connections are neither encrypted nor authenticated");
-    }
+  private DataDirectory openDirectory(FileSystem files) throws IOException {
+    return DataDirectory.open(
+        files,
+        config.get(Setting.NODE_DATA_DIR),
+        new DataDirectory.Owner(config.get(Setting.CLUSTER_ID), config.self().id()),
+        Options.claim(config));
+  }
+
+  private AdminHttp startHttp() throws IOException {
+    NodeAddress address = config.listen().http();
+    return Listening.on(
+        "http-address",
+        address,
+        () -> AdminHttp.start(address.toSocketAddress(), config.capacity().openFiles()));
   }
 
   private EngineResources resources(LocalFileSystem files, IoCounters io, LongSupplier nanoTime) {
@@ -252,7 +261,7 @@ public final class KvNode implements AutoCloseable {
   }
 
   /** From here on the node can be reached. */
-  private void listen(GrpcThreads threads, NodeState state, NodeMetrics metrics, EventLog events)
+  private void listen(GrpcThreads threads, AdminHttp http, NodeMetrics metrics, EventLog events)
       throws IOException {
     NodeConfig.Member listen = config.listen();
     List<BindableService> all = new ArrayList<>(services.services());
@@ -264,18 +273,11 @@ public final class KvNode implements AutoCloseable {
             closers.add(
                 "gRPC", GrpcEndpoint.start(listen.address().toSocketAddress(), threads, all)));
     services.start();
-    Listening.on(
-        "http-address",
-        listen.http(),
-        () ->
-            closers.add(
-                "HTTP",
-                AdminHttp.start(
-                    listen.http().toSocketAddress(),
-                    state::health,
-                    this::statusJson,
-                    () -> json(events.recent()),
-                    metrics::scrape)));
+    closers.add(
+        "HTTP pages",
+        http.show(
+            new AdminHttp.Pages(
+                state::health, this::statusJson, () -> json(events.recent()), metrics::scrape)));
   }
 
   private ShardMapHolder loadMap() throws IOException {

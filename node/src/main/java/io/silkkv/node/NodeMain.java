@@ -10,6 +10,7 @@ import io.silkkv.router.SuppressForbidden;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,7 +52,11 @@ public final class NodeMain {
     }
   }
 
-  private static Arguments parse(String[] args) {
+  private static Arguments parse(String[] typed) {
+    String[] args =
+        Stream.of(typed)
+            .flatMap(word -> Stream.of(word.split("=", word.startsWith("--") ? 2 : 1)))
+            .toArray(String[]::new);
     @Nullable Path config = null;
     List<String> overrides = new ArrayList<>();
     for (int i = 0; i < args.length; i += 2) {

@@ -1,6 +1,7 @@
 package io.silkkv.node;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.io.DirectIo;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.request.RequestOptions;
@@ -41,6 +42,11 @@ final class Options {
                         member.http().toString()))
             .toList();
     return ShardMap.initial(config.get(Setting.CLUSTER_ID), nodes, splits);
+  }
+
+  static DirectIo directIo(NodeConfig config) {
+    return new DirectIo(
+        config.get(Setting.ENGINE_DIRECT_IO), config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES));
   }
 
   /** Whether an empty data directory may be used, and as whose. */

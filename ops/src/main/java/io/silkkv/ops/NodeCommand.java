@@ -21,7 +21,7 @@ final class NodeCommand implements Runnable {
       names = "--config",
       required = true,
       paramLabel = "FILE",
-      description = "The node's configuration file; its keys are listed in node/README.md.")
+      description = "The node's configuration file; its keys are listed in docs/configuration.md.")
   private @Nullable Path config;
 
   @Option(

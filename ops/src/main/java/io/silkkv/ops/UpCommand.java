@@ -65,7 +65,7 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A node setting for this run, see node/README.md; may be repeated.")
+      description = "A node setting for this run, see docs/configuration.md; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
   /** Set by the shutdown hook: from then on a node that ends is no news. */

@@ -5,19 +5,25 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /livez}, {@code /readyz}, {@code /status} and {@code /metrics} on one thread of its
- * own, so that a slow scrape holds up nothing else.
+ * Serves {@code /livez}, {@code /readyz}, {@code /status}, {@code /events} and {@code /metrics} on
+ * threads of its own. It listens before the node opens its data, which can take minutes: meanwhile
+ * the node is alive but not ready. Thread-safe.
  */
 public final class AdminHttp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminHttp.class);
@@ -30,52 +36,102 @@ public final class AdminHttp implements AutoCloseable {
 
   private static final String NAME = "name[]=";
 
-  private final HttpServer server;
-  private final ExecutorService thread;
+  /** A client that sends or reads slowly holds a thread; probes must still find one. */
+  private static final int THREADS = 16;
 
-  private AdminHttp(HttpServer server, ExecutorService thread) {
-    this.server = server;
-    this.thread = thread;
-  }
+  private static final Health NOT_SERVING =
+      new Health(
+          null, List.of(new Health.Check("process", false, "is opening or closing its data")));
 
   /**
-   * Binds and serves.
+   * What a running node shows.
    *
    * @param health state of the node's checks
    * @param status the node's status as JSON
    * @param events what happened lately, as JSON
    * @param metrics those with certain names, or all for none, in Prometheus' text format
    */
-  public static AdminHttp start(
-      InetSocketAddress address,
+  public record Pages(
       Supplier<Health> health,
       Supplier<String> status,
       Supplier<String> events,
-      Function<Set<String>, String> metrics)
-      throws IOException {
-    HttpServer server = HttpServer.create(address, 16);
-    ExecutorService thread =
-        Executors.newSingleThreadExecutor(
+      Function<Set<String>, String> metrics) {}
+
+  private final HttpServer server;
+  private final ExecutorService threads = threads();
+
+  /** Null while the node starts or stops. */
+  private volatile @Nullable Pages pages;
+
+  private AdminHttp(HttpServer server) {
+    this.server = server;
+    server.setExecutor(threads);
+    serve("/livez", query -> liveness(health()));
+    serve("/readyz", query -> readiness(health(), query.contains("verbose")));
+    serve("/status", query -> page(JSON, shown -> shown.status().get() + "\n"));
+    serve("/events", query -> page(JSON, shown -> shown.events().get() + "\n"));
+    serve("/metrics", query -> page(PROMETHEUS, shown -> shown.metrics().apply(names(query))));
+    serve(
+        "/",
+        query -> new Answer(404, TEXT, "try /livez /readyz?verbose /status /events /metrics\n"));
+  }
+
+  /**
+   * Binds and serves.
+   *
+   * @param openFiles limit of the process; connections get a small part of it
+   */
+  public static AdminHttp start(InetSocketAddress address, long openFiles) throws IOException {
+    // The JDK's server takes limits only from these properties, once. Times are in seconds.
+    Map.of(
+            "jdk.httpserver.maxConnections",
+                Long.toString(Math.max(16, Math.min(256, openFiles / 16))),
+            "sun.net.httpserver.maxIdleConnections", "8",
+            "sun.net.httpserver.idleInterval", "10",
+            "sun.net.httpserver.maxReqTime", "5",
+            "sun.net.httpserver.maxRspTime", "30",
+            "sun.net.httpserver.maxReqHeaderSize", "16384")
+        .forEach(System.getProperties()::putIfAbsent);
+    AdminHttp http = new AdminHttp(HttpServer.create(address, 16));
+    http.server.start();
+    return http;
+  }
+
+  /** The queue holds one request per connection. */
+  private static ExecutorService threads() {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            THREADS,
+            THREADS,
+            10,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
             task -> {
               Thread created = new Thread(task, "silkkv-http");
               created.setDaemon(true);
               return created;
             });
-    server.setExecutor(thread);
-    serve(server, "/livez", query -> liveness(health.get()));
-    serve(server, "/readyz", query -> readiness(health.get(), query.contains("verbose")));
-    serve(server, "/status", query -> new Answer(200, JSON, status.get() + "\n"));
-    serve(server, "/events", query -> new Answer(200, JSON, events.get() + "\n"));
-    serve(server, "/metrics", query -> new Answer(200, PROMETHEUS, metrics.apply(names(query))));
-    serve(
-        server,
-        "/",
-        query -> new Answer(404, TEXT, "try /livez /readyz?verbose /status /events /metrics\n"));
-    server.start();
-    return new AdminHttp(server, thread);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
-  private static void serve(HttpServer server, String path, Function<String, Answer> handler) {
+  /** Shows a node until the result is closed. */
+  public AutoCloseable show(Pages shown) {
+    pages = shown;
+    return () -> pages = null;
+  }
+
+  private Health health() {
+    Pages shown = pages;
+    return shown == null ? NOT_SERVING : shown.health().get();
+  }
+
+  private Answer page(String type, Function<Pages, String> body) {
+    Pages shown = pages;
+    return shown == null ? readiness(NOT_SERVING, true) : new Answer(200, type, body.apply(shown));
+  }
+
+  private void serve(String path, Function<String, Answer> handler) {
     server.createContext(
         path,
         exchange -> {
@@ -148,6 +204,6 @@ public final class AdminHttp implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
-    thread.shutdown();
+    threads.shutdown();
   }
 }

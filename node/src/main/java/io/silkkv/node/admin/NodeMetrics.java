@@ -24,8 +24,7 @@ import java.util.function.Supplier;
 
 /**
  * The node's metrics in Prometheus' text format. Figures of a replica are taken once per scrape, so
- * that all of them describe the same moment. Scrapes come from one thread at a time; meters may be
- * added from any thread.
+ * that all of them describe the same moment. Thread-safe: scrapes take turns.
  */
 public final class NodeMetrics implements AutoCloseable {
   private static final String TEXT = "text/plain; version=0.0.4";

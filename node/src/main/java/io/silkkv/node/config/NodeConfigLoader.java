@@ -43,12 +43,15 @@ public final class NodeConfigLoader {
     return config;
   }
 
-  /** The same with the heap and the CPUs of this JVM, and the given off-heap memory. */
+  /** The same with the capacity of this JVM, but the given off-heap memory. */
   public static NodeConfig load(
       Path file, Map<String, String> environment, List<String> overrides, long directBytes) {
     Capacity own = Capacity.ofThisProcess();
     return load(
-        file, environment, overrides, new Capacity(own.heapBytes(), directBytes, own.processors()));
+        file,
+        environment,
+        overrides,
+        new Capacity(own.heapBytes(), directBytes, own.processors(), own.openFiles()));
   }
 
   private void refuseViolations() {

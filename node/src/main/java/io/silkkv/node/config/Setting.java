@@ -18,6 +18,7 @@ import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.io.DirectIo;
+import io.silkkv.node.admission.ClientLimits;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -133,6 +134,29 @@ public final class Setting<T> {
           "2MiB",
           "Largest sum of keys and values in one write.");
 
+  public static final Setting<Integer> CLIENTS_MAX_CONNECTIONS =
+      auto(
+          "clients.max-connections",
+          count(1),
+          config -> Sizing.clients(config).connections(),
+          "Client connections; more are refused. A quarter as many (at least 16) are kept"
+              + " besides for other nodes and operators. `auto`: a quarter of the open-file"
+              + " limit, at most one per 256KiB of heap.");
+  public static final Setting<Long> CLIENTS_CALL_BYTES =
+      auto(
+          "clients.call-bytes",
+          size(ClientLimits.LEAST_CALL_BYTES),
+          config -> Sizing.clients(config).callBytes(),
+          "Memory for requests in flight and unsent replies; beyond, OVERLOADED. `auto`: a"
+              + " quarter of the heap, at most a sixth of the off-heap limit.");
+  public static final Setting<Long> CLIENTS_RECEIVE_BYTES =
+      auto(
+          "clients.receive-bytes",
+          size(ClientLimits.LEAST_RECEIVE_BYTES),
+          config -> Sizing.clients(config).receiveBytes(),
+          "Off-heap memory for messages being received; beyond, OVERLOADED. `auto`: a tenth"
+              + " of the off-heap limit, at most a quarter of the heap.");
+
   public static final Setting<Long> ENGINE_MEMTABLE_BYTES =
       auto(
           "engine.memtable-bytes",
@@ -146,7 +170,8 @@ public final class Setting<T> {
           size(EngineResources.MIN_MEMTABLE_BUDGET_BYTES),
           Sizing::memtableBudget,
           "Off-heap memory for all memtables. At 80 % the oldest is flushed; at 100 %"
-              + " leaders refuse writes with OVERLOADED. `auto`: 40 % of the off-heap limit.");
+              + " leaders refuse writes with OVERLOADED. `auto`: half of what clients and"
+              + " buffers leave of the off-heap limit, about a third of it.");
   public static final Setting<Long> ENGINE_BLOCK_CACHE_BYTES =
       auto(
           "engine.block-cache-bytes",

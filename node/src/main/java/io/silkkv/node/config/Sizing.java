@@ -2,7 +2,9 @@ package io.silkkv.node.config;
 
 import static io.silkkv.node.config.ValueType.sizeText;
 
+import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.io.DirectIo;
+import io.silkkv.node.admission.ClientLimits;
 import java.util.List;
 import java.util.Locale;
 
@@ -22,9 +24,21 @@ final class Sizing {
     return Math.min(heap, GIB) / 4 + Math.max(0, heap - GIB) / 2;
   }
 
-  /** Memtables may take twice their budget for a moment; that leaves a fifth for buffers. */
+  static ClientLimits clients(NodeConfig config) {
+    Capacity capacity = config.capacity();
+    return ClientLimits.auto(capacity.heapBytes(), capacity.directBytes(), capacity.openFiles());
+  }
+
+  /** Half of what the others leave, because memtables may take twice their budget for a moment. */
   static long memtableBudget(NodeConfig config) {
-    return Math.max(8 * MIB, config.capacity().directBytes() * 2 / 5);
+    long direct = config.capacity().directBytes();
+    long others =
+        config.get(Setting.CLIENTS_CALL_BYTES)
+            + config.get(Setting.CLIENTS_RECEIVE_BYTES)
+            + config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES)
+            + TRANSPORT_BYTES
+            + direct / 16;
+    return Math.max(EngineResources.MIN_MEMTABLE_BUDGET_BYTES, (direct - others) / 2);
   }
 
   /** Level sizes are tuned to 64 MiB, so a larger budget serves more shards instead. */
@@ -49,22 +63,39 @@ final class Sizing {
     return Math.max(least, Math.min(most, value));
   }
 
-  /** Names the settings that would end the node with an OutOfMemoryError. */
+  /** Names the settings with which the node would run out of memory or of files. */
   static void check(NodeConfig config, List<String> violations) {
     long heap = config.capacity().heapBytes();
     Pool onHeap = new Pool("heap", heap, "-Xmx", violations);
-    onHeap.check(config, Setting.ENGINE_BLOCK_CACHE_BYTES, heap - Math.max(64 * MIB, heap / 4));
+    long calls = onHeap.take(config, Setting.CLIENTS_CALL_BYTES, heap / 2);
+    onHeap.take(
+        config, Setting.ENGINE_BLOCK_CACHE_BYTES, heap - calls - Math.max(32 * MIB, heap / 8));
 
     long direct = config.capacity().directBytes();
     Pool offHeap = new Pool("off-heap limit", direct, "-XX:MaxDirectMemorySize=", violations);
-    long buffers = Math.min(direct / 2, config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES));
-    offHeap.check(config, Setting.ENGINE_DIRECT_IO_BUFFER_BYTES, direct / 2);
-    offHeap.check(
-        config, Setting.ENGINE_MEMTABLE_BUDGET_BYTES, (direct - buffers - TRANSPORT_BYTES) / 2);
+    long clients =
+        offHeap.take(config, Setting.CLIENTS_CALL_BYTES, direct / 3)
+            + offHeap.take(config, Setting.CLIENTS_RECEIVE_BYTES, direct / 4);
+    long rest =
+        direct
+            - TRANSPORT_BYTES
+            - offHeap.take(config, Setting.ENGINE_DIRECT_IO_BUFFER_BYTES, direct / 4);
+    // A given budget need not allow for the peaks of memtables and of clients at once.
+    offHeap.take(config, Setting.ENGINE_MEMTABLE_BUDGET_BYTES, Math.min(rest / 2, rest - clients));
+
+    long files = config.capacity().openFiles();
+    if (config.get(Setting.CLIENTS_MAX_CONNECTIONS) > files / 2) {
+      violations.add(
+          Setting.CLIENTS_MAX_CONNECTIONS
+              + " may take half of the limit of "
+              + files
+              + " open files. Lower it, or raise the limit (ulimit -n, LimitNOFILE)");
+    }
   }
 
   private record Pool(String name, long bytes, String flag, List<String> violations) {
-    void check(NodeConfig config, Setting<Long> setting, long room) {
+    /** Returns what fits, so that one mistake is not blamed on the next setting too. */
+    long take(NodeConfig config, Setting<Long> setting, long room) {
       long wanted = config.get(setting);
       if (wanted > room) {
         violations.add(
@@ -79,6 +110,7 @@ final class Sizing {
                 sizeText(Math.max(0, room)),
                 flag));
       }
+      return Math.min(wanted, room);
     }
   }
 }

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
@@ -20,16 +22,18 @@ class AdminHttpTest {
   private final AtomicReference<Health> health =
       new AtomicReference<>(new Health(null, List.of(new Health.Check("shard 2", true, "ok"))));
   private AdminHttp http;
+  private AutoCloseable shown;
 
   @BeforeEach
   void start() throws IOException {
-    http =
-        AdminHttp.start(
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-            health::get,
-            () -> "{\"nodeId\": \"n1\"}",
-            () -> "{\"events\": []}",
-            names -> "asked for " + new TreeSet<>(names) + "\n");
+    http = AdminHttp.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096);
+    shown =
+        http.show(
+            new AdminHttp.Pages(
+                health::get,
+                () -> "{\"nodeId\": \"n1\"}",
+                () -> "{\"events\": []}",
+                names -> "asked for " + new TreeSet<>(names) + "\n"));
   }
 
   @AfterEach
@@ -82,5 +86,22 @@ class AdminHttpTest {
     assertThat(send("GET", "/nothing").statusCode()).isEqualTo(404);
     assertThat(send("POST", "/livez").statusCode()).isEqualTo(405);
     assertThat(send("HEAD", "/livez").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void withoutANodeItIsAliveButNotReady() throws Exception {
+    shown.close();
+    assertThat(send("GET", "/livez").statusCode()).isEqualTo(200);
+    for (String path : List.of("/readyz", "/status", "/events", "/metrics")) {
+      assertThat(send("GET", path).statusCode()).as(path).isEqualTo(503);
+    }
+  }
+
+  @Test
+  void aHalfSentRequestHoldsUpNoProbe() throws Exception {
+    try (Socket slow = new Socket(InetAddress.getLoopbackAddress(), http.address().getPort())) {
+      slow.getOutputStream().write("GET /liv".getBytes(StandardCharsets.US_ASCII));
+      assertThat(send("GET", "/livez").statusCode()).isEqualTo(200);
+    }
   }
 }

@@ -58,16 +58,16 @@ class NodeConfigLoaderTest {
   @ParameterizedTest
   @CsvSource({
     // heap, off-heap, CPUs: cache, memtable budget, memtable, readers
-    "128, 192, 1, 32, 76, 19, 4",
-    "256, 640, 32, 64, 256, 64, 4",
-    "4096, 1600, 2, 1792, 640, 64, 8",
-    "65536, 16000, 32, 32512, 6400, 64, 64"
+    "128, 192, 1, 32, 54, 13, 4",
+    "256, 704, 32, 64, 256, 64, 4",
+    "4096, 1600, 2, 1792, 526, 64, 8",
+    "65536, 16000, 32, 32512, 5350, 64, 64"
   })
   void defaultsFollowTheMachine(
       long heap, long direct, int cpus, long cache, long budget, long memtable, int readers) {
     NodeConfig config =
         NodeConfigLoader.load(
-            file, Map.of(), List.of(), new Capacity(heap << 20, direct << 20, cpus));
+            file, Map.of(), List.of(), new Capacity(heap << 20, direct << 20, cpus, 4096));
     assertThat(config.get(Setting.ENGINE_BLOCK_CACHE_BYTES) >> 20).isEqualTo(cache);
     assertThat(config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES) >> 20).isEqualTo(budget);
     assertThat(config.get(Setting.ENGINE_MEMTABLE_BYTES) >> 20).isEqualTo(memtable);
@@ -83,8 +83,10 @@ class NodeConfigLoaderTest {
   @ParameterizedTest
   @CsvSource({
     "engine.block-cache-bytes, heap of 256MiB",
-    "engine.memtable-budget-bytes, off-heap limit of 640MiB",
-    "engine.direct-io-buffer-bytes, off-heap limit of 640MiB"
+    "clients.call-bytes, heap of 256MiB",
+    "clients.receive-bytes, off-heap limit of 704MiB",
+    "engine.memtable-budget-bytes, off-heap limit of 704MiB",
+    "engine.direct-io-buffer-bytes, off-heap limit of 704MiB"
   })
   void memoryThatDoesNotFitIsRefusedByName(String key, String limit) {
     assertThatThrownBy(() -> load(key + "=1GiB"))
@@ -109,6 +111,12 @@ class NodeConfigLoaderTest {
     assertThatThrownBy(() -> load(key + "=" + value))
         .isInstanceOf(ConfigException.class)
         .hasMessageStartingWith(key + ": '" + value + "'");
+  }
+
+  @Test
+  void connectionsMustLeaveFilesForTheEngine() {
+    assertThatThrownBy(() -> load("clients.max-connections=3000"))
+        .hasMessageContainingAll("clients.max-connections", "4096 open files", "ulimit -n");
   }
 
   @Test
@@ -316,8 +324,9 @@ class NodeConfigLoaderTest {
   void theManualListsEverySetting() throws IOException {
     List<String> rows = Stream.of(Setting.values()).map(Setting::toMarkdown).toList();
     Path table = Files.write(Path.of("target/settings.md"), rows);
-    assertThat(rows)
-        .as("docs/configuration.md has the rows of %s", table.toAbsolutePath())
-        .isSubsetOf(Files.readAllLines(Path.of("../docs/configuration.md")));
+    List<String> manual = Files.readAllLines(Path.of("../docs/configuration.md"));
+    assertThat(rows.stream().filter(row -> !manual.contains(row)).findFirst())
+        .as("first row that docs/configuration.md lacks; copy them from %s", table.toAbsolutePath())
+        .isEmpty();
   }
 }

@@ -32,12 +32,17 @@ public record Launcher(Path script, Path javaHome) {
     return new Launcher(Path.of(script), Path.of(System.getProperty("java.home", "")));
   }
 
-  /** A process that is not started yet; its JDK is this one's. */
+  /**
+   * A process that is not started yet; its JDK is this one's. The script never rebuilds for it, and
+   * keeps a node small because it shares the machine.
+   */
   public ProcessBuilder command(List<String> arguments) {
     List<String> command = new ArrayList<>(List.of(script.toString()));
     command.addAll(arguments);
     ProcessBuilder builder = new ProcessBuilder(command);
     builder.environment().put("SILKKV_JAVA_HOME", javaHome.toString());
+    // Outside the SILKKV_ prefix, which belongs to settings.
+    builder.environment().put("_SILKKV_CHILD", "1");
     return builder;
   }
 }

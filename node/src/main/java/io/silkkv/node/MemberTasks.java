@@ -51,8 +51,11 @@ final class MemberTasks implements AutoCloseable {
               joiner.tick();
               changer.tick();
               splitter.tick();
-              // Its answers are looked at by the round itself.
-              var unused = coordinator.tick();
+              // Until then the map may name another process as this node.
+              if (joiner.joined()) {
+                // Its answers are looked at by the round itself.
+                var unused = coordinator.tick();
+              }
             });
     this.room = one("room on the disks", room::tick);
   }

@@ -47,6 +47,13 @@ public final class Membership {
     if (joined.equals(known)) {
       return map;
     }
+    if (map.hasForgotten(node.peerId())) {
+      throw new IllegalArgumentException(
+          "node "
+              + node.nodeId()
+              + " was taken out of the cluster (drain --forget); stop it, or start it with an empty"
+              + " data directory and cluster.join=true");
+    }
     checkAddresses(map, joined);
     List<NodeInfo> nodes = new ArrayList<>(map.nodes());
     nodes.removeIf(other -> other.nodeId().equals(node.nodeId()));
@@ -144,7 +151,7 @@ public final class Membership {
     return node.draining() == draining ? map : map.changed(nodes, shard -> shard);
   }
 
-  /** Takes a node without replicas out of the cluster. */
+  /** Takes a node without replicas out of the cluster; its data directory cannot join again. */
   public static ShardMap forget(ShardMap map, String nodeId) {
     NodeInfo node = map.node(nodeId);
     for (Shard shard : map.all()) {
@@ -159,9 +166,7 @@ public final class Membership {
                 + ")");
       }
     }
-    List<NodeInfo> nodes = new ArrayList<>(map.nodes());
-    nodes.remove(node);
-    return map.changed(nodes, shard -> shard);
+    return map.without(node);
   }
 
   /**

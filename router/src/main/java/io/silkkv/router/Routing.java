@@ -146,7 +146,8 @@ public final class Routing {
     return switch (mutation.getKindCase()) {
       case PUT -> mutation.getPut().getKey();
       case DELETE_RANGE -> mutation.getDeleteRange().getStart();
-      case DELETE, KIND_NOT_SET -> mutation.getDelete().getKey();
+      case DELETE -> mutation.getDelete().getKey();
+      case KIND_NOT_SET -> ByteString.EMPTY;
     };
   }
 
@@ -157,9 +158,11 @@ public final class Routing {
     }
     ByteString end = shard.end();
     ByteString rangeEnd = mutation.getDeleteRange().getEnd();
-    return !mutation.hasDeleteRange()
-        || end == null
-        || (!rangeEnd.isEmpty() && KeyOrder.compare(rangeEnd, end) <= 0);
+    return switch (mutation.getKindCase()) {
+      case PUT, DELETE, KIND_NOT_SET -> true;
+      case DELETE_RANGE ->
+          end == null || (!rangeEnd.isEmpty() && KeyOrder.compare(rangeEnd, end) <= 0);
+    };
   }
 
   private static ErrorDetail outdated(

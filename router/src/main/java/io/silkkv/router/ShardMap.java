@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +23,16 @@ public final class ShardMap {
   /** A quorum of three survives one lost node; more replicas cost writes without need. */
   public static final int REPLICAS = 3;
 
+  /** Peer ids of forgotten nodes that a map keeps; the oldest go first. */
+  static final int FORGOTTEN_PEERS = 1_024;
+
   private final long version;
   private final UUID clusterId;
   private final Shard meta;
   private final List<Shard> shards;
   private final List<NodeInfo> nodes;
   private final int featureLevel;
+  private final List<String> forgottenPeers;
   private final Map<Long, Shard> shardsById;
   private final Map<String, NodeInfo> nodesById;
 
@@ -40,7 +45,7 @@ public final class ShardMap {
    */
   public ShardMap(
       long version, UUID clusterId, Shard meta, List<Shard> shards, List<NodeInfo> nodes) {
-    this(version, clusterId, meta, shards, nodes, 0);
+    this(version, clusterId, meta, shards, nodes, 0, List.of());
   }
 
   private ShardMap(
@@ -49,7 +54,8 @@ public final class ShardMap {
       Shard meta,
       List<Shard> shards,
       List<NodeInfo> nodes,
-      int featureLevel) {
+      int featureLevel,
+      List<String> forgottenPeers) {
     if (version < 1) {
       throw new IllegalArgumentException("a shard map's version starts at 1 but is " + version);
     }
@@ -63,6 +69,7 @@ public final class ShardMap {
     this.shards = List.copyOf(shards);
     this.nodes = List.copyOf(nodes);
     this.featureLevel = featureLevel;
+    this.forgottenPeers = List.copyOf(forgottenPeers);
     this.nodesById = indexNodes(this.nodes);
     this.shardsById = indexShards(meta, this.shards);
     checkCoverage(this.shards);
@@ -139,7 +146,7 @@ public final class ShardMap {
   public ShardMap withFeatureLevel(int level) {
     return level <= featureLevel
         ? this
-        : new ShardMap(version + 1, clusterId, meta, shards, nodes, level);
+        : new ShardMap(version + 1, clusterId, meta, shards, nodes, level, forgottenPeers);
   }
 
   /** The data shard of a key. */
@@ -225,7 +232,7 @@ public final class ShardMap {
     }
     merged.sort(Comparator.comparing(Shard::start, KeyOrder::compare));
     try {
-      return new ShardMap(version, clusterId, meta, merged, nodes, featureLevel);
+      return new ShardMap(version, clusterId, meta, merged, nodes, featureLevel, forgottenPeers);
     } catch (IllegalArgumentException partial) {
       // Expected while a split is half known; the caller fetches the whole map.
       return null;
@@ -248,12 +255,31 @@ public final class ShardMap {
         change.apply(meta),
         shards.stream().map(change).toList(),
         newNodes,
-        featureLevel);
+        featureLevel,
+        forgottenPeers);
   }
 
   /** The next version, with other data shards. */
   ShardMap withShards(List<Shard> others) {
-    return new ShardMap(version + 1, clusterId, meta, others, nodes, featureLevel);
+    return new ShardMap(version + 1, clusterId, meta, others, nodes, featureLevel, forgottenPeers);
+  }
+
+  /** Whether a peer's node was taken out of the cluster. */
+  boolean hasForgotten(String peerId) {
+    return forgottenPeers.contains(peerId);
+  }
+
+  /** The next version, without a node. */
+  ShardMap without(NodeInfo node) {
+    List<NodeInfo> others = new ArrayList<>(nodes);
+    others.remove(node);
+    // A founder's first disk has the node id as its peer id, and may turn up again too.
+    List<String> added = Stream.of(node.nodeId(), node.peerId()).distinct().toList();
+    List<String> peers = new ArrayList<>(forgottenPeers);
+    peers.removeAll(added);
+    peers.addAll(added);
+    List<String> latest = peers.subList(Math.max(0, peers.size() - FORGOTTEN_PEERS), peers.size());
+    return new ShardMap(version + 1, clusterId, meta, shards, others, featureLevel, latest);
   }
 
   /** The message form. */
@@ -262,6 +288,7 @@ public final class ShardMap {
         io.silkkv.v1.ShardMap.newBuilder()
             .setVersion(version)
             .setFeatureLevel(featureLevel)
+            .addAllForgottenPeerIds(forgottenPeers)
             .setClusterId(UuidBytes.of(clusterId))
             .setMeta(meta.toProto());
     for (Shard shard : shards) {
@@ -285,7 +312,8 @@ public final class ShardMap {
         Shard.fromProto(message.getMeta()),
         message.getShardsList().stream().map(Shard::fromProto).toList(),
         message.getNodesList().stream().map(NodeInfo::fromProto).toList(),
-        message.getFeatureLevel());
+        message.getFeatureLevel(),
+        message.getForgottenPeerIdsList());
   }
 
   @Override
@@ -293,6 +321,7 @@ public final class ShardMap {
     return other instanceof ShardMap map
         && version == map.version
         && featureLevel == map.featureLevel
+        && forgottenPeers.equals(map.forgottenPeers)
         && clusterId.equals(map.clusterId)
         && meta.equals(map.meta)
         && shards.equals(map.shards)

@@ -2,6 +2,7 @@ package io.silkkv.node.member;
 
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.FeatureLevels;
 import io.silkkv.router.LeaderBalance;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -122,7 +123,8 @@ public final class Coordinator {
             }
           }
         });
-    return settle(map, leading)
+    return raise(map, statuses)
+        .thenCompose(none -> settle(map, leading))
         .thenCompose(none -> route(map, leading))
         .thenCompose(none -> balance(map, leaders, statuses))
         .thenCompose(moved -> moved ? done() : drain(map, leaders, statuses.keySet()));
@@ -130,6 +132,15 @@ public final class Coordinator {
 
   private static CompletableFuture<Void> done() {
     return CompletableFuture.completedFuture(null);
+  }
+
+  private CompletableFuture<Void> raise(ShardMap map, Map<String, NodeStatus> statuses) {
+    ShardMap raised = FeatureLevels.raised(map, statuses);
+    if (raised.equals(map)) {
+      return done();
+    }
+    LOG.info("all nodes support feature level {}", raised.featureLevel());
+    return writer.change(now -> FeatureLevels.raised(now, statuses)).thenAccept(this::hint);
   }
 
   /** Changes that the Raft groups have made are over. */

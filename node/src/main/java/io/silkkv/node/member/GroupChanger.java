@@ -51,6 +51,15 @@ public final class GroupChanger {
     this.readMap = readMap;
   }
 
+  public GroupChanger(
+      String peerId,
+      ShardMapHolder maps,
+      ReplicaDirectory replicas,
+      Peers unusedPeers,
+      Supplier<CompletableFuture<Optional<ByteString>>> readMap) {
+    this(peerId, maps, replicas, readMap);
+  }
+
   /** Begins what is to be changed and not under way. Call it every second or so. */
   public void tick() {
     if (!maps.confirmed()) {

@@ -4,8 +4,10 @@ import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +25,9 @@ public final class Joiner {
   private final Peers peers;
   private final Runnable refreshMap;
   private final AtomicBoolean busy = new AtomicBoolean();
+
+  /** Why the cluster last refused this node; written by one attempt at a time. */
+  private volatile String refusal = "";
 
   /**
    * @param refreshMap reads the map again soon
@@ -46,25 +51,54 @@ public final class Joiner {
         && known.peerId().equals(self.peerId());
   }
 
+  /** Why this node is no member; empty when it is one. */
+  public String problem() {
+    if (joined()) {
+      return "";
+    }
+    return refusal.isEmpty() ? "the cluster does not know it yet" : refusal;
+  }
+
   /** Asks once more, when that is needed. Call it every second or so. */
   public void tick() {
     if (!maps.readSinceStart() || joined() || !busy.compareAndSet(false, true)) {
       return;
     }
-    LOG.info("asking the cluster to take note of {}", self);
-    CompletableFuture<Boolean> asked =
-        writer.here()
-            ? writer.change(map -> Membership.join(map, self)).thenApply(map -> true)
-            : ask(maps.map().nodes().iterator());
     var unused =
-        asked.whenComplete(
-            (done, failure) -> {
-              busy.set(false);
-              refreshMap.run();
-              if (failure != null || !done) {
-                LOG.info("nobody could take note of this node; asking again", failure);
-              }
-            });
+        join()
+            .whenComplete(
+                (done, failure) -> {
+                  Throwable cause =
+                      failure instanceof CompletionException ? failure.getCause() : failure;
+                  if (cause instanceof IllegalArgumentException) {
+                    refused(String.valueOf(cause.getMessage()));
+                  } else {
+                    refreshMap.run();
+                    if (failure != null || !done) {
+                      LOG.info("nobody could take note of {}; asking again", self, failure);
+                    }
+                  }
+                  busy.set(false);
+                });
+  }
+
+  private CompletableFuture<Boolean> join() {
+    try {
+      // A forgotten node does not even ask: a meta leader of an older release would let it in.
+      ShardMap unused = Membership.join(maps.map(), self);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return writer.here()
+        ? writer.change(map -> Membership.join(map, self)).thenApply(map -> true)
+        : ask(maps.map().nodes().iterator());
+  }
+
+  private void refused(String why) {
+    if (!why.equals(refusal)) {
+      refusal = why;
+      LOG.error("this node cannot join: {}", why);
+    }
   }
 
   /** One node after the other: only the one that leads the meta shard can do it. */

@@ -16,6 +16,9 @@ public interface Peers {
   /** Tells a node that there is a newer map. */
   void hint(NodeInfo node);
 
-  /** Asks a node to take note of one that started; completes with whether it did. */
+  /**
+   * Asks a node to take note of one that started; completes with whether it did. Fails with {@link
+   * IllegalArgumentException} when the cluster refuses it.
+   */
   CompletableFuture<Boolean> join(NodeInfo asked, NodeInfo joining);
 }

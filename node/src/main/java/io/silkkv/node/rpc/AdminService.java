@@ -180,7 +180,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       return;
     }
     membership.change(
-        MembershipCalls.join(node),
+        MembershipCalls.join(node, request.getSupportedFeatureLevel()),
         out,
         map -> JoinClusterResponse.newBuilder().setShardMapVersion(map.version()).build());
   }

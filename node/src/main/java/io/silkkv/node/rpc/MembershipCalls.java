@@ -1,10 +1,12 @@
 package io.silkkv.node.rpc;
 
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.member.Peers;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.FeatureLevels;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -32,6 +34,11 @@ final class MembershipCalls {
     this.maps = maps;
   }
 
+  MembershipCalls(
+      MapWriter writer, ReplicaDirectory replicas, ShardMapHolder maps, Peers unusedPeers) {
+    this(writer, replicas, maps);
+  }
+
   /** What a request asks for, as a change of the map. */
   static UnaryOperator<ShardMap> of(ChangeReplicasRequest request) {
     String add = request.getAddNodeId();
@@ -49,8 +56,11 @@ final class MembershipCalls {
   }
 
   /** What a node that started asks for. */
-  static UnaryOperator<ShardMap> join(NodeInfo node) {
-    return map -> Membership.join(map, node);
+  static UnaryOperator<ShardMap> join(NodeInfo node, int level) {
+    return map -> {
+      FeatureLevels.checkJoin(map, node.nodeId(), level);
+      return Membership.join(map, node);
+    };
   }
 
   /**

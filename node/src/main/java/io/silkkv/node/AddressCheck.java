@@ -1,0 +1,123 @@
+package io.silkkv.node;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.node.config.NodeAddress;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.raftsm.log.StoredAddresses;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.net.UnknownHostException;
+import java.util.List;
+
+/**
+ * Keeps a copied data directory away from its original. Raft and forwarding use stored addresses,
+ * not those of the configuration, so a copy would vote in the original's elections and write to it.
+ * Runs before the node opens a connection.
+ */
+final class AddressCheck {
+  private AddressCheck() {}
+
+  /**
+   * @param map the map that the node starts with
+   * @throws StartException when the node is not where its cluster expects it
+   */
+  static void run(NodeConfig config, FileSystem files, String peerId, ShardMap map)
+      throws IOException {
+    for (String stored :
+        StoredAddresses.of(files, config.get(Setting.NODE_DATA_DIR).resolve("raft"), peerId)) {
+      if (!reaches(stored, config)) {
+        throw moved(config, stored, "its Raft groups cannot follow");
+      }
+    }
+    NodeInfo known = map.findNode(config.self().id());
+    List<NodeInfo> others = map.nodes().stream().filter(node -> !node.equals(known)).toList();
+    if (others.isEmpty() || others.stream().anyMatch(other -> isConfigured(other, config))) {
+      return;
+    }
+    if (known == null) {
+      throw refusal(
+          "node "
+              + config.self().id()
+              + " is no member of the cluster that "
+              + config.get(Setting.NODE_DATA_DIR)
+              + " belongs to, and cluster.nodes names no member, such as "
+              + others.get(0).address()
+              + "; name one, or start with an empty data directory");
+    }
+    if (!reaches(known.raftAddress(), config)) {
+      throw moved(
+          config,
+          known.raftAddress(),
+          "cluster.nodes names no other member of its cluster, such as " + others.get(0).address());
+    }
+  }
+
+  private static boolean isConfigured(NodeInfo node, NodeConfig config) {
+    List<NodeConfig.Member> members = config.get(Setting.CLUSTER_NODES);
+    return members.stream().anyMatch(member -> same(node.address(), member.address()));
+  }
+
+  /** Whether a stored Raft address leads to this node, be it under another name of its host. */
+  private static boolean reaches(String stored, NodeConfig config) throws SocketException {
+    NodeAddress listen = config.listen().raft();
+    if (same(stored, config.self().raft()) || same(stored, listen)) {
+      return true;
+    }
+    if (resolve(listen.host()).stream().anyMatch(InetAddress::isAnyLocalAddress)) {
+      for (InetAddress host : hosts(stored, listen.port())) {
+        if (NetworkInterface.getByInetAddress(host) != null) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean same(String stored, NodeAddress address) {
+    return stored.equals(address.toString())
+        || hosts(stored, address.port()).stream()
+            .anyMatch(host -> resolve(address.host()).contains(host));
+  }
+
+  /** The IP addresses behind host:port; none when it has another port. */
+  private static List<InetAddress> hosts(String stored, int port) {
+    return stored.endsWith(":" + port)
+        ? resolve(stored.substring(0, stored.lastIndexOf(':')))
+        : List.of();
+  }
+
+  private static List<InetAddress> resolve(String host) {
+    try {
+      return List.of(InetAddress.getAllByName(host));
+    } catch (UnknownHostException e) {
+      return List.of();
+    }
+  }
+
+  private static StartException moved(NodeConfig config, String stored, String why) {
+    return refusal(
+        "the raft-address of node "
+            + config.self().id()
+            + " is "
+            + config.self().raft()
+            + ", but "
+            + config.get(Setting.NODE_DATA_DIR)
+            + " was written at "
+            + stored
+            + ", and "
+            + why
+            + ". A copy started like this would write to the original cluster. To move this node,"
+            + " start it with an empty data directory and cluster.join=true. To copy a cluster,"
+            + " create a new one and load the keys into it. Otherwise set raft-address back");
+  }
+
+  private static StartException refusal(String message) {
+    return new StartException(
+        StartException.BAD_INPUT, message, new IllegalStateException(message));
+  }
+}

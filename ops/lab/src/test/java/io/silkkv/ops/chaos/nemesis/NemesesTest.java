@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class NemesesTest {
   @Test
   void theReferenceNamesEveryNemesis() throws IOException {
-    String reference = Files.readString(Path.of("chaos.md"));
+    String reference = Files.readString(Path.of("../../docs/testing.md"));
     assertThat(Nemeses.all())
         .allSatisfy(kind -> assertThat(reference).contains("`" + kind.name() + "`"));
   }

@@ -8,6 +8,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.EngineOpener;
 import io.silkkv.raftsm.apply.ReplicaStore;
 import io.silkkv.raftsm.apply.StoreListener;
+import io.silkkv.raftsm.log.LogPurger;
 import io.silkkv.raftsm.log.Segment;
 import io.silkkv.raftsm.log.StoredMembers;
 import java.io.IOException;
@@ -62,6 +63,10 @@ public final class KvStateMachine extends BaseStateMachine {
   private final ReplicaStore store;
   private final ReplicaListener listener;
   private final SnapshotRequests snapshots;
+
+  /** Set once the log is open. */
+  private volatile @Nullable LogPurger purger;
+
   private final CheckpointDownload download;
   private final SnapshotPositions positions = new SnapshotPositions();
   private final ReplicaRepair repair;
@@ -198,6 +203,10 @@ public final class KvStateMachine extends BaseStateMachine {
   void tick(Executor background) {
     members.tick(background);
     snapshots.tick(background);
+    LogPurger open = purger;
+    if (open != null && getLifeCycleState() == LifeCycle.State.RUNNING) {
+      open.tick(positions.reported().index(), background);
+    }
   }
 
   long installedCheckpoints() {
@@ -327,6 +336,11 @@ public final class KvStateMachine extends BaseStateMachine {
 
   // ---- snapshots
 
+  /** From now on the log is purged up to the snapshot, but for some preserved entries. */
+  void startPurging(RaftServer.Division division, long preservedEntries) {
+    purger = new LogPurger(files, division, preservedEntries, members::durable);
+  }
+
   @Override
   public long takeSnapshot() {
     LogPosition position = positions.durable();
@@ -334,7 +348,8 @@ public final class KvStateMachine extends BaseStateMachine {
       // A copy that took the place of a damaged engine may be ahead of what Ratis has applied.
       positions.report(position);
     }
-    return positions.reported().index();
+    // Ratis uses the result only to purge, which is left to LogPurger.
+    return RaftLog.INVALID_LOG_INDEX;
   }
 
   @Override

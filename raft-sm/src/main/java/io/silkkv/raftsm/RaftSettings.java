@@ -63,12 +63,8 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.snapshot.auto.trigger.enabled, .trigger-when-stop.enabled,
  *       .trigger-when-remove.enabled</td><td>false, true, true</td><td>false</td>
  *       <td>a flush of the engine is the only reason for a snapshot</td></tr>
- *   <tr><td>raft.server.log.purge.upto.snapshot.index</td><td>false</td><td>true</td>
- *       <td>a dead follower must not keep the log from shrinking</td></tr>
- *   <tr><td>raft.server.log.purge.preservation.log.num</td><td>0</td>
- *       <td>preservedEntries (128)</td><td>a short absence needs no checkpoint; with the largest entries
- *       128 of them take 384 MiB of disk</td></tr>
- *   <tr><td>raft.server.log.purge.gap</td><td>1024</td><td>64</td><td>entries are big</td></tr>
+ *   <tr><td>raft.server.log.purge.gap</td><td>1024</td><td>1</td>
+ *       <td>{@link io.silkkv.raftsm.log.LogPurger} decides what is purged</td></tr>
  *   <tr><td>raft.server.read.option, .leader.lease.enabled, .leader.lease.timeout.ratio,
  *       .leader.heartbeat-check.enabled</td><td>DEFAULT, false, 0.9, true</td>
  *       <td>LINEARIZABLE, true, leaseRatio (0.8), true</td><td>the library's own reads are not used;
@@ -108,7 +104,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  * @param entryBytes size limit of a log entry; 256 KiB to 16 MiB
  * @param segmentBytes size of a log file where few groups share the heap; at least twice {@code
  *     entryBytes}
- * @param preservedEntries entries kept although they are flushed; at least 0
+ * @param preservedEntries flushed entries kept for a member that lacks them; at least 0
  */
 public record RaftSettings(
     Duration electionTimeoutMin,
@@ -257,10 +253,7 @@ public record RaftSettings(
     to.put(RaftServerConfigKeys.Snapshot.AUTO_TRIGGER_ENABLED_KEY, "false");
     to.put(RaftServerConfigKeys.Snapshot.TRIGGER_WHEN_STOP_ENABLED_KEY, "false");
     to.put(RaftServerConfigKeys.Snapshot.TRIGGER_WHEN_REMOVE_ENABLED_KEY, "false");
-    to.put(RaftServerConfigKeys.Log.PURGE_UPTO_SNAPSHOT_INDEX_KEY, "true");
-    to.put(
-        RaftServerConfigKeys.Log.PURGE_PRESERVATION_LOG_NUM_KEY, Long.toString(preservedEntries));
-    to.put(RaftServerConfigKeys.Log.PURGE_GAP_KEY, "64");
+    to.put(RaftServerConfigKeys.Log.PURGE_GAP_KEY, "1");
   }
 
   private void addReadsAndElections(Map<String, String> to) {

@@ -236,6 +236,7 @@ public final class ReplicaServer implements AutoCloseable {
         throw new IllegalStateException("shard " + spec.shardId() + " has no state machine");
       }
       machine.logIsOpen(division.getRaftLog());
+      machine.startPurging(division, options.raft().preservedEntries());
       machine.member().enforce();
       ShardReplica replica =
           new ShardReplica(

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells Ratis after a flush to take a snapshot, because Ratis purges its log nowhere else. One
+ * Tells Ratis after a flush to take a snapshot, because the log is purged up to it only. One
  * request at a time; a flush that ends meanwhile is noticed afterwards. A request that fails (the
  * replica is starting, stopping or being replaced) or changes nothing (Ratis answers "success" when
  * it sees nothing to do) is not repeated: the next flush asks again. Thread-safe, without locks.

@@ -168,25 +168,30 @@ class KvStateMachineTest {
     resources.close();
   }
 
+  private long takeSnapshot() {
+    assertThat(machine.takeSnapshot()).as("what Ratis purges itself").isNegative();
+    return machine.getLatestSnapshot() == null ? -1 : machine.getLatestSnapshot().getIndex();
+  }
+
   @Test
   void theSnapshotIsTheFlushedPositionAndOnlyMovesForward() throws Exception {
     assertThat(machine.getLatestSnapshot()).isNull();
-    assertThat(machine.takeSnapshot()).isEqualTo(-1);
+    assertThat(takeSnapshot()).isEqualTo(-1);
     apply(3, 0);
     apply(3, 1);
-    assertThat(machine.takeSnapshot()).isEqualTo(-1);
+    assertThat(takeSnapshot()).isEqualTo(-1);
 
     machine.flush().get(30, TimeUnit.SECONDS);
     assertThat(machine.getLatestSnapshot()).isNull();
-    assertThat(machine.takeSnapshot()).isEqualTo(1);
+    assertThat(takeSnapshot()).isEqualTo(1);
     assertThat(machine.getLatestSnapshot().getTermIndex()).isEqualTo(TermIndex.valueOf(3, 1));
     assertThat(machine.getLatestSnapshot().getFiles()).isEmpty();
 
     machine.notifyTermIndexUpdated(4, 2);
     assertThat(machine.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(4, 2));
-    assertThat(machine.takeSnapshot()).isEqualTo(1);
+    assertThat(takeSnapshot()).isEqualTo(1);
     machine.flush().get(30, TimeUnit.SECONDS);
-    assertThat(machine.takeSnapshot()).isEqualTo(2);
+    assertThat(takeSnapshot()).isEqualTo(2);
     assertThat(fatals).isEmpty();
   }
 
@@ -219,10 +224,10 @@ class KvStateMachineTest {
             .addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("n1")))
             .build());
     machine.tick(Runnable::run);
-    assertThat(machine.takeSnapshot()).isEqualTo(-1);
+    assertThat(takeSnapshot()).isEqualTo(-1);
     disk.heal();
     machine.tick(Runnable::run);
-    assertThat(machine.takeSnapshot()).isEqualTo(1);
+    assertThat(takeSnapshot()).isEqualTo(1);
     assertThat(files.list(Path.of("/data/raft/group/current"))).containsExactly("raft-meta.conf");
     assertThat(fatals).isEmpty();
   }

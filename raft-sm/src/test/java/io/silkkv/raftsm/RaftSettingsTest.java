@@ -91,7 +91,7 @@ class RaftSettingsTest {
     assertThat(RaftServerConfigKeys.Read.option(properties))
         .isEqualTo(RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     assertThat(RaftServerConfigKeys.Log.Appender.installSnapshotEnabled(properties)).isFalse();
-    assertThat(RaftServerConfigKeys.Log.purgeUptoSnapshotIndex(properties)).isTrue();
+    assertThat(RaftServerConfigKeys.Log.purgeGap(properties)).isOne();
     assertThat(RaftServerConfigKeys.Log.corruptionPolicy(properties))
         .isEqualTo(RaftServerConfigKeys.Log.CorruptionPolicy.WARN_AND_RETURN);
   }
@@ -108,7 +108,9 @@ class RaftSettingsTest {
         .isEqualTo(2_000);
     assertThat(RaftServerConfigKeys.Rpc.timeoutMax(other).toLong(TimeUnit.MILLISECONDS))
         .isEqualTo(3_000);
-    assertThat(RaftServerConfigKeys.Log.purgePreservationLogNum(other)).isEqualTo(7);
+    assertThat(RaftServerConfigKeys.Log.purgePreservationLogNum(other))
+        .as("left to LogPurger")
+        .isZero();
     assertThat(RaftServerConfigKeys.Log.segmentSizeMax(other).getSize()).isEqualTo(16 * MIB);
     assertThat(RaftServerConfigKeys.storageDir(other)).containsExactly(new File("/d/raft"));
     assertThat(RaftServerConfigKeys.removedGroupsDir(other)).isEqualTo(new File("/d/removed"));

@@ -122,6 +122,29 @@ class ReplicaClusterTest {
   }
 
   @Test
+  void largeEntriesStayInTheLogOnlyUntilEveryMemberHasThem() throws Exception {
+    try (ReplicaCluster cluster =
+        new ReplicaCluster(directory, HostCluster.fast(), SMALL, List.of(2L)).startAll()) {
+      cluster.put(2, "first", value(0, 10));
+      cluster.awaitAllApplied(2);
+      String away = cluster.others(cluster.awaitLeader(2)).get(0);
+      cluster.stop(away);
+      for (int i = 0; i < 18; i++) {
+        cluster.put(2, "k" + i, value(i, 1 << 20));
+      }
+
+      cluster.start(away);
+
+      for (String name : cluster.names()) {
+        Awaitility.await()
+            .atMost(Duration.ofSeconds(60))
+            .until(() -> cluster.replica(name, 2).state().logStartIndex() > 10);
+      }
+      assertThat(cluster.replica(away, 2).state().installedCheckpoints()).isZero();
+    }
+  }
+
+  @Test
   void replicaThatMissedPurgedLogComesBackThroughACheckpoint() throws Exception {
     RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
     try (ReplicaCluster cluster =
@@ -130,7 +153,7 @@ class ReplicaClusterTest {
       String leader = cluster.awaitLeader(2);
       String away = cluster.others(leader).get(0);
       cluster.stop(away);
-      // Far more than a segment, in far more entries than the purge gap.
+      // Far more than a segment.
       int count = 300;
       for (int i = 0; i < count; i++) {
         cluster.put(2, "k" + i, value(i, 64 << 10));
@@ -177,7 +200,7 @@ class ReplicaClusterTest {
       cluster.expectShards(1_000_000);
       cluster.startAll();
       for (int i = 0; i < 5; i++) {
-        cluster.put(2, "big" + i, value(i, 2 << 20));
+        cluster.put(2, "big" + i, value(i, 3 << 19));
         cluster.put(2, "small" + i, value(i, 10));
       }
       String other = cluster.others(cluster.awaitLeader(2)).get(0);
@@ -192,7 +215,7 @@ class ReplicaClusterTest {
           .atMost(Duration.ofSeconds(60))
           .ignoreExceptions()
           .untilAsserted(() -> assertThat(cluster.get(other, 2, "small4")).isEqualTo(value(4, 10)));
-      assertThat(cluster.get(other, 2, "big4")).isEqualTo(value(4, 2 << 20));
+      assertThat(cluster.get(other, 2, "big4")).isEqualTo(value(4, 3 << 19));
       assertThat(cluster.fatals()).isEmpty();
     }
   }

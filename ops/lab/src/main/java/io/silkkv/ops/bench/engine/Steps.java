@@ -210,9 +210,7 @@ final class Steps implements AutoCloseable {
               try (LoadReader reader =
                   new LoadReader(
                       Files.newInputStream(file),
-                      LoadFormat.ofName(String.valueOf(file.getFileName())),
-                      0,
-                      0)) {
+                      LoadFormat.ofName(String.valueOf(file.getFileName())))) {
                 for (@Nullable LoadLine line = reader.next(); line != null; line = reader.next()) {
                   if (!(line instanceof LoadLine.Entry entry)) {
                     throw new OpsException(

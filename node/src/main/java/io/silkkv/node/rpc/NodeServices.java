@@ -164,7 +164,7 @@ public final class NodeServices implements AutoCloseable {
                 replicas,
                 maps,
                 status,
-                new MembershipCalls(mapWriter, replicas, maps),
+                new MembershipCalls(mapWriter, replicas, maps, new AdminPeers(channels)),
                 bootstrap::refreshSoon),
             healthService.getHealthService(),
             ProtoReflectionServiceV1.newInstance());

@@ -92,7 +92,7 @@ public final class EngineInspector {
    */
   public Summary summary(Path directory, EngineOptions options) throws IOException {
     StoredState state = StoredState.read(files, directory);
-    LevelTargets targets = LevelTargets.of(state.levels(), options.compaction());
+    LevelTargets targets = LevelTargets.of(state.levels(), options);
     List<EngineStats.Level> levels = new ArrayList<>();
     for (int level = 0; level < Levels.COUNT; level++) {
       levels.add(LevelFigures.of(state.levels(), targets, level, EngineStats.Written.NONE));

@@ -1,253 +1,152 @@
 package io.silkkv.engine;
 
-import io.silkkv.engine.api.Compression;
-import io.silkkv.engine.api.PrefixRule;
-import java.util.ArrayList;
+import static io.silkkv.engine.OptionType.FLAG;
+import static io.silkkv.engine.OptionType.HUNDRED_YEARS;
+import static io.silkkv.engine.OptionType.MULTIPLIERS;
+import static io.silkkv.engine.OptionType.PREFIX_RULE;
+import static io.silkkv.engine.OptionType.TIERS;
+import static io.silkkv.engine.OptionType.UNLIMITED;
+import static io.silkkv.engine.OptionType.bytes;
+import static io.silkkv.engine.OptionType.bytesPerSecond;
+import static io.silkkv.engine.OptionType.count;
+import static io.silkkv.engine.OptionType.percent;
+import static io.silkkv.engine.OptionType.seconds;
+
 import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
-import java.util.function.ObjLongConsumer;
-import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Each of the {@link EngineOptions}: its name in text, unit, range, effect, and whether an open
- * engine follows a change. The table in the module's README is this one, and a test keeps the two
- * equal.
+ * The declaration of each engine option: name, type and range, default, whether an open engine
+ * follows a change, and effect. Validation, configuration, the admin call and the status follow
+ * from it; a test compares it with the table in docs/configuration.md. Code reads an option through
+ * an accessor of {@link EngineOptions}.
  */
-// The functions hold no state, which their types cannot say.
+// Types and values are immutable, which their declarations cannot say.
 @SuppressWarnings("ImmutableEnumChecker")
 public enum EngineOption {
   MEMTABLE_BYTES(
-      numeric(Unit.BYTES, 1 << 10, Long.MAX_VALUE),
+      bytes(1 << 10, UNLIMITED),
+      "64MiB",
       Live.YES,
-      "size at which a memtable wants to be rotated; from the next one on",
-      EngineOptions::memtableBytes,
-      EngineOptions.Builder::memtableBytes),
+      "size at which a memtable is flushed; from the next memtable on"),
   MAX_WAITING_MEMTABLES(
-      numeric(Unit.COUNT, 1, 64),
+      count(1, 64),
+      "4",
       Live.YES,
-      "memtables that may wait for their flush before new writes are refused",
-      EngineOptions::maxWaitingMemtables,
-      (builder, value) -> builder.maxWaitingMemtables((int) value)),
+      "memtables that may wait for their flush before new writes are refused"),
   BLOCK_BYTES(
-      numeric(Unit.BYTES, 64, 16 << 20),
+      bytes(64, 16 << 20),
+      "4KiB",
       Live.YES,
-      "size of a data block before compression; larger compresses better, smaller reads less",
-      EngineOptions::blockBytes,
-      (builder, value) -> builder.blockBytes((int) value)),
+      "size of a data block before compression; larger compresses better, smaller reads less"),
   RESTART_INTERVAL(
-      numeric(Unit.COUNT, 1, 1024),
+      count(1, 1024),
+      "16",
       Live.YES,
-      "entries of a block from one whole key to the next; more saves space and costs reads",
-      EngineOptions::restartInterval,
-      (builder, value) -> builder.restartInterval((int) value)),
-  BLOOM_BITS_PER_KEY(
-      numeric(Unit.COUNT, 0, 64),
-      Live.YES,
-      "filter bits for each key; 0 for no filter",
-      EngineOptions::bloomBitsPerKey,
-      (builder, value) -> builder.bloomBitsPerKey((int) value)),
+      "entries between two restart points of a block; more saves space and slows reads"),
+  BLOOM_BITS_PER_KEY(count(0, 64), "10", Live.YES, "Bloom filter bits per key; 0 for no filter"),
   BLOOM_BITS_PER_KEY_LAST(
-      numeric(Unit.COUNT, 0, 64),
+      count(0, 64),
+      "10",
       Live.YES,
-      "the same for the last level; 0 when most keys that are asked for exist",
-      EngineOptions::bloomBitsPerKeyLast,
-      (builder, value) -> builder.bloomBitsPerKeyLast((int) value)),
+      "the same for the last level; 0 when most keys that are asked for exist"),
   PREFIXES(
-      "none, length:N (1 to 255) or until:BYTE (0 to 255)",
+      PREFIX_RULE,
+      "none",
       Live.YES,
-      "prefix of a key that filters hold too, for scans within one prefix",
-      options -> text(options.prefixes()),
-      (builder, text) -> builder.prefixes(prefixes(text))),
+      "key prefix that Bloom filters hold too, for scans within one prefix"),
   COMPRESSION(
-      "UPPER,MIDDLE,LAST, each none, lz4 or zstd",
+      TIERS,
+      "none,lz4,zstd",
       Live.YES,
-      "compression by the place in the tree; a table that moves is rewritten for it",
-      options -> text(options.compression()),
-      (builder, text) -> builder.compression(compression(text))),
+      "compression by the place in the tree; a table that moves is rewritten for it"),
   DICTIONARY_BYTES(
-      numeric(Unit.BYTES, 0, 1 << 20),
+      bytes(0, 1 << 20),
+      "0",
       Live.YES,
-      "size of the trained dictionary of each zstd table of the last level; 0 for none",
-      EngineOptions::dictionaryBytes,
-      (builder, value) -> builder.dictionaryBytes((int) value)),
+      "size of the trained dictionary of each zstd table of the last level; 0 for none"),
   TARGET_FILE_BYTES(
-      numeric(Unit.BYTES, 1 << 10, Long.MAX_VALUE),
+      bytes(1 << 10, UNLIMITED),
+      "32MiB",
       Live.YES,
-      "size at which a compaction closes an output file",
-      EngineOptions::targetFileBytes,
-      EngineOptions.Builder::targetFileBytes),
+      "size at which a compaction closes an output file"),
   L0_COMPACTION_TRIGGER(
-      numeric(Unit.COUNT, 1, 1000),
-      Live.YES,
-      "files of level 0 from which on they are merged",
-      EngineOptions::l0CompactionTrigger,
-      (builder, value) -> builder.l0CompactionTrigger((int) value)),
+      count(1, 1000), "4", Live.YES, "number of level 0 files that starts a compaction"),
   L0_STOP_WRITES(
-      numeric(Unit.COUNT, 2, 10_000),
+      count(2, 10_000),
+      "36",
       Live.YES,
-      "files of level 0 from which on new writes are refused; more than the trigger",
-      EngineOptions::l0StopWrites,
-      (builder, value) -> builder.l0StopWrites((int) value)),
+      "number of level 0 files at which new writes are refused; more than the trigger"),
   LEVEL_BASE_BYTES(
-      numeric(Unit.BYTES, 1 << 10, Long.MAX_VALUE),
+      bytes(1 << 10, UNLIMITED),
+      "256MiB",
       Live.YES,
-      "size that the level may have which level 0 is merged into",
-      EngineOptions::levelBaseBytes,
-      EngineOptions.Builder::levelBaseBytes),
+      "target size of the base level, which level 0 is compacted into"),
   LEVEL_MULTIPLIER(
-      numeric(Unit.COUNT, 2, 100),
-      Live.YES,
-      "how much larger each level may be than the one above",
-      EngineOptions::levelMultiplier,
-      (builder, value) -> builder.levelMultiplier((int) value)),
+      count(2, 100), "10", Live.YES, "how much larger each level may be than the one above"),
   LEVEL_MULTIPLIERS(
-      "none, or up to 5 numbers of 2 to 100 or 0, with commas",
+      MULTIPLIERS,
+      "none",
       Live.YES,
-      "exceptions from it, from level 2 on; 0 means the rule",
-      options -> text(options.levelMultipliers()),
-      (builder, text) -> builder.levelMultipliers(numbers(text))),
+      "multipliers of single levels, from level 2 on; 0 means level-multiplier"),
   MAX_JOB_BYTES(
-      numeric(Unit.BYTES, 1 << 10, Long.MAX_VALUE),
+      bytes(1 << 10, UNLIMITED),
+      "800MiB",
       Live.YES,
-      "inputs beyond which a compaction takes no more files than it must",
-      EngineOptions::maxJobBytes,
-      EngineOptions.Builder::maxJobBytes),
-  MAX_L0_JOBS(
-      numeric(Unit.COUNT, 1, 8),
-      Live.NO,
-      "compactions of level 0 at a time",
-      EngineOptions::maxL0Jobs,
-      (builder, value) -> builder.maxL0Jobs((int) value)),
+      "inputs beyond which a compaction takes no more files than it must"),
+  MAX_L0_JOBS(count(1, 8), "2", Live.NO, "compactions of level 0 at a time"),
   MAX_SUB_JOBS(
-      numeric(Unit.COUNT, 1, 8),
-      Live.YES,
-      "key ranges that one compaction of level 0 may be cut into",
-      EngineOptions::maxSubJobs,
-      (builder, value) -> builder.maxSubJobs((int) value)),
-  MAX_DEEP_JOBS(
-      numeric(Unit.COUNT, 1, 8),
-      Live.NO,
-      "compactions of deeper levels at a time",
-      EngineOptions::maxDeepJobs,
-      (builder, value) -> builder.maxDeepJobs((int) value)),
+      count(1, 8), "2", Live.YES, "key ranges that one compaction of level 0 may be cut into"),
+  MAX_DEEP_JOBS(count(1, 8), "2", Live.NO, "compactions of deeper levels at a time"),
   TOMBSTONE_PERCENT(
-      numeric(Unit.PERCENT, 1, 100),
+      percent(1, 100),
+      "50",
       Live.YES,
-      "share of deletions from which on a file is compacted for them alone",
-      EngineOptions::tombstonePercent,
-      (builder, value) -> builder.tombstonePercent((int) value)),
+      "share of tombstones at which a file is compacted, also under write load"),
   FILE_TTL_SECONDS(
-      numeric(Unit.SECONDS, 0, Long.MAX_VALUE),
+      seconds(0, UNLIMITED),
+      "30d",
       Live.YES,
-      "age of its oldest data at which a file moves towards the last level; 0 for never",
-      EngineOptions::fileTtlSeconds,
-      EngineOptions.Builder::fileTtlSeconds),
+      "age of its oldest data at which a file moves towards the last level; 0 for never"),
   SCRUB_PERIOD_SECONDS(
-      numeric(Unit.SECONDS, 0, Range.HUNDRED_YEARS),
+      seconds(0, HUNDRED_YEARS),
+      "14d",
       Live.YES,
-      "time in which all files are read once to find damage; 0 for never",
-      EngineOptions::scrubPeriodSeconds,
-      EngineOptions.Builder::scrubPeriodSeconds),
+      "time in which all files are read once to find damage; 0 for never"),
   FLUSH_AGE_SECONDS(
-      numeric(Unit.SECONDS, 0, Range.HUNDRED_YEARS),
+      seconds(0, HUNDRED_YEARS),
+      "30m",
       Live.YES,
-      "age of the oldest write in memory at which it is flushed; 0 for never",
-      EngineOptions::flushAgeSeconds,
-      EngineOptions.Builder::flushAgeSeconds),
+      "age of the oldest write in memory at which it is flushed; 0 for never"),
   DELETE_BYTES_PER_SECOND(
-      numeric(Unit.BYTES_PER_SECOND, 0, Long.MAX_VALUE),
+      bytesPerSecond(0, UNLIMITED),
+      "128MiB",
       Live.YES,
-      "pace at which files that are not needed are removed; 0 for no limit",
-      EngineOptions::deleteBytesPerSecond,
-      EngineOptions.Builder::deleteBytesPerSecond),
+      "rate at which obsolete files are removed; 0 for no limit"),
   KEY_VERSIONS(
-      "true or false",
-      Live.NO,
-      "whether values keep the sequence that wrote them on the last level",
-      options -> Boolean.toString(options.keyVersions()),
-      (builder, text) -> builder.keyVersions(bool(text))),
+      FLAG, "true", Live.NO, "whether values keep the sequence that wrote them on the last level"),
   MANIFEST_ROLL_BYTES(
-      numeric(Unit.BYTES, 1 << 10, Integer.MAX_VALUE),
+      bytes(1 << 10, Integer.MAX_VALUE),
+      "4MiB",
       Live.YES,
-      "size at which a new manifest is started",
-      EngineOptions::manifestRollBytes,
-      EngineOptions.Builder::manifestRollBytes);
+      "size at which a new manifest is started");
 
   private enum Live {
     YES,
     NO
   }
 
-  private enum Unit {
-    BYTES("bytes"),
-    BYTES_PER_SECOND("bytes/s"),
-    SECONDS("s"),
-    PERCENT("%"),
-    COUNT("");
-
-    private final String text;
-
-    Unit(String text) {
-      this.text = text;
-    }
-  }
-
-  /** What a number may be. */
-  private record Range(Unit unit, long least, long most) {
-    /** Fits the nanoseconds of a clock. */
-    static final long HUNDRED_YEARS = 100L * 365 * 24 * 60 * 60;
-
-    boolean holds(long value) {
-      return value >= least && value <= most;
-    }
-
-    @Override
-    public String toString() {
-      return most == Long.MAX_VALUE ? least + " or more" : least + " to " + most;
-    }
-  }
-
-  private final Range range;
-  private final String form;
+  private final OptionType<?> type;
+  private final Object defaultValue;
   private final boolean live;
   private final String effect;
-  private final Function<EngineOptions, String> get;
-  private final BiConsumer<EngineOptions.Builder, String> set;
 
-  EngineOption(
-      Range range,
-      Live live,
-      String effect,
-      ToLongFunction<EngineOptions> get,
-      ObjLongConsumer<EngineOptions.Builder> set) {
-    this.range = range;
-    this.form = range.toString();
+  EngineOption(OptionType<?> type, String defaultText, Live live, String effect) {
+    this.type = type;
+    this.defaultValue = type.reader().apply(defaultText);
     this.live = live == Live.YES;
     this.effect = effect;
-    this.get = options -> Long.toString(get.applyAsLong(options));
-    this.set = (builder, text) -> set.accept(builder, number(text));
-  }
-
-  EngineOption(
-      String form,
-      Live live,
-      String effect,
-      Function<EngineOptions, String> get,
-      BiConsumer<EngineOptions.Builder, String> set) {
-    this.range = new Range(Unit.COUNT, 0, Long.MAX_VALUE);
-    this.form = form;
-    this.live = live == Live.YES;
-    this.effect = effect;
-    this.get = get;
-    this.set = set;
-  }
-
-  private static Range numeric(Unit unit, long least, long most) {
-    return new Range(unit, least, most);
   }
 
   /** Its name in text, such as {@code memtable-bytes}. */
@@ -257,12 +156,12 @@ public enum EngineOption {
 
   /** What its values are counted in; empty for a plain number or a word. */
   public String unit() {
-    return range.unit.text;
+    return type.unit();
   }
 
   /** What values it takes. */
   public String range() {
-    return form;
+    return type.range();
   }
 
   /** Whether open engines follow a change. */
@@ -277,21 +176,31 @@ public enum EngineOption {
 
   /** Its value in text; {@link #set} takes it back. */
   public String get(EngineOptions from) {
-    return get.apply(from);
+    return type.write(from.value(this));
   }
 
   /**
    * Sets it.
    *
-   * @param text a number may end in KiB, MiB or GiB
+   * @param text sizes, rates and durations take the units of {@link
+   *     io.silkkv.engine.api.Quantities}
    * @throws IllegalArgumentException when the text is no value of this option
    */
   public void set(EngineOptions.Builder builder, String text) {
+    String refusal = refusal("'" + text + "'");
+    Object value;
     try {
-      set.accept(builder, text.trim());
+      value = type.reader().apply(text.trim());
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(key() + " must be " + form + ", not '" + text + "'", e);
+      // Only the parser of units knows more than the range says.
+      boolean explained = !unit().isEmpty() && !(e instanceof NumberFormatException);
+      throw new IllegalArgumentException(
+          explained ? refusal + " (" + e.getMessage() + ")" : refusal, e);
     }
+    if (!allows(value)) {
+      throw new IllegalArgumentException(refusal);
+    }
+    builder.set(this, value);
   }
 
   /**
@@ -314,99 +223,16 @@ public enum EngineOption {
                             .collect(Collectors.joining(", "))));
   }
 
-  /** Adds a complaint when a number is out of range. */
-  void check(List<String> violations, long value) {
-    if (!range.holds(value)) {
-      violations.add(key() + " must be " + range + ", not " + value);
-    }
+  Object defaultValue() {
+    return defaultValue;
   }
 
-  private long number(String text) {
-    long unit = 1;
-    String digits = text;
-    if (text.endsWith("iB") && text.length() > 3) {
-      unit =
-          switch (text.charAt(text.length() - 3)) {
-            case 'K' -> 1L << 10;
-            case 'M' -> 1L << 20;
-            case 'G' -> 1L << 30;
-            default -> throw new IllegalArgumentException(text);
-          };
-      digits = text.substring(0, text.length() - 3).trim();
-    }
-    long value;
-    try {
-      value = Math.multiplyExact(Long.parseLong(digits), unit);
-    } catch (ArithmeticException e) {
-      throw new IllegalArgumentException(text, e);
-    }
-    if (!range.holds(value)) {
-      throw new IllegalArgumentException(text);
-    }
-    return value;
+  boolean allows(Object value) {
+    return type.allows(value);
   }
 
-  private static boolean bool(String text) {
-    return switch (text) {
-      case "true" -> true;
-      case "false" -> false;
-      default -> throw new IllegalArgumentException(text);
-    };
-  }
-
-  private static String text(PrefixRule rule) {
-    return switch (rule.kind()) {
-      case NONE -> "none";
-      case LENGTH -> "length:" + rule.parameter();
-      case DELIMITER -> "until:" + rule.parameter();
-    };
-  }
-
-  private static PrefixRule prefixes(String text) {
-    if (text.equals("none")) {
-      return PrefixRule.NONE;
-    }
-    if (text.startsWith("length:")) {
-      return PrefixRule.length(Integer.parseInt(text.substring("length:".length())));
-    }
-    if (text.startsWith("until:")) {
-      return new PrefixRule(
-          PrefixRule.Kind.DELIMITER, Integer.parseInt(text.substring("until:".length())));
-    }
-    throw new IllegalArgumentException(text);
-  }
-
-  private static String text(TierCompression compression) {
-    return String.join(
-            ",", compression.upper().name(), compression.middle().name(), compression.last().name())
-        .toLowerCase(Locale.ROOT);
-  }
-
-  private static TierCompression compression(String text) {
-    String[] tiers = text.toUpperCase(Locale.ROOT).split(",", -1);
-    if (tiers.length != 3) {
-      throw new IllegalArgumentException(text);
-    }
-    return new TierCompression(
-        Compression.valueOf(tiers[0].trim()),
-        Compression.valueOf(tiers[1].trim()),
-        Compression.valueOf(tiers[2].trim()));
-  }
-
-  private static String text(List<Integer> numbers) {
-    return numbers.isEmpty()
-        ? "none"
-        : numbers.stream().map(String::valueOf).collect(Collectors.joining(","));
-  }
-
-  private static List<Integer> numbers(String text) {
-    if (text.equals("none")) {
-      return List.of();
-    }
-    List<Integer> numbers = new ArrayList<>();
-    for (String number : text.split(",", -1)) {
-      numbers.add(Integer.parseInt(number.trim()));
-    }
-    return numbers;
+  /** What to say about a value that is not allowed. */
+  String refusal(Object value) {
+    return key() + " must be " + range() + ", not " + value;
   }
 }

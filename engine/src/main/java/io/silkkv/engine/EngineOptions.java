@@ -1,400 +1,396 @@
 package io.silkkv.engine;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.compaction.CompactionOptions;
 import io.silkkv.engine.sstable.SSTableOptions;
 import io.silkkv.engine.version.Tier;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
 
 /**
- * How one engine lays out its data and when it works on it. {@link EngineOption} says of each what
- * it may be, and which an open engine follows when they change ({@link EngineSettings}).
+ * How one engine lays out its data and when it works on it: a value for each {@link EngineOption},
+ * which documents them. Start from {@code DEFAULTS.toBuilder()}.
  *
- * @param memtableBytes size at which a memtable wants to be rotated; 1 KiB or more
- * @param maxWaitingMemtables memtables that may wait for their flush before new writes are refused;
- *     1 to 64
- * @param blockBytes size of a data block before compression, 64 bytes to 16 MiB. A point read that
- *     misses the cache moves one block, so small ones keep reads of cold keys cheap; larger ones
- *     compress better and need a smaller index
- * @param restartInterval entries of a block from one whole key to the next, 1 to 1024: the keys
- *     between them hold only what differs from the key before. Larger saves space and costs reads
- * @param bloomBitsPerKey filter bits per key, 0 (no filter) to 64
- * @param bloomBitsPerKeyLast those of the last level, which needs nine tenths of all filter memory;
- *     0 when most keys that are asked for exist
- * @param prefixes which prefixes of keys filters hold too, so that scans over one prefix pass by
- *     tables without it
- * @param compression of tables, by their place in the tree
- * @param dictionaryBytes size of the dictionary of each table of the last level that Zstandard
- *     compresses, 0 (none) to 1 MiB. Small blocks and small values gain most; training costs some
- *     100 ms of processor time a table
- * @param targetFileBytes size at which a compaction closes an output file; 1 KiB or more
- * @param l0CompactionTrigger number of level 0 files from which on they are merged; 1 or more
- * @param l0StopWrites number of level 0 files from which on new writes are refused; more than the
- *     trigger
- * @param levelBaseBytes size that the base level may have, which level 0 is merged into; 1 KiB or
- *     more
- * @param levelMultiplier how much larger each level may be than the one above; 2 to 100
- * @param levelMultipliers exceptions from it, at most 5: element i is for level i + 2 relative to
- *     level i + 1; 0 and what is missing mean the rule
- * @param maxJobBytes size of the inputs beyond which a compaction takes no more tables than it
- *     must; 1 KiB or more. Larger jobs are more efficient, smaller ones hold files for less time
- * @param maxL0Jobs compactions of level 0 at a time, 1 to 8; more than one run only when their key
- *     ranges are apart
- * @param maxSubJobs key ranges that one compaction of level 0 may be cut into, which the threads of
- *     its jobs then merge side by side; 1 to 8
- * @param maxDeepJobs compactions of deeper levels at a time, 1 to 8; the node's threads bound them
- *     too
- * @param tombstonePercent share of deletions among the entries of a table from which on it is
- *     compacted for them alone; 1 to 100
- * @param fileTtlSeconds age of its oldest data at which a table moves towards the last level, so
- *     that old versions of cold keys go; 0 for never
- * @param scrubPeriodSeconds time in which all tables are read once to find damage, spread evenly; 0
- *     for never
- * @param flushAgeSeconds age of the oldest write in memory at which it is flushed though the
- *     memtable is not full, so that the log can be purged; 0 for never
- * @param deleteBytesPerSecond pace at which files that are not needed any more are removed; faster
- *     when much waits. 0 for no limit
- * @param keyVersions whether values keep the sequence that wrote them for as long as they live. If
- *     not, it is forgotten on the last level, which saves one to four bytes an entry, and readers
- *     are told version 0 always. Data that was written without them cannot be opened with them
- * @param manifestRollBytes size at which a new manifest is started; 1 KiB or more
+ * @param values as the {@link Builder} collects them; a missing option gets its default
  */
-public record EngineOptions(
-    long memtableBytes,
-    int maxWaitingMemtables,
-    int blockBytes,
-    int restartInterval,
-    int bloomBitsPerKey,
-    int bloomBitsPerKeyLast,
-    PrefixRule prefixes,
-    TierCompression compression,
-    int dictionaryBytes,
-    long targetFileBytes,
-    int l0CompactionTrigger,
-    int l0StopWrites,
-    long levelBaseBytes,
-    int levelMultiplier,
-    List<Integer> levelMultipliers,
-    long maxJobBytes,
-    int maxL0Jobs,
-    int maxSubJobs,
-    int maxDeepJobs,
-    int tombstonePercent,
-    long fileTtlSeconds,
-    long scrubPeriodSeconds,
-    long flushAgeSeconds,
-    long deleteBytesPerSecond,
-    boolean keyVersions,
-    long manifestRollBytes) {
-
-  private static final long KIB = 1 << 10;
-  private static final long MIB = 1 << 20;
-
+public record EngineOptions(Map<EngineOption, Object> values) implements CompactionOptions {
   /** For a server: 64 MiB memtables, 32 MiB files, 256 MiB on the base level. */
-  public static final EngineOptions DEFAULTS = new Builder().build();
+  public static final EngineOptions DEFAULTS = new EngineOptions(Map.of());
+
+  private static final Pattern WORD_START = Pattern.compile("-(.)");
 
   /**
    * @throws IllegalArgumentException naming every value that is out of range
    */
   public EngineOptions {
+    Map<EngineOption, Object> all = new EnumMap<>(EngineOption.class);
     List<String> violations = new ArrayList<>();
-    EngineOption.MEMTABLE_BYTES.check(violations, memtableBytes);
-    EngineOption.MAX_WAITING_MEMTABLES.check(violations, maxWaitingMemtables);
-    EngineOption.BLOCK_BYTES.check(violations, blockBytes);
-    EngineOption.RESTART_INTERVAL.check(violations, restartInterval);
-    EngineOption.BLOOM_BITS_PER_KEY.check(violations, bloomBitsPerKey);
-    EngineOption.BLOOM_BITS_PER_KEY_LAST.check(violations, bloomBitsPerKeyLast);
-    EngineOption.DICTIONARY_BYTES.check(violations, dictionaryBytes);
-    EngineOption.TARGET_FILE_BYTES.check(violations, targetFileBytes);
-    EngineOption.L0_COMPACTION_TRIGGER.check(violations, l0CompactionTrigger);
-    EngineOption.L0_STOP_WRITES.check(violations, l0StopWrites);
-    if (l0StopWrites <= l0CompactionTrigger) {
-      violations.add(
-          EngineOption.L0_STOP_WRITES.key()
-              + " must be more than "
-              + EngineOption.L0_COMPACTION_TRIGGER.key()
-              + ", not "
-              + l0StopWrites);
+    for (EngineOption option : EngineOption.values()) {
+      Object value = values.getOrDefault(option, option.defaultValue());
+      if (!option.allows(value)) {
+        violations.add(option.refusal(value));
+      }
+      all.put(option, value);
     }
-    EngineOption.LEVEL_BASE_BYTES.check(violations, levelBaseBytes);
-    EngineOption.LEVEL_MULTIPLIER.check(violations, levelMultiplier);
-    levelMultipliers = List.copyOf(levelMultipliers);
-    checkExceptions(violations, levelMultipliers);
-    EngineOption.MAX_JOB_BYTES.check(violations, maxJobBytes);
-    EngineOption.MAX_L0_JOBS.check(violations, maxL0Jobs);
-    EngineOption.MAX_SUB_JOBS.check(violations, maxSubJobs);
-    EngineOption.MAX_DEEP_JOBS.check(violations, maxDeepJobs);
-    EngineOption.TOMBSTONE_PERCENT.check(violations, tombstonePercent);
-    EngineOption.FILE_TTL_SECONDS.check(violations, fileTtlSeconds);
-    EngineOption.SCRUB_PERIOD_SECONDS.check(violations, scrubPeriodSeconds);
-    EngineOption.FLUSH_AGE_SECONDS.check(violations, flushAgeSeconds);
-    EngineOption.DELETE_BYTES_PER_SECOND.check(violations, deleteBytesPerSecond);
-    EngineOption.MANIFEST_ROLL_BYTES.check(violations, manifestRollBytes);
+    if (all.get(EngineOption.L0_STOP_WRITES) instanceof Long stop
+        && all.get(EngineOption.L0_COMPACTION_TRIGGER) instanceof Long trigger
+        && stop <= trigger) {
+      violations.add("l0-stop-writes must be more than l0-compaction-trigger, not " + stop);
+    }
     if (!violations.isEmpty()) {
       throw new IllegalArgumentException(String.join("; ", violations));
     }
+    values = Collections.unmodifiableMap(all);
   }
 
-  private static void checkExceptions(List<String> violations, List<Integer> multipliers) {
-    boolean fit = multipliers.stream().allMatch(each -> each == 0 || (each >= 2 && each <= 100));
-    if (multipliers.size() > 5 || !fit) {
-      EngineOption option = EngineOption.LEVEL_MULTIPLIERS;
-      violations.add(option.key() + " must be " + option.range() + ", not " + multipliers);
-    }
+  /**
+   * Options by position. This list never grows: further options get their defaults.
+   *
+   * @deprecated use {@code DEFAULTS.toBuilder()}
+   */
+  @Deprecated
+  @SuppressWarnings("checkstyle:ParameterNumber")
+  public EngineOptions(
+      long memtableBytes,
+      int maxWaitingMemtables,
+      int blockBytes,
+      int restartInterval,
+      int bloomBitsPerKey,
+      int bloomBitsPerKeyLast,
+      PrefixRule prefixes,
+      TierCompression compression,
+      int dictionaryBytes,
+      long targetFileBytes,
+      int l0CompactionTrigger,
+      int l0StopWrites,
+      long levelBaseBytes,
+      int levelMultiplier,
+      List<Integer> levelMultipliers,
+      long maxJobBytes,
+      int maxL0Jobs,
+      int maxSubJobs,
+      int maxDeepJobs,
+      int tombstonePercent,
+      long fileTtlSeconds,
+      long scrubPeriodSeconds,
+      long flushAgeSeconds,
+      long deleteBytesPerSecond,
+      boolean keyVersions,
+      long manifestRollBytes) {
+    this(
+        DEFAULTS.toBuilder()
+            .memtableBytes(memtableBytes)
+            .maxWaitingMemtables(maxWaitingMemtables)
+            .blockBytes(blockBytes)
+            .restartInterval(restartInterval)
+            .bloomBitsPerKey(bloomBitsPerKey)
+            .bloomBitsPerKeyLast(bloomBitsPerKeyLast)
+            .prefixes(prefixes)
+            .compression(compression)
+            .dictionaryBytes(dictionaryBytes)
+            .targetFileBytes(targetFileBytes)
+            .l0CompactionTrigger(l0CompactionTrigger)
+            .l0StopWrites(l0StopWrites)
+            .levelBaseBytes(levelBaseBytes)
+            .levelMultiplier(levelMultiplier)
+            .levelMultipliers(levelMultipliers)
+            .maxJobBytes(maxJobBytes)
+            .maxL0Jobs(maxL0Jobs)
+            .maxSubJobs(maxSubJobs)
+            .maxDeepJobs(maxDeepJobs)
+            .tombstonePercent(tombstonePercent)
+            .fileTtlSeconds(fileTtlSeconds)
+            .scrubPeriodSeconds(scrubPeriodSeconds)
+            .flushAgeSeconds(flushAgeSeconds)
+            .deleteBytesPerSecond(deleteBytesPerSecond)
+            .keyVersions(keyVersions)
+            .manifestRollBytes(manifestRollBytes)
+            .values);
   }
 
-  CompactionOptions compaction() {
-    return new CompactionOptions(
-        l0CompactionTrigger,
-        levelBaseBytes,
-        levelMultiplier,
-        levelMultipliers,
-        targetFileBytes,
-        maxJobBytes,
-        maxL0Jobs,
-        maxSubJobs,
-        maxDeepJobs,
-        tombstonePercent,
-        fileTtlSeconds,
-        keyVersions);
+  public long memtableBytes() {
+    return number(EngineOption.MEMTABLE_BYTES);
+  }
+
+  public int maxWaitingMemtables() {
+    return (int) number(EngineOption.MAX_WAITING_MEMTABLES);
+  }
+
+  public int blockBytes() {
+    return (int) number(EngineOption.BLOCK_BYTES);
+  }
+
+  public int restartInterval() {
+    return (int) number(EngineOption.RESTART_INTERVAL);
+  }
+
+  public int bloomBitsPerKey() {
+    return (int) number(EngineOption.BLOOM_BITS_PER_KEY);
+  }
+
+  public int bloomBitsPerKeyLast() {
+    return (int) number(EngineOption.BLOOM_BITS_PER_KEY_LAST);
+  }
+
+  public PrefixRule prefixes() {
+    return (PrefixRule) value(EngineOption.PREFIXES);
+  }
+
+  public TierCompression compression() {
+    return (TierCompression) value(EngineOption.COMPRESSION);
+  }
+
+  public int dictionaryBytes() {
+    return (int) number(EngineOption.DICTIONARY_BYTES);
+  }
+
+  @Override
+  public long targetFileBytes() {
+    return number(EngineOption.TARGET_FILE_BYTES);
+  }
+
+  @Override
+  public int l0CompactionTrigger() {
+    return (int) number(EngineOption.L0_COMPACTION_TRIGGER);
+  }
+
+  public int l0StopWrites() {
+    return (int) number(EngineOption.L0_STOP_WRITES);
+  }
+
+  @Override
+  public long levelBaseBytes() {
+    return number(EngineOption.LEVEL_BASE_BYTES);
+  }
+
+  @Override
+  public int levelMultiplier() {
+    return (int) number(EngineOption.LEVEL_MULTIPLIER);
+  }
+
+  @Override
+  public List<Integer> levelMultipliers() {
+    return ((OptionType.Multipliers) value(EngineOption.LEVEL_MULTIPLIERS)).each();
+  }
+
+  @Override
+  public long maxJobBytes() {
+    return number(EngineOption.MAX_JOB_BYTES);
+  }
+
+  @Override
+  public int maxL0Jobs() {
+    return (int) number(EngineOption.MAX_L0_JOBS);
+  }
+
+  @Override
+  public int maxSubJobs() {
+    return (int) number(EngineOption.MAX_SUB_JOBS);
+  }
+
+  @Override
+  public int maxDeepJobs() {
+    return (int) number(EngineOption.MAX_DEEP_JOBS);
+  }
+
+  @Override
+  public int tombstonePercent() {
+    return (int) number(EngineOption.TOMBSTONE_PERCENT);
+  }
+
+  @Override
+  public long fileTtlSeconds() {
+    return number(EngineOption.FILE_TTL_SECONDS);
+  }
+
+  public long scrubPeriodSeconds() {
+    return number(EngineOption.SCRUB_PERIOD_SECONDS);
+  }
+
+  public long flushAgeSeconds() {
+    return number(EngineOption.FLUSH_AGE_SECONDS);
+  }
+
+  public long deleteBytesPerSecond() {
+    return number(EngineOption.DELETE_BYTES_PER_SECOND);
+  }
+
+  @Override
+  public boolean keyVersions() {
+    return (Boolean) value(EngineOption.KEY_VERSIONS);
+  }
+
+  public long manifestRollBytes() {
+    return number(EngineOption.MANIFEST_ROLL_BYTES);
+  }
+
+  Object value(EngineOption option) {
+    return Objects.requireNonNull(values.get(option));
+  }
+
+  private long number(EngineOption option) {
+    return (Long) value(option);
   }
 
   /** Layout of the tables that are written to a place in the tree. */
   SSTableOptions tableOptions(Tier tier) {
     return new SSTableOptions(
-        blockBytes,
-        restartInterval,
-        tier == Tier.LAST ? bloomBitsPerKeyLast : bloomBitsPerKey,
-        compression.of(tier),
-        tier == Tier.LAST ? dictionaryBytes : 0,
-        prefixes);
+        blockBytes(),
+        restartInterval(),
+        tier == Tier.LAST ? bloomBitsPerKeyLast() : bloomBitsPerKey(),
+        compression().of(tier),
+        tier == Tier.LAST ? dictionaryBytes() : 0,
+        prefixes());
+  }
+
+  /** Names the options as their accessors do. */
+  @Override
+  public String toString() {
+    StringJoiner text = new StringJoiner(", ", "EngineOptions[", "]");
+    for (EngineOption option : values.keySet()) {
+      String name =
+          WORD_START.matcher(option.key()).replaceAll(at -> at.group(1).toUpperCase(Locale.ROOT));
+      text.add(name + "=" + value(option));
+    }
+    return text.toString();
   }
 
   /** A builder that starts from these values. */
   public Builder toBuilder() {
-    Builder builder = new Builder();
-    builder.memtableBytes = memtableBytes;
-    builder.maxWaitingMemtables = maxWaitingMemtables;
-    builder.blockBytes = blockBytes;
-    builder.restartInterval = restartInterval;
-    builder.bloomBitsPerKey = bloomBitsPerKey;
-    builder.bloomBitsPerKeyLast = bloomBitsPerKeyLast;
-    builder.prefixes = prefixes;
-    builder.compression = compression;
-    builder.dictionaryBytes = dictionaryBytes;
-    builder.targetFileBytes = targetFileBytes;
-    builder.l0CompactionTrigger = l0CompactionTrigger;
-    builder.l0StopWrites = l0StopWrites;
-    builder.levelBaseBytes = levelBaseBytes;
-    builder.levelMultiplier = levelMultiplier;
-    builder.levelMultipliers = levelMultipliers;
-    builder.maxJobBytes = maxJobBytes;
-    builder.maxL0Jobs = maxL0Jobs;
-    builder.maxSubJobs = maxSubJobs;
-    builder.maxDeepJobs = maxDeepJobs;
-    builder.tombstonePercent = tombstonePercent;
-    builder.fileTtlSeconds = fileTtlSeconds;
-    builder.scrubPeriodSeconds = scrubPeriodSeconds;
-    builder.flushAgeSeconds = flushAgeSeconds;
-    builder.deleteBytesPerSecond = deleteBytesPerSecond;
-    builder.keyVersions = keyVersions;
-    builder.manifestRollBytes = manifestRollBytes;
-    return builder;
+    return new Builder(values);
   }
 
-  /** Collects values; what is not set keeps its default. Not thread-safe. */
+  /** Collects values, typed or through {@link EngineOption#set}. Not thread-safe. */
   public static final class Builder {
-    private long memtableBytes = 64 * MIB;
-    private int maxWaitingMemtables = 4;
-    private int blockBytes = (int) (4 * KIB);
-    private int restartInterval = 16;
-    private int bloomBitsPerKey = 10;
-    private int bloomBitsPerKeyLast = 10;
-    private PrefixRule prefixes = PrefixRule.NONE;
-    private TierCompression compression = TierCompression.DEFAULTS;
-    private int dictionaryBytes;
-    private long targetFileBytes = 32 * MIB;
-    private int l0CompactionTrigger = 4;
-    private int l0StopWrites = 36;
-    private long levelBaseBytes = 256 * MIB;
-    private int levelMultiplier = 10;
-    private List<Integer> levelMultipliers = List.of();
-    private long maxJobBytes = 800 * MIB;
-    private int maxL0Jobs = 2;
-    private int maxSubJobs = 2;
-    private int maxDeepJobs = 2;
-    private int tombstonePercent = 50;
-    private long fileTtlSeconds = 30L * 24 * 60 * 60;
-    private long scrubPeriodSeconds = 14L * 24 * 60 * 60;
-    private long flushAgeSeconds = 30 * 60;
-    private long deleteBytesPerSecond = 128 * MIB;
-    private boolean keyVersions = true;
-    private long manifestRollBytes = 4 * MIB;
+    private final Map<EngineOption, Object> values;
 
-    private Builder() {}
+    private Builder(Map<EngineOption, Object> values) {
+      this.values = new EnumMap<>(values);
+    }
+
+    @CanIgnoreReturnValue
+    Builder set(EngineOption option, Object value) {
+      values.put(option, value);
+      return this;
+    }
 
     public Builder memtableBytes(long value) {
-      memtableBytes = value;
-      return this;
+      return set(EngineOption.MEMTABLE_BYTES, value);
     }
 
     public Builder maxWaitingMemtables(int value) {
-      maxWaitingMemtables = value;
-      return this;
+      return set(EngineOption.MAX_WAITING_MEMTABLES, (long) value);
     }
 
     public Builder blockBytes(int value) {
-      blockBytes = value;
-      return this;
+      return set(EngineOption.BLOCK_BYTES, (long) value);
     }
 
     public Builder restartInterval(int value) {
-      restartInterval = value;
-      return this;
+      return set(EngineOption.RESTART_INTERVAL, (long) value);
     }
 
     public Builder bloomBitsPerKey(int value) {
-      bloomBitsPerKey = value;
-      return this;
+      return set(EngineOption.BLOOM_BITS_PER_KEY, (long) value);
     }
 
     public Builder bloomBitsPerKeyLast(int value) {
-      bloomBitsPerKeyLast = value;
-      return this;
+      return set(EngineOption.BLOOM_BITS_PER_KEY_LAST, (long) value);
     }
 
     public Builder prefixes(PrefixRule value) {
-      prefixes = value;
-      return this;
+      return set(EngineOption.PREFIXES, value);
     }
 
     public Builder compression(TierCompression value) {
-      compression = value;
-      return this;
+      return set(EngineOption.COMPRESSION, value);
     }
 
     public Builder dictionaryBytes(int value) {
-      dictionaryBytes = value;
-      return this;
+      return set(EngineOption.DICTIONARY_BYTES, (long) value);
     }
 
     public Builder targetFileBytes(long value) {
-      targetFileBytes = value;
-      return this;
+      return set(EngineOption.TARGET_FILE_BYTES, value);
     }
 
     public Builder l0CompactionTrigger(int value) {
-      l0CompactionTrigger = value;
-      return this;
+      return set(EngineOption.L0_COMPACTION_TRIGGER, (long) value);
     }
 
     public Builder l0StopWrites(int value) {
-      l0StopWrites = value;
-      return this;
+      return set(EngineOption.L0_STOP_WRITES, (long) value);
     }
 
     public Builder levelBaseBytes(long value) {
-      levelBaseBytes = value;
-      return this;
+      return set(EngineOption.LEVEL_BASE_BYTES, value);
     }
 
     public Builder levelMultiplier(int value) {
-      levelMultiplier = value;
-      return this;
+      return set(EngineOption.LEVEL_MULTIPLIER, (long) value);
     }
 
     public Builder levelMultipliers(List<Integer> value) {
-      levelMultipliers = value;
-      return this;
+      return set(EngineOption.LEVEL_MULTIPLIERS, new OptionType.Multipliers(value));
     }
 
     public Builder maxJobBytes(long value) {
-      maxJobBytes = value;
-      return this;
+      return set(EngineOption.MAX_JOB_BYTES, value);
     }
 
     public Builder maxL0Jobs(int value) {
-      maxL0Jobs = value;
-      return this;
+      return set(EngineOption.MAX_L0_JOBS, (long) value);
     }
 
     public Builder maxSubJobs(int value) {
-      maxSubJobs = value;
-      return this;
+      return set(EngineOption.MAX_SUB_JOBS, (long) value);
     }
 
     public Builder maxDeepJobs(int value) {
-      maxDeepJobs = value;
-      return this;
+      return set(EngineOption.MAX_DEEP_JOBS, (long) value);
     }
 
     public Builder tombstonePercent(int value) {
-      tombstonePercent = value;
-      return this;
+      return set(EngineOption.TOMBSTONE_PERCENT, (long) value);
     }
 
     public Builder fileTtlSeconds(long value) {
-      fileTtlSeconds = value;
-      return this;
+      return set(EngineOption.FILE_TTL_SECONDS, value);
     }
 
     public Builder scrubPeriodSeconds(long value) {
-      scrubPeriodSeconds = value;
-      return this;
+      return set(EngineOption.SCRUB_PERIOD_SECONDS, value);
     }
 
     public Builder flushAgeSeconds(long value) {
-      flushAgeSeconds = value;
-      return this;
+      return set(EngineOption.FLUSH_AGE_SECONDS, value);
     }
 
     public Builder deleteBytesPerSecond(long value) {
-      deleteBytesPerSecond = value;
-      return this;
+      return set(EngineOption.DELETE_BYTES_PER_SECOND, value);
     }
 
     public Builder keyVersions(boolean value) {
-      keyVersions = value;
-      return this;
+      return set(EngineOption.KEY_VERSIONS, value);
     }
 
     public Builder manifestRollBytes(long value) {
-      manifestRollBytes = value;
-      return this;
+      return set(EngineOption.MANIFEST_ROLL_BYTES, value);
     }
 
     /**
      * @throws IllegalArgumentException naming every value that is out of range
      */
     public EngineOptions build() {
-      return new EngineOptions(
-          memtableBytes,
-          maxWaitingMemtables,
-          blockBytes,
-          restartInterval,
-          bloomBitsPerKey,
-          bloomBitsPerKeyLast,
-          prefixes,
-          compression,
-          dictionaryBytes,
-          targetFileBytes,
-          l0CompactionTrigger,
-          l0StopWrites,
-          levelBaseBytes,
-          levelMultiplier,
-          levelMultipliers,
-          maxJobBytes,
-          maxL0Jobs,
-          maxSubJobs,
-          maxDeepJobs,
-          tombstonePercent,
-          fileTtlSeconds,
-          scrubPeriodSeconds,
-          flushAgeSeconds,
-          deleteBytesPerSecond,
-          keyVersions,
-          manifestRollBytes);
+      return new EngineOptions(values);
     }
   }
 }

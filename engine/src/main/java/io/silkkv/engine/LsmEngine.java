@@ -141,7 +141,7 @@ public final class LsmEngine implements StorageEngine {
             store,
             versions,
             damaged,
-            () -> options.get().compaction(),
+            options::get,
             jobs,
             resources.wallClock(),
             new CompactionScheduler.Callbacks(

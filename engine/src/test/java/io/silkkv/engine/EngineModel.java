@@ -58,14 +58,11 @@ final class EngineModel {
   static void apply(Entry entry, NavigableMap<Slice, VersionedValue> state) {
     long sequence = entry.position.sequence() - entry.batch.count();
     for (WriteBatch.Mutation mutation : entry.batch.mutations()) {
-      sequence++;
-      if (mutation instanceof WriteBatch.Put put) {
-        state.put(put.key(), new VersionedValue(put.value(), sequence));
-      } else if (mutation instanceof WriteBatch.DeleteRange range) {
-        state.subMap(range.start(), range.end()).clear();
-      } else {
-        state.remove(mutation.key());
-      }
+      long at = ++sequence;
+      mutation.accept(
+          put -> state.put(put.key(), new VersionedValue(put.value(), at)),
+          delete -> state.remove(delete.key()),
+          range -> state.subMap(range.start(), range.end()).clear());
     }
   }
 

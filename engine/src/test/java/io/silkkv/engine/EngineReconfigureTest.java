@@ -164,8 +164,8 @@ class EngineReconfigureTest {
   void jobsAreBoundByTheValuesOfTheirMoment() {
     change("max-job-bytes", "1KiB", "max-sub-jobs", "1");
 
-    assertThat(fixture.settings.now().compaction().maxJobBytes()).isEqualTo(1024);
-    assertThat(fixture.settings.now().compaction().maxSubJobs()).isEqualTo(1);
+    assertThat(fixture.settings.now().maxJobBytes()).isEqualTo(1024);
+    assertThat(fixture.settings.now().maxSubJobs()).isEqualTo(1);
   }
 
   @Test

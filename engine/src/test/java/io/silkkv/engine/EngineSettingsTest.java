@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class EngineSettingsTest {
@@ -30,7 +31,7 @@ class EngineSettingsTest {
   @EnumSource
   void everyOptionRefusesWhatIsNoValueOfItAndSaysWhatIs(EngineOption option) {
     assertThatThrownBy(() -> settings.change(Map.of(option.key(), "-1x")))
-        .hasMessage(option.key() + " must be " + option.range() + ", not '-1x'");
+        .hasMessageStartingWith(option.key() + " must be " + option.range() + ", not '-1x'");
     assertThat(settings.now()).isEqualTo(EngineOptions.DEFAULTS);
   }
 
@@ -40,6 +41,28 @@ class EngineSettingsTest {
 
     assertThat(settings.now().memtableBytes()).isEqualTo(2 << 20);
     assertThat(settings.now().blockBytes()).isEqualTo(8 << 10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "level-base-bytes, 1GB, 1000000000",
+    "max-job-bytes, 1.5GiB, 1610612736",
+    "memtable-bytes, 32 MiB, 33554432",
+    "flush-age-seconds, 10s, 10",
+    "file-ttl-seconds, 7d, 604800",
+    "flush-age-seconds, 90, 90",
+    "delete-bytes-per-second, 50MB/s, 50000000",
+    "restart-interval, 1KiB, 1024"
+  })
+  void sizesRatesAndDurationsTakeUnits(String key, String text, String value) {
+    assertThat(EngineOption.of(key).get(settings.change(Map.of(key, text)))).isEqualTo(value);
+  }
+
+  @Test
+  void aWrongUnitIsExplained() {
+    assertThatThrownBy(
+            () -> settings.change(Map.of("flush-age-seconds", "500ms", "block-bytes", "10s")))
+        .hasMessageContainingAll("not a whole number of seconds", "'10s' is not a size", "64MiB");
   }
 
   @Test
@@ -88,7 +111,7 @@ class EngineSettingsTest {
   }
 
   @Test
-  void theTableOfTheReadmeIsTheTableOfTheOptions() throws Exception {
+  void theTableOfTheManualIsTheTableOfTheOptions() throws Exception {
     List<String> rows = new ArrayList<>();
     for (EngineOption option : EngineOption.values()) {
       String[] cells = {
@@ -101,7 +124,7 @@ class EngineSettingsTest {
       };
       rows.add("| " + String.join(" | ", cells) + " |");
     }
-    try (Stream<String> lines = Files.lines(Path.of("README.md"))) {
+    try (Stream<String> lines = Files.lines(Path.of("../docs/configuration.md"))) {
       List<String> table =
           lines.filter(line -> line.matches("\\| `[a-z0-9-]+` \\| .* (yes|no) \\| .*")).toList();
       assertThat(table).isEqualTo(rows);

@@ -165,7 +165,7 @@ final class CompactionJob {
   /** Whether the tables just change their level: nothing is read or written. */
   boolean isMove() {
     // A table that should be compressed otherwise where it goes is rewritten there.
-    return compaction.isMove(options.maxGrandparentBytes())
+    return compaction.isMove(OutputCuts.maxGrandparentBytes(options))
         && open(compaction.inputs()).stream().allMatch(table -> place.store.fits(table, tier));
   }
 

@@ -340,7 +340,8 @@ public final class CompactionScheduler {
 
   /** Tables of level 0 as a multiple of the number that starts a merge. */
   private double l0Fill() {
-    return (double) versions.durable().version().tables(0).size() / options.get().l0Trigger();
+    return (double) versions.durable().version().tables(0).size()
+        / options.get().l0CompactionTrigger();
   }
 
   private @Nullable RunningJob pickLevelZero() {

@@ -42,7 +42,7 @@ public final class Debt {
       long bytes = newestFirst.get(i).fileBytes();
       waiting += bytes;
       boolean mayWait =
-          i == 0 || (i < options.l0Trigger() - 1 && waiting <= options.levelBaseBytes());
+          i == 0 || (i < options.l0CompactionTrigger() - 1 && waiting <= options.levelBaseBytes());
       excess += mayWait ? 0 : bytes;
     }
     return excess;

@@ -162,7 +162,7 @@ public final class DeepPicker {
   private boolean isDense(Situation now, Start start) {
     TableMetadata table = start.table;
     return start.level < Levels.LAST
-        ? options.isDense(table)
+        ? table.isDense(options.tombstonePercent())
         : table.hasDeletions() && now.live().noneBelow(table.largestSequence());
   }
 

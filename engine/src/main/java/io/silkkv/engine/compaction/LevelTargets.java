@@ -1,6 +1,7 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.version.Levels;
+import java.util.List;
 
 /**
  * How large each level may be, computed from the largest level up, so that the levels above the
@@ -37,7 +38,7 @@ public final class LevelTargets {
     double ideal = largest;
     targets[Levels.LAST] = Double.POSITIVE_INFINITY;
     while (wanted > 1 && ideal > max) {
-      ideal /= options.multiplier(wanted);
+      ideal /= multiplier(options, wanted);
       wanted--;
       // Less than the base size on any level would rewrite the level below for nothing.
       targets[wanted] = Math.max(ideal, max);
@@ -47,6 +48,14 @@ public final class LevelTargets {
       targets[wanted - 1] = max * Math.max(0, 2 * (ideal / max) - 1);
     }
     return new LevelTargets(Math.min(wanted, firstNotEmpty), targets);
+  }
+
+  /** How much larger a level may be than the one above it. */
+  private static int multiplier(CompactionOptions options, int level) {
+    List<Integer> exceptions = options.levelMultipliers();
+    int at = level - 2;
+    int exception = at >= 0 && at < exceptions.size() ? exceptions.get(at) : 0;
+    return exception == 0 ? options.levelMultiplier() : exception;
   }
 
   /** The level that level 0 is merged into: 1 to the last one. No level above it has tables. */

@@ -46,7 +46,7 @@ public final class LevelZeroPicker {
   public double score(Situation now) {
     Set<Long> busy = now.busy();
     List<TableMetadata> idle = idle(now.levels().tables(0), busy);
-    double byCount = (double) idle.size() / options.l0Trigger();
+    double byCount = (double) idle.size() / options.l0CompactionTrigger();
     // Size alone must not merge a single large table again and again.
     return idle.size() < 2
         ? byCount
@@ -82,11 +82,11 @@ public final class LevelZeroPicker {
   }
 
   private boolean isWorthItAlone(Situation now, TableMetadata table) {
-    return options.isDense(table) || now.isOld(table, options.fileTtlSeconds());
+    return table.isDense(options.tombstonePercent()) || now.isOld(table, options.fileTtlSeconds());
   }
 
   private Reason reasonOf(TableMetadata table) {
-    return options.isDense(table) ? Reason.TOMBSTONES : Reason.AGE;
+    return table.isDense(options.tombstonePercent()) ? Reason.TOMBSTONES : Reason.AGE;
   }
 
   /**
@@ -100,7 +100,8 @@ public final class LevelZeroPicker {
     int from = newestFirst.size();
     int count = 0;
     long bytes = 0;
-    while (from > 0 && (count < options.l0Trigger() || bytes < options.levelBaseBytes())) {
+    while (from > 0
+        && (count < options.l0CompactionTrigger() || bytes < options.levelBaseBytes())) {
       TableMetadata next = newestFirst.get(from - 1);
       if (isMerging(now, next) || (olderThanDamage && now.damaged().contains(next.number()))) {
         break;
@@ -156,7 +157,7 @@ public final class LevelZeroPicker {
    */
   private Optional<Compaction> mergeNewest(Situation now, Set<Long> busy, boolean forLong) {
     List<TableMetadata> newestFirst = now.levels().tables(0);
-    int limit = idle(newestFirst, busy).size() - options.l0Trigger();
+    int limit = idle(newestFirst, busy).size() - options.l0CompactionTrigger();
     int end = 0;
     long bytes = 0;
     while (end < limit && !busy.contains(newestFirst.get(end).number())) {

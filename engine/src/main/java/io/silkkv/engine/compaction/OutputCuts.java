@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
  * order.
  */
 final class OutputCuts {
+  /** How many bytes of the level below an output table may meet, in table sizes. */
+  private static final int MAX_GRANDPARENT_TABLES = 10;
+
   private final List<TableMetadata> below;
   private final long targetBytes;
   private final long maxBelowBytes;
@@ -23,12 +26,11 @@ final class OutputCuts {
    * @param from first key of the outputs; null for that of the compaction
    */
   OutputCuts(Compaction compaction, @Nullable Slice from, CompactionOptions options) {
-    boolean cut =
-        compaction.outputLevel() > 0 && CompactionOptions.hasNext(compaction.outputLevel());
+    boolean cut = compaction.outputLevel() > 0 && compaction.outputLevel() < Levels.LAST;
     this.below = cut ? compaction.shape().tables(compaction.outputLevel() + 1) : List.of();
     // The result of a merge within level 0 is one table: more would not help any read.
     this.targetBytes = compaction.outputLevel() == 0 ? Long.MAX_VALUE : options.targetFileBytes();
-    this.maxBelowBytes = options.maxGrandparentBytes();
+    this.maxBelowBytes = maxGrandparentBytes(options);
     this.next = Levels.firstEndingAtOrAfter(below, from == null ? compaction.smallest() : from);
   }
 
@@ -56,5 +58,10 @@ final class OutputCuts {
       metBytes = 0;
     }
     return cut;
+  }
+
+  /** Bytes of the level below its own that an output table should not exceed in its range. */
+  static long maxGrandparentBytes(CompactionOptions options) {
+    return MAX_GRANDPARENT_TABLES * options.targetFileBytes();
   }
 }

@@ -113,6 +113,16 @@ public record TableMetadata(
     return deletions > 0 || ranges.count > 0;
   }
 
+  /**
+   * Whether tombstones are so many percent of its entries, or its range tombstones cover so many
+   * percent of its size.
+   */
+  public boolean isDense(int percent) {
+    long covered = ranges.coveredBytes;
+    return (deletions > 0 && deletions * 100.0 >= (double) entries * percent)
+        || (covered > 0 && covered * 100.0 >= (double) fileBytes * percent);
+  }
+
   /** Whether all keys of this table are before a key. */
   public boolean endsBefore(Slice key) {
     int order = largest.compareTo(key);

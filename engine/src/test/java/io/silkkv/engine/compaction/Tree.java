@@ -9,9 +9,25 @@ import java.util.List;
 
 /** A described tree: tables by level, with sizes and key ranges. */
 final class Tree {
+  /** Sizes may be smaller than an engine allows. */
+  record Options(
+      int l0CompactionTrigger,
+      long levelBaseBytes,
+      int levelMultiplier,
+      List<Integer> levelMultipliers,
+      long targetFileBytes,
+      long maxJobBytes,
+      int maxL0Jobs,
+      int maxSubJobs,
+      int maxDeepJobs,
+      int tombstonePercent,
+      long fileTtlSeconds,
+      boolean keyVersions)
+      implements CompactionOptions {}
+
   /** Base size 1000, factor 10, tables of 100, 4 tables start a merge of level 0. */
   static final CompactionOptions OPTIONS =
-      new CompactionOptions(4, 1000, 10, List.of(), 100, 2500, 2, 2, 2, 50, 1000, true);
+      new Options(4, 1000, 10, List.of(), 100, 2500, 2, 2, 2, 50, 1000, true);
 
   private final List<VersionEdit.Added> added = new ArrayList<>();
   private long lastNumber;

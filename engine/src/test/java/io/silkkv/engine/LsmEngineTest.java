@@ -324,4 +324,18 @@ class LsmEngineTest {
       assertThat(fixture.resources.cacheBlocksInUse()).isZero();
     }
   }
+
+  @Test
+  void cursorKnowsBeforeItsFirstSeekThatEachRunHoldsALargeBlock() {
+    try (EngineFixture fixture = new EngineFixture(new MemFileSystem(), EngineOptions.DEFAULTS)) {
+      for (String key : List.of("a", "b", "c")) {
+        fixture.put(key, "v".repeat(99_999));
+        fixture.rotate("").join();
+      }
+      try (ReadView view = fixture.engine.view();
+          Cursor cursor = view.cursor(null, null)) {
+        assertThat(cursor.blockBytes()).isEqualTo(300_000);
+      }
+    }
+  }
 }

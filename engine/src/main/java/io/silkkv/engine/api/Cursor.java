@@ -37,4 +37,12 @@ public interface Cursor extends AutoCloseable {
 
   @Override
   void close();
+
+  /**
+   * An estimate of the heap that large entries make it hold once it has a position: one entry for
+   * each sorted run of tables. Known before the first seek.
+   */
+  default long blockBytes() {
+    return 0;
+  }
 }

@@ -45,15 +45,7 @@ public final class PinnedView implements ReadView {
     ReadState held = acquire();
     boolean done = false;
     try {
-      Cursor cursor =
-          new UserCursor(
-              held.iterator(lower, upper, IoClass.CLIENT_READ),
-              held.ranges(),
-              held.keyVersions(),
-              sequence,
-              lower,
-              upper,
-              held::release);
+      Cursor cursor = new UserCursor(held, sequence, lower, upper);
       done = true;
       return cursor;
     } finally {

@@ -2,6 +2,7 @@ package io.silkkv.engine.read;
 
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import java.util.List;
@@ -26,11 +27,10 @@ final class UserCursor implements Cursor {
 
   private final InternalIterator entries;
   private final List<RangeDeletions> ranges;
-  private final boolean keyVersions;
+  private final ReadState state;
   private final long sequence;
   private final @Nullable Slice lower;
   private final @Nullable Slice upper;
-  private final Runnable onClose;
 
   private boolean closed;
   private boolean valid;
@@ -43,29 +43,18 @@ final class UserCursor implements Cursor {
   private long version;
 
   /**
-   * @param entries all entries; closed with the cursor
-   * @param ranges range deletions that entries have to survive
-   * @param keyVersions whether to show when values were written, or 0
+   * @param state what to read; its reference goes over when this returns
    * @param sequence newest visible sequence
    * @param lower first key within the bounds, or null
    * @param upper first key behind the bounds, or null
-   * @param onClose called once, after the entries are closed
    */
-  UserCursor(
-      InternalIterator entries,
-      List<RangeDeletions> ranges,
-      boolean keyVersions,
-      long sequence,
-      @Nullable Slice lower,
-      @Nullable Slice upper,
-      Runnable onClose) {
-    this.entries = entries;
-    this.ranges = ranges;
-    this.keyVersions = keyVersions;
+  UserCursor(ReadState state, long sequence, @Nullable Slice lower, @Nullable Slice upper) {
+    this.state = state;
+    this.entries = state.iterator(lower, upper, IoClass.CLIENT_READ);
+    this.ranges = state.ranges();
     this.sequence = sequence;
     this.lower = lower == null ? null : lower.copy();
     this.upper = upper == null ? null : upper.copy();
-    this.onClose = onClose;
   }
 
   @Override
@@ -240,7 +229,12 @@ final class UserCursor implements Cursor {
   @Override
   public long version() {
     checkValid();
-    return keyVersions ? version : 0;
+    return state.keyVersions() ? version : 0;
+  }
+
+  @Override
+  public long blockBytes() {
+    return state.version().cursorBytes();
   }
 
   @Override
@@ -251,7 +245,7 @@ final class UserCursor implements Cursor {
       try {
         entries.close();
       } finally {
-        onClose.run();
+        state.release();
       }
     }
   }

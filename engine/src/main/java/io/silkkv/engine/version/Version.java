@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +32,7 @@ public final class Version {
   /** The largest key of each table of a level. Only those of deep levels are in order. */
   private final List<SortedKeys> ends;
 
+  private final long cursorBytes;
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile @Nullable RangeDeletions ranges;
 
@@ -42,6 +44,14 @@ public final class Version {
             .map(files -> files.stream().map(file -> file.metadata().largest()).toList())
             .map(SortedKeys::new)
             .toList();
+    long bytes = 0;
+    for (int level = 0; level < Levels.COUNT; level++) {
+      LongStream entryBytes =
+          levels.tables(level).stream()
+              .mapToLong(table -> table.rawBytes() / Math.max(1, table.entries()));
+      bytes += level == 0 ? entryBytes.sum() : entryBytes.max().orElse(0);
+    }
+    this.cursorBytes = bytes;
   }
 
   /** Retains the tables that the shape names; all of them must be in the map. */
@@ -64,6 +74,11 @@ public final class Version {
 
   public Levels levels() {
     return levels;
+  }
+
+  /** Bytes of one entry of each sorted run, estimated. */
+  public long cursorBytes() {
+    return cursorBytes;
   }
 
   /** Open tables of a level, in the order of that level. */

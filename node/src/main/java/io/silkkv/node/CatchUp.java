@@ -50,7 +50,9 @@ final class CatchUp {
     for (Replica replica : replicas.replicas()) {
       ReplicaState state = replica.state();
       String leader = state.leaderPeerId();
-      if (leader != null && target(replica.shardId()) == null) {
+      // A new leader would ask its own stored address, which in a copy is that of the original.
+      boolean newLeader = state.role() == ReplicaState.Role.LEADER && !state.ready();
+      if (leader != null && !newLeader && target(replica.shardId()) == null) {
         OptionalLong committed =
             state.ready()
                 ? OptionalLong.of(state.committedIndex())

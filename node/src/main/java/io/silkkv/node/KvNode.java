@@ -25,6 +25,7 @@ import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.Peers;
 import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.ShardSplitter;
+import io.silkkv.node.rpc.AdminPeers;
 import io.silkkv.node.rpc.GrpcEndpoint;
 import io.silkkv.node.rpc.GrpcThreads;
 import io.silkkv.node.rpc.NodeChannels;
@@ -138,6 +139,7 @@ public final class KvNode implements AutoCloseable {
     Host.loadLibraries(directory.root());
     String peerId = directory.identity().peerId();
     ShardMapHolder maps = loadMap();
+    AddressCheck.run(config, files, peerId, maps.map());
     resources = closers.add("engine resources", resources(files, io, nanoTime));
     calibrate(files, resources, nanoTime);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
@@ -157,7 +159,7 @@ public final class KvNode implements AutoCloseable {
     keeper.openAll(maps.map(), server::open);
     CatchUp catchUp =
         new CatchUp(replicas, new PeerCommits(channels), shardId -> votes(maps, peerId, shardId));
-    Peers peers = new GrpcPeers(channels);
+    Peers peers = new AdminPeers(channels);
     DiskRoom room = new DiskRoom(self.id(), disk::figures, peers, maps, replicas, nanoTime);
     state = new NodeState(faults, maps, catchUp, replicas, room);
     services =
@@ -343,11 +345,11 @@ public final class KvNode implements AutoCloseable {
             services.mapWriter(),
             peers,
             services::refreshMap);
-    state.require(joiner::joined);
+    state.require(joiner::problem);
     return new MemberTasks(
         keeper,
         joiner,
-        new GroupChanger(peerId, maps, replicas, services::readMap),
+        new GroupChanger(peerId, maps, replicas, peers, services::readMap),
         new ShardSplitter(maps, replicas, shard -> room.noRoom(shard).isEmpty()),
         new Coordinator(maps, services.mapWriter(), peers, LEADERS_CALM, room.nanoTime()),
         room);

@@ -12,7 +12,7 @@ import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.router.Shard;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * Whether the node is alive, ready and whole: one answer for gRPC, HTTP and the process.
@@ -24,7 +24,7 @@ final class NodeState implements NodeHealth {
   private final CatchUp catchUp;
   private final ReplicaDirectory replicas;
   private final DiskRoom room;
-  private volatile BooleanSupplier joined = () -> true;
+  private volatile Supplier<String> notMember = () -> "";
   private volatile boolean stopping;
 
   NodeState(
@@ -40,9 +40,9 @@ final class NodeState implements NodeHealth {
     this.room = room;
   }
 
-  /** One more condition of readiness: that the cluster knows this node. */
-  void require(BooleanSupplier known) {
-    joined = known;
+  /** One more condition of readiness: why this node is no member, or empty when it is one. */
+  void require(Supplier<String> problem) {
+    notMember = problem;
   }
 
   /** The node stops: nothing new may come here. */
@@ -53,12 +53,9 @@ final class NodeState implements NodeHealth {
   Health health() {
     List<Health.Check> checks = new ArrayList<>();
     checks.add(new Health.Check("process", !stopping, stopping ? "stops" : "runs"));
-    boolean member = joined.getAsBoolean();
-    checks.add(
-        new Health.Check(
-            "member",
-            member,
-            member ? "known to the cluster" : "the cluster does not know it yet"));
+    String problem = notMember.get();
+    boolean member = problem.isEmpty();
+    checks.add(new Health.Check("member", member, member ? "known to the cluster" : problem));
     checks.add(
         new Health.Check(
             "shard map",

@@ -13,6 +13,11 @@ public final class StartException extends RuntimeException {
 
   private final int exitCode;
 
+  StartException(int exitCode, String message) {
+    super(message);
+    this.exitCode = exitCode;
+  }
+
   StartException(int exitCode, String message, Throwable cause) {
     super(message, cause);
     this.exitCode = exitCode;

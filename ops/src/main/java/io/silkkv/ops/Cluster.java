@@ -1,17 +1,22 @@
 package io.silkkv.ops;
 
+import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
+import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.local.ClusterWish;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import picocli.CommandLine;
 import picocli.CommandLine.Option;
 
 /** Options of every command that talks to a running cluster. */
 final class Cluster {
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(2);
+
   @Option(
       names = "--endpoint",
       paramLabel = "HOST:PORT",
@@ -52,16 +57,42 @@ final class Cluster {
   }
 
   /** How a command ends after a failed call. */
-  static OpsException explain(KvException failure) {
+  static OpsException explain(KvException failure, CommandLine command) {
     if (failure instanceof KvException.InvalidRequest) {
       return new OpsException(ExitCode.BAD_INPUT, String.valueOf(failure.getMessage()), failure);
     }
-    return new OpsException(
-        ExitCode.UNAVAILABLE,
-        failure.getMessage()
-            + (failure.maybeApplied() ? "; the write may have been applied" : "")
-            + ". 'silkkv status' shows what is up, 'silkkv up' starts a cluster here, --endpoint"
-            + " names another node",
-        failure);
+    String why = String.valueOf(failure.getMessage());
+    for (Object mixin : command.getMixins().values()) {
+      if (mixin instanceof Cluster cluster) {
+        why = cluster.diagnose(failure);
+      }
+    }
+    String doubt = failure.maybeApplied() ? "the write may have been applied, but " : "";
+    return new OpsException(ExitCode.UNAVAILABLE, doubt + why, failure);
+  }
+
+  /**
+   * One sentence with the cause and the next step. A call that ran out of time knows its last
+   * attempt only, so the nodes are asked whether any of them is up.
+   */
+  String diagnose(KvException failure) {
+    String why = failure.getMessage();
+    if (failure instanceof KvException.DeadlineExceeded) {
+      try (AdminClient admin = new AdminClient(endpoints(), PROBE_DEADLINE)) {
+        var unused = admin.map();
+      } catch (OpsException down) {
+        return String.valueOf(down.getMessage());
+      }
+      if (failure.getCause() instanceof KvException last && lacksLeader(last.reason())) {
+        why = "no leader answered in time, and a shard needs a majority of its nodes to have one";
+      }
+    }
+    return why + "; 'silkkv status' shows the state of each node";
+  }
+
+  private static boolean lacksLeader(ErrorReason reason) {
+    return reason == ErrorReason.NO_LEADER
+        || reason == ErrorReason.NOT_LEADER
+        || reason == ErrorReason.UNAVAILABLE;
   }
 }

@@ -6,11 +6,11 @@ import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.load.FileDigest;
+import io.silkkv.ops.load.LoadReader;
 import io.silkkv.ops.load.RecordDigest;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -44,17 +44,18 @@ final class DigestCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException {
+  public Integer call() {
     RecordDigest digest = file == null ? ofCluster() : ofFile(file);
     console.out().println("count=" + digest.count() + " sha256=" + digest.hex());
     return ExitCode.OK;
   }
 
-  private RecordDigest ofFile(Path loadFile) throws IOException {
-    if (!Files.isRegularFile(loadFile)) {
-      throw new OpsException(ExitCode.BAD_INPUT, "load file " + loadFile + " does not exist");
+  private RecordDigest ofFile(Path loadFile) {
+    try (LoadReader reader = fileOptions.open(loadFile, console)) {
+      return FileDigest.of(loadFile, reader, fileOptions.skipUnreadable());
+    } catch (IOException e) {
+      throw UserFiles.unreadable("load file", loadFile, e);
     }
-    return FileDigest.of(loadFile, fileOptions.format(loadFile), fileOptions.skipUnreadable());
   }
 
   private RecordDigest ofCluster() {

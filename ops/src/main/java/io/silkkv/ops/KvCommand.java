@@ -4,29 +4,41 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
+import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.load.TsvText;
+import io.silkkv.router.Limits;
 import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParseResult;
 
 /** Single keys and ranges from the shell. */
 @Command(
     name = "kv",
     description = "Reads and writes keys.",
     mixinStandardHelpOptions = true,
+    preprocessor = DataArgument.LeadingDashes.class,
+    footer = {"", "Write -- before a key or value that looks like an option (--word, -h, -V)."},
     synopsisSubcommandLabel = "(get | put | del | scan)")
 final class KvCommand {
   private static final int DEADLINE_SECONDS = 5;
@@ -50,18 +62,20 @@ final class KvCommand {
               paramLabel = "FILE",
               description = "Write the value there, byte for byte.")
           @Nullable Path file,
-      @Parameters(paramLabel = "KEY") String key)
+      @Parameters(paramLabel = "KEY") DataArgument key)
       throws IOException {
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      Optional<KvEntry> found = read.of(client).get(bytes(key, hex));
+      Optional<KvEntry> found = read.of(client).get(key.bytes(hex));
       if (found.isEmpty()) {
-        console.err().println("not found: " + key);
+        console.err().println("not found: " + ByteText.printable(key.typed()));
         return ExitCode.NOT_FOUND;
       }
       if (file != null) {
-        Files.write(file, found.get().value());
+        save(file, found.get().value());
       } else if (hex) {
         console.out().println(HexFormat.of().formatHex(found.get().value()));
+      } else if (console.terminals().out()) {
+        console.out().println(ByteText.printable(found.get().value()));
       } else {
         console.out().write(found.get().value());
         console.out().println();
@@ -79,48 +93,83 @@ final class KvCommand {
               paramLabel = "FILE",
               description = "Take the value from there; - is standard input.")
           @Nullable Path file,
-      @Parameters(paramLabel = "KEY") String key,
-      @Parameters(paramLabel = "VALUE", arity = "0..1") @Nullable String value)
-      throws IOException {
+      @Parameters(paramLabel = "KEY") DataArgument key,
+      @Parameters(paramLabel = "VALUE", arity = "0..1") @Nullable DataArgument value) {
     if ((value == null) == (file == null)) {
       throw new OpsException(ExitCode.BAD_INPUT, "give either VALUE or --file");
     }
-    byte[] bytes = value == null ? content(file) : bytes(value, hex);
+    byte[] bytes = value == null ? content(Objects.requireNonNull(file)) : value.bytes(hex);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      console.out().println("version " + client.put(bytes(key, hex), bytes));
+      console.out().println("version " + client.put(key.bytes(hex), bytes));
       return ExitCode.OK;
+    }
+  }
+
+  /** {@code put KEY "$value"} must not end with exit code 0 when the value is {@code -h}. */
+  static void refuseHelpAsValue(ParseResult root) {
+    ParseResult parsed = root;
+    while (parsed.hasSubcommand()) {
+      parsed = parsed.subcommand();
+    }
+    if (parsed.commandSpec().qualifiedName().equals("silkkv kv put")
+        && parsed.matchedPositionals().size() == 1
+        && (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested())) {
+      throw new ParameterException(
+          parsed.commandSpec().commandLine(),
+          "Nothing was stored. Write -- before a key or value that is the name of an option.");
     }
   }
 
   /** What {@code del} removes. */
   static final class DelArguments {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "All keys that start so.")
-    private @Nullable String prefix;
+    private @Nullable DataArgument prefix;
 
     @Option(
         names = "--range",
         arity = "2",
         paramLabel = "KEY",
         description = "All keys from the first, inclusive, to the second, exclusive.")
-    private String @Nullable [] range;
+    private DataArgument @Nullable [] range;
 
     @Option(names = "--hex", description = "Keys are hex digits.")
     private boolean hex;
 
-    @Parameters(paramLabel = "KEY", arity = "0..1")
-    private @Nullable String key;
+    @Option(names = "--yes", description = "Do not ask or warn before all keys are removed.")
+    private boolean yes;
 
-    private void remove(KvClient client) {
+    @Parameters(paramLabel = "KEY", arity = "0..1")
+    private @Nullable DataArgument key;
+
+    private void check() {
       int given = (key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (range == null ? 0 : 1);
       if (given != 1) {
         throw new OpsException(ExitCode.BAD_INPUT, "give one of KEY, --prefix and --range");
       }
+      if (range != null && range.length > 2) {
+        throw new OpsException(ExitCode.BAD_INPUT, "give --range only once");
+      }
+    }
+
+    /** What an empty argument does, which may be a shell variable that was not set. */
+    private @Nullable String danger() {
+      if (prefix != null && prefix.typed().isEmpty()) {
+        return "an empty --prefix deletes all keys";
+      }
+      if (range != null && range[1].typed().isEmpty()) {
+        return "a --range with an empty end deletes all keys"
+            + (range[0].typed().isEmpty() ? "" : " from its start on");
+      }
+      return null;
+    }
+
+    private void remove(KvClient client) {
       if (key != null) {
-        client.delete(bytes(key, hex));
+        client.delete(key.bytes(hex));
       } else if (range != null) {
-        client.deleteRange(bytes(range[0], hex), bytes(range[1], hex));
+        client.deleteRange(range[0].bytes(hex), range[1].bytes(hex));
       } else if (prefix != null) {
-        client.deletePrefix(bytes(prefix, hex));
+        client.deletePrefix(prefix.bytes(hex));
       }
     }
   }
@@ -129,23 +178,43 @@ final class KvCommand {
       name = "del",
       description = "Removes a key, or all keys of a range; fine when there are none.",
       mixinStandardHelpOptions = true)
-  int del(@Mixin Cluster cluster, @Mixin DelArguments arguments) {
+  int del(@Mixin Cluster cluster, @Mixin DelArguments arguments) throws IOException {
+    arguments.check();
+    String danger = arguments.danger();
+    if (danger != null && !arguments.yes) {
+      confirm(danger);
+    }
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
       arguments.remove(client);
       return ExitCode.OK;
     }
   }
 
+  /** Asks a person. A script is only warned, because nobody would answer. */
+  private void confirm(String danger) throws IOException {
+    if (!console.terminals().in() || !console.terminals().err()) {
+      console.report("warning: " + danger + " (--yes silences this)");
+      return;
+    }
+    console.err().print("silkkv: " + danger + ". Continue? [y/N] ");
+    console.err().flush();
+    String answer =
+        new BufferedReader(new InputStreamReader(console.in(), StandardCharsets.UTF_8)).readLine();
+    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+      throw new OpsException(ExitCode.BAD_INPUT, "nothing was deleted");
+    }
+  }
+
   /** What {@code scan} visits and prints. */
   static final class ScanArguments {
     @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that start so.")
-    private @Nullable String prefix;
+    private @Nullable DataArgument prefix;
 
     @Option(names = "--start", paramLabel = "KEY", description = "First key, inclusive.")
-    private @Nullable String start;
+    private @Nullable DataArgument start;
 
     @Option(names = "--end", paramLabel = "KEY", description = "Last key, exclusive.")
-    private @Nullable String end;
+    private @Nullable DataArgument end;
 
     @Option(names = "--limit", paramLabel = "N", description = "At most so many; 0 is no limit.")
     private long limit;
@@ -176,9 +245,9 @@ final class KvCommand {
         throw new OpsException(ExitCode.BAD_INPUT, "--limit must be 0 or more but is " + limit);
       }
       ScanOptions options =
-          prefix == null ? ScanOptions.all() : ScanOptions.prefix(bytes(prefix, hex));
-      options = start == null ? options : options.from(bytes(start, hex));
-      options = end == null ? options : options.to(bytes(end, hex));
+          prefix == null ? ScanOptions.all() : ScanOptions.prefix(prefix.bytes(hex));
+      options = start == null ? options : options.from(start.bytes(hex));
+      options = end == null ? options : options.to(end.bytes(hex));
       options = reverse ? options.reversed() : options;
       options = snapshot ? options.snapshot() : options;
       options = keysOnly || count ? options.keysOnly() : options;
@@ -188,7 +257,8 @@ final class KvCommand {
 
   @Command(
       name = "scan",
-      description = "Prints keys and values in key order, in the format that 'load' reads.",
+      description =
+          "Prints keys and values in key order, as 'load' reads them (with --hex: 'load --hex').",
       mixinStandardHelpOptions = true)
   int scan(@Mixin Cluster cluster, @Mixin ReadArguments read, @Mixin ScanArguments arguments)
       throws IOException {
@@ -216,44 +286,55 @@ final class KvCommand {
     return ExitCode.OK;
   }
 
-  private static void print(OutputStream out, KvEntry entry, ScanArguments arguments)
-      throws IOException {
-    if (arguments.hex) {
-      out.write(ascii(HexFormat.of().formatHex(entry.key())));
-      if (!arguments.keysOnly) {
-        out.write('\t');
-        out.write(ascii(HexFormat.of().formatHex(entry.value())));
-      }
+  private void print(OutputStream out, KvEntry entry, ScanArguments arguments) throws IOException {
+    if (console.terminals().out()) {
+      ByteArrayOutputStream line = new ByteArrayOutputStream();
+      writeLine(line, entry, arguments);
+      out.write(ByteText.printable(line.toByteArray()).getBytes(StandardCharsets.UTF_8));
     } else {
-      TsvText.write(out, entry.key());
-      if (!arguments.keysOnly) {
-        out.write('\t');
-        TsvText.write(out, entry.value());
-      }
+      writeLine(out, entry, arguments);
+    }
+  }
+
+  private static void writeLine(OutputStream out, KvEntry entry, ScanArguments arguments)
+      throws IOException {
+    TsvText.writeKey(out, arguments.hex ? hexDigits(entry.key()) : entry.key());
+    if (!arguments.keysOnly) {
+      out.write('\t');
+      TsvText.write(out, arguments.hex ? hexDigits(entry.value()) : entry.value());
     }
     out.write('\n');
   }
 
-  private static byte[] ascii(String text) {
-    return text.getBytes(StandardCharsets.US_ASCII);
+  private static byte[] hexDigits(byte[] bytes) {
+    return HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII);
   }
 
-  private static byte[] bytes(String text, boolean hex) {
-    if (!hex) {
-      return text.getBytes(StandardCharsets.UTF_8);
+  private byte[] content(Path file) {
+    int limit = Limits.DEFAULT.valueBytes();
+    try (InputStream in = UserFiles.open(file, console)) {
+      byte[] bytes = in.readNBytes(limit + 1);
+      if (bytes.length > limit) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT,
+            "--file "
+                + file
+                + " is larger than a value may be ("
+                + limit
+                + " bytes); split it over several keys");
+      }
+      return bytes;
+    } catch (IOException e) {
+      throw UserFiles.unreadable("--file", file, e);
     }
+  }
+
+  private static void save(Path file, byte[] value) {
     try {
-      return HexFormat.of().parseHex(text);
-    } catch (IllegalArgumentException e) {
+      Files.write(file, value);
+    } catch (IOException e) {
       throw new OpsException(
-          ExitCode.BAD_INPUT, "'" + text + "' is not an even number of hex digits", e);
+          ExitCode.BAD_INPUT, "--file " + file + " cannot be written: " + UserFiles.reason(e), e);
     }
-  }
-
-  private static byte[] content(@Nullable Path file) throws IOException {
-    if (file == null || file.toString().equals("-")) {
-      return System.in.readAllBytes();
-    }
-    return Files.readAllBytes(file);
   }
 }

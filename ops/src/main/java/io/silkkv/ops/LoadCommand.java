@@ -4,20 +4,19 @@ import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.load.BulkLoader;
+import io.silkkv.ops.load.LoadLine;
 import io.silkkv.ops.load.LoadReader;
 import io.silkkv.ops.load.LoadState;
 import io.silkkv.ops.load.RecordSink;
 import io.silkkv.ops.load.RefusedRecordException;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -31,7 +30,11 @@ import picocli.CommandLine.Parameters;
 /** Loads a file into the cluster. */
 @Command(
     name = "load",
-    description = "Puts every line of a file: key<TAB>value, or {\"key\":..,\"value\":..} as JSON.",
+    description = {
+      "Puts every record of a file or a pipe.",
+      "It reads key<TAB>value lines, CSV, {\"key\":..,\"value\":..} as JSON lines or in an array,"
+          + " and the output of 'etcdctl get -w json', each also packed with gzip."
+    },
     mixinStandardHelpOptions = true)
 final class LoadCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 60;
@@ -63,52 +66,89 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws InterruptedException {
     if (inFlight < 1 || inFlight > 2048) {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--in-flight is " + inFlight + ", but must be 1 to 2048");
     }
-    boolean isFile = !file.toString().equals("-");
-    LoadState start = isFile ? startState() : new LoadState("", "", 0, 0, 0, 0);
-    if (start.offset() > 0) {
-      console
-          .err()
-          .print(
-              String.format(
-                  Locale.ROOT,
-                  "going on after line %,d (%s says so; --restart begins again)%n",
-                  start.lines(),
-                  LoadState.fileFor(file)));
-    }
-    try (InputStream in = open(isFile, start.offset());
-        KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      BulkLoader loader =
-          new BulkLoader(
-              new LoadReader(in, fileOptions.format(file), start.offset(), start.lines()),
-              sink(client.async()),
-              new BulkLoader.Options(inFlight, IN_FLIGHT_BYTES, fileOptions.skipUnreadable()),
-              new BulkLoader.Totals(start.offset(), start.lines(), start.loaded(), start.skipped()),
-              bad -> console.err().println("\rskipped line " + bad.number() + ": " + bad.reason()));
-      return run(loader, start, isFile);
+    try {
+      return !UserFiles.isDash(file) && Files.isRegularFile(file) ? loadFile() : loadPipe();
+    } catch (IOException e) {
+      throw UserFiles.unreadable("load file", file, e);
     }
   }
 
-  private int run(BulkLoader loader, LoadState start, boolean isFile)
+  private int loadPipe() throws IOException, InterruptedException {
+    try (LoadReader reader = fileOptions.open(file, console)) {
+      return load(reader, new LoadState("", BulkLoader.Totals.NONE), false);
+    }
+  }
+
+  private int loadFile() throws IOException, InterruptedException {
+    LoadReader.verify(file);
+    LoadState fresh;
+    try (LoadReader reader = fileOptions.open(file, console)) {
+      fresh = new LoadState(clusterId(), BulkLoader.Totals.NONE);
+      LoadState earlier = restart ? null : LoadState.read(file, fresh.clusterId()).orElse(null);
+      if (earlier == null || earlier.equals(fresh)) {
+        if (earlier != null) {
+          console.report(
+              "an older version wrote " + LoadState.fileFor(file) + "; loading from line 1");
+        }
+        deleteState();
+        return load(reader, fresh, true);
+      }
+      if (earlier.skipDone(reader)) {
+        console
+            .err()
+            .print(
+                String.format(
+                    Locale.ROOT,
+                    "going on after line %,d (%s says so; --restart begins again)%n",
+                    earlier.done().lines(),
+                    LoadState.fileFor(file)));
+        return load(reader, earlier, true);
+      }
+    }
+    console.report(
+        "warning: the loaded part of "
+            + file
+            + " has changed, so it is loaded again from line 1;"
+            + " keys that it no longer holds stay in the cluster");
+    deleteState();
+    try (LoadReader reader = fileOptions.open(file, console)) {
+      return load(reader, fresh, true);
+    }
+  }
+
+  /** Loads the rest of a reader that stands where {@code start} ends. */
+  private int load(LoadReader reader, LoadState start, boolean isFile)
       throws IOException, InterruptedException {
     long began = console.nanoClock().getAsLong();
-    long size = isFile ? Files.size(file) : 0;
-    LoadWatch watch = new LoadWatch(console, loader, start, isFile ? file : null, size);
     BulkLoader.Totals totals;
-    try (watch) {
-      totals = loader.run();
-    } finally {
-      watch.saveState();
+    try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+      BulkLoader loader =
+          new BulkLoader(
+              reader,
+              sink(client.async()),
+              new BulkLoader.Options(inFlight, IN_FLIGHT_BYTES, fileOptions.skipUnreadable()),
+              start.done(),
+              this::reportSkipped);
+      LoadWatch watch =
+          new LoadWatch(
+              console, reader, loader, start, isFile ? file : null, isFile ? Files.size(file) : 0);
+      try (watch) {
+        totals = loader.run();
+      } catch (OpsException e) {
+        throw e.getCause() instanceof KvException failure
+            ? stopped(failure, loader.acknowledged())
+            : e;
+      }
     }
     if (isFile) {
-      Files.deleteIfExists(LoadState.fileFor(file));
+      deleteState();
     }
     double seconds = Math.max(1e-3, (console.nanoClock().getAsLong() - began) / 1e9);
-    long loadedNow = totals.loaded() - start.loaded();
     console
         .out()
         .print(
@@ -117,36 +157,48 @@ final class LoadCommand implements Callable<Integer> {
                 "loaded %,d records from %,d lines (%s) in %.1f s, %,.0f/s; skipped %,d%n",
                 totals.loaded(),
                 totals.lines(),
-                StatusCommand.bytes(totals.offset()),
+                StatusCommand.bytes(reader.bytesRead()),
                 seconds,
-                loadedNow / seconds,
+                (totals.loaded() - start.done().loaded()) / seconds,
                 totals.skipped()));
+    if (totals.loaded() == 0 && totals.skipped() > 0) {
+      throw new OpsException(ExitCode.BAD_INPUT, "every line was skipped; check the --format");
+    }
     return ExitCode.OK;
   }
 
-  private LoadState startState() throws IOException {
-    if (!Files.isRegularFile(file)) {
-      throw new OpsException(ExitCode.BAD_INPUT, "load file " + file + " does not exist");
-    }
-    String clusterId;
-    try (AdminClient admin = new AdminClient(cluster.endpoints(), ADMIN_DEADLINE)) {
-      clusterId = admin.map().shards().clusterId().toString();
-    }
-    if (restart) {
-      Files.deleteIfExists(LoadState.fileFor(file));
-    }
-    return LoadState.read(file, clusterId)
-        .orElse(new LoadState(clusterId, LoadState.fingerprint(file), 0, 0, 0, 0));
+  private OpsException stopped(KvException failure, BulkLoader.Totals done) {
+    String rest =
+        done.loaded() == 0
+            ? ""
+            : " (loaded up to line " + done.lines() + "; run the same command again for the rest)";
+    return new OpsException(ExitCode.UNAVAILABLE, cluster.diagnose(failure) + rest, failure);
   }
 
-  private InputStream open(boolean isFile, long offset) throws IOException {
-    if (!isFile) {
-      return System.in;
+  private void reportSkipped(LoadLine.Unreadable bad) {
+    LoadWatch.clearLine(console);
+    console.err().println("skipped line " + bad.number() + ": " + ByteText.printable(bad.reason()));
+  }
+
+  private String clusterId() {
+    try (AdminClient admin = new AdminClient(cluster.endpoints(), ADMIN_DEADLINE)) {
+      return admin.map().shards().clusterId().toString();
     }
+  }
+
+  private void deleteState() {
+    Path state = LoadState.fileFor(file);
     try {
-      return Channels.newInputStream(FileChannel.open(file).position(offset));
-    } catch (NoSuchFileException e) {
-      throw new OpsException(ExitCode.BAD_INPUT, "load file " + file + " does not exist", e);
+      if (Files.exists(state)) {
+        Files.delete(state);
+      }
+    } catch (IOException e) {
+      console.report(
+          "warning: cannot delete "
+              + state
+              + " ("
+              + UserFiles.reason(e)
+              + "); give --restart to the next load of this file");
     }
   }
 

@@ -2,7 +2,9 @@ package io.silkkv.ops;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.load.BulkLoader;
+import io.silkkv.ops.load.LoadReader;
 import io.silkkv.ops.load.LoadState;
 import io.silkkv.ops.load.Progress;
 import java.io.IOException;
@@ -23,6 +25,7 @@ final class LoadWatch implements AutoCloseable {
   private static final long SAVE_MILLIS = 1_000;
 
   private final Console console;
+  private final LoadReader reader;
   private final BulkLoader loader;
   private final LoadState start;
   private final @Nullable Path file;
@@ -32,19 +35,29 @@ final class LoadWatch implements AutoCloseable {
   private final Progress progress;
 
   @GuardedBy("this")
-  private long savedOffset;
+  private BulkLoader.Totals saved;
+
+  @GuardedBy("this")
+  private boolean warned;
 
   /**
    * @param file where the state belongs to; null when there is none
    * @param size bytes of the file, 0 when unknown
    */
-  LoadWatch(Console console, BulkLoader loader, LoadState start, @Nullable Path file, long size) {
+  LoadWatch(
+      Console console,
+      LoadReader reader,
+      BulkLoader loader,
+      LoadState start,
+      @Nullable Path file,
+      long size) {
     this.console = console;
+    this.reader = reader;
     this.loader = loader;
     this.start = start;
     this.file = file;
-    this.savedOffset = start.offset();
-    this.progress = new Progress(size, start.offset(), console.nanoClock().getAsLong());
+    this.saved = start.done();
+    this.progress = new Progress(size, reader.bytesRead(), console.nanoClock().getAsLong());
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             task -> {
@@ -62,49 +75,54 @@ final class LoadWatch implements AutoCloseable {
   private synchronized void draw() {
     BulkLoader.Totals now = loader.acknowledged();
     String line =
-        progress.line(console.nanoClock().getAsLong(), now.offset(), now.loaded() - start.loaded());
+        progress.line(
+            console.nanoClock().getAsLong(),
+            reader.bytesRead(),
+            now.loaded() - start.done().loaded());
     if (console.interactive()) {
       // Back to the start of the line, and clear what a longer line has left.
       console.err().print("\r" + line + "\u001b[K");
       console.err().flush();
-    } else {
+    } else if (now.loaded() > 0) {
       console.err().println(line);
     }
   }
 
-  private void save() {
-    try {
-      saveState();
-    } catch (IOException e) {
-      console
-          .err()
-          .println(
-              "cannot store how far the load came ("
-                  + e
-                  + "); if it stops, it starts again at line 1");
-    }
-  }
-
-  /** Stores how far the load came. */
-  synchronized void saveState() throws IOException {
+  /** Stores how far the load came. A load works without that, so a failure is only told. */
+  private synchronized void save() {
     BulkLoader.Totals now = loader.acknowledged();
-    if (file != null && now.offset() != savedOffset) {
-      new LoadState(
-              start.clusterId(),
-              start.fingerprint(),
-              now.offset(),
-              now.lines(),
-              now.loaded(),
-              now.skipped())
-          .write(file);
-      savedOffset = now.offset();
+    if (file == null || now.equals(saved)) {
+      return;
+    }
+    saved = now;
+    try {
+      new LoadState(start.clusterId(), now).write(file);
+    } catch (IOException e) {
+      if (!warned) {
+        warned = true;
+        clearLine(console);
+        console.report(
+            "warning: cannot write "
+                + LoadState.fileFor(file)
+                + " ("
+                + UserFiles.reason(e)
+                + "), so this load could not go on after a stop");
+      }
     }
   }
 
-  /** Ends the watch; the last line stays. */
+  /** Makes room for a message where a progress line may stand. */
+  static void clearLine(Console console) {
+    if (console.interactive()) {
+      console.err().print("\r\u001b[K");
+    }
+  }
+
+  /** Ends the watch and stores the state; the last line stays. */
   @Override
   public void close() {
-    timer.shutdownNow();
+    timer.shutdown();
+    save();
     if (console.interactive()) {
       draw();
       console.err().println();

@@ -1,19 +1,25 @@
 package io.silkkv.ops;
 
 import io.silkkv.client.KvException;
+import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.CommandSet;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.engine.EngineCommand;
 import io.silkkv.router.SuppressForbidden;
+import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ServiceLoader;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IParameterExceptionHandler;
+import picocli.CommandLine.ParameterException;
 
 /** The command line: {@code bin/silkkv} ends here. */
 @Command(
@@ -35,7 +41,12 @@ public final class OpsMain {
   public static void main(String[] args) {
     // It logs a stack trace for each attempt to connect; commands repeat those and report the end.
     GRPC_LOG.setLevel(Level.SEVERE);
-    System.exit(run(console(), args));
+    Console console = console();
+    try {
+      System.exit(run(console, ProcessArguments.recover(args, Path.of("/proc/self/cmdline"))));
+    } catch (OpsException e) {
+      System.exit(report(console, e));
+    }
   }
 
   /** Runs one command and returns its exit code. */
@@ -71,27 +82,67 @@ public final class OpsMain {
     commands.addSubcommand(new HelpCommand(commands));
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
+    takeBytesAsTyped(commands);
     commands.setExecutionExceptionHandler(
-        (failure, command, parsed) -> {
-          Exception known =
-              failure instanceof KvException refused ? Cluster.explain(refused) : failure;
-          if (known instanceof OpsException expected) {
-            console.err().println("silkkv: " + expected.getMessage());
-            return expected.exitCode();
-          }
-          failure.printStackTrace(console.err());
-          return ExitCode.FAULT;
-        });
+        (failure, command, parsed) ->
+            report(
+                console,
+                failure instanceof KvException refused
+                    ? Cluster.explain(refused, command)
+                    : failure));
     return commands;
+  }
+
+  private static void takeBytesAsTyped(CommandLine commands) {
+    commands.setExpandAtFiles(false);
+    commands.registerConverter(DataArgument.class, DataArgument::new);
+    commands.registerConverter(Path.class, UserFiles::path);
+    // Split keys are strings in which \xNN is a byte.
+    commands.registerConverter(String.class, ByteText::printable);
+    commands.setExecutionStrategy(
+        parsed -> {
+          KvCommand.refuseHelpAsValue(parsed);
+          return new CommandLine.RunLast().execute(parsed);
+        });
+    IParameterExceptionHandler usual = commands.getParameterExceptionHandler();
+    commands.setParameterExceptionHandler(
+        (failure, args) -> {
+          String shown = ByteText.printable(String.valueOf(failure.getMessage()));
+          int exitCode =
+              usual.handleParseException(
+                  shown.equals(failure.getMessage())
+                      ? failure
+                      : new ParameterException(failure.getCommandLine(), shown),
+                  args);
+          if (failure instanceof CommandLine.UnmatchedArgumentException unmatched
+              && unmatched.isUnknownOption()
+              && !failure.getCommandLine().getCommandSpec().positionalParameters().isEmpty()) {
+            commands.getErr().println("If it is not meant as an option, write -- before it.");
+          }
+          return exitCode;
+        });
+  }
+
+  private static int report(Console console, Exception failure) {
+    if (failure instanceof OpsException expected) {
+      console.report(String.valueOf(expected.getMessage()));
+      return expected.exitCode();
+    }
+    failure.printStackTrace(console.err());
+    return ExitCode.FAULT;
   }
 
   /** The real world; the only place that reads the process's clock. */
   @SuppressForbidden(reason = "clocks of a process come from here")
   private static Console console() {
     return new Console(
-        System.out,
-        System.err,
-        Boolean.getBoolean("silkkv.terminal"),
+        System.in,
+        new PrintStream(System.out, true, StandardCharsets.UTF_8),
+        new PrintStream(System.err, true, StandardCharsets.UTF_8),
+        new Console.Terminals(
+            Boolean.getBoolean("silkkv.terminal.in"),
+            Boolean.getBoolean("silkkv.terminal.out"),
+            Boolean.getBoolean("silkkv.terminal")),
         System::nanoTime,
         System.getenv());
   }

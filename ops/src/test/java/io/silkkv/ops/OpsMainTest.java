@@ -81,7 +81,7 @@ class OpsMainTest {
         "load|Missing required parameter: 'FILE'",
         "load /nowhere/x.tsv|load file /nowhere/x.tsv does not exist",
         "load --on-error ignore x|'ignore' is unknown: choices are stop and skip",
-        "load --format xml x|'xml' is unknown: choices are tsv and jsonl",
+        "load --format xml x|'xml' is unknown: choices are tsv, csv, json",
         "load --in-flight 0 x|--in-flight is 0, but must be 1 to 2048",
         "digest --of-file /nowhere/x|load file /nowhere/x does not exist",
         "demo --seconds 1|--seconds is 1, but at least 6 are needed",
@@ -101,12 +101,26 @@ class OpsMainTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"status", "kv get --deadline 0.5 k", "digest --deadline 0.5"})
+  @CsvSource({
+    "status",
+    "events",
+    "options",
+    "shard list",
+    "shard split 2 k",
+    "drain n1",
+    "load --format tsv pom.xml",
+    "kv put --deadline 0.1 k v",
+    "kv get --deadline 0.5 k",
+    "digest --deadline 0.5"
+  })
   void aClusterThatIsNotThereEndsWithExitCodeThree(String line) throws IOException {
     int port = TestPorts.one();
     String[] args = (line + " --endpoint 127.0.0.1:" + port).split(" ");
     assertThat(run(args)).isEqualTo(ExitCode.UNAVAILABLE);
-    assertThat(text(err)).contains("silkkv: ").contains("silkkv up");
+    assertThat(text(err))
+        .startsWith("silkkv: no node answers")
+        .contains("127.0.0.1:" + port, "silkkv up")
+        .hasLineCount(1);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.silkkv.ops.base;
 
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.util.Map;
 import java.util.function.LongSupplier;
@@ -7,15 +8,46 @@ import java.util.function.LongSupplier;
 /**
  * The world as a command sees it.
  *
+ * @param in data and answers
  * @param out results; what a script reads
  * @param err progress and problems
- * @param interactive whether a person watches {@code err}, so that a line may be redrawn
  * @param nanoClock monotonic nanoseconds
  * @param environment environment variables
  */
 public record Console(
+    InputStream in,
     PrintStream out,
     PrintStream err,
-    boolean interactive,
+    Terminals terminals,
     LongSupplier nanoClock,
-    Map<String, String> environment) {}
+    Map<String, String> environment) {
+
+  /** Which of the three streams are terminals. */
+  public record Terminals(boolean in, boolean out, boolean err) {}
+
+  /** A console without input, whose results go to a program. */
+  public Console(
+      PrintStream out,
+      PrintStream err,
+      boolean interactive,
+      LongSupplier nanoClock,
+      Map<String, String> environment) {
+    this(
+        InputStream.nullInputStream(),
+        out,
+        err,
+        new Terminals(false, false, interactive),
+        nanoClock,
+        environment);
+  }
+
+  /** Whether a person watches {@code err}, so that a line may be redrawn. */
+  public boolean interactive() {
+    return terminals.err();
+  }
+
+  /** Tells of a problem. The message may quote any input, so control bytes are escaped. */
+  public void report(String message) {
+    err.println("silkkv: " + ByteText.printable(message));
+  }
+}

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * #acknowledged} is for any thread.
  */
 public final class BulkLoader {
+  /** Most records that are read ahead of the oldest one without an acknowledgement. */
+  private static final int PENDING_MAX = 1 << 16;
+
   private final LoadReader reader;
   private final RecordSink sink;
   private final Options options;
@@ -58,17 +61,19 @@ public final class BulkLoader {
    */
   public record Options(int inFlight, long inFlightBytes, boolean skipUnreadable) {}
 
-  /** Everything before a position, see {@link LoadState}. */
-  public record Totals(long offset, long lines, long loaded, long skipped) {
+  /**
+   * The first records of a file.
+   *
+   * @param lines the line on which the last of them begins
+   * @param fingerprint see {@link LoadLine#fingerprint}
+   */
+  public record Totals(long lines, long loaded, long skipped, long fingerprint) {
     /** The beginning of a file. */
     public static final Totals NONE = new Totals(0, 0, 0, 0);
 
-    private Totals after(LoadLine line, boolean wasLoaded) {
-      return new Totals(
-          line.endOffset(),
-          line.number(),
-          loaded + (wasLoaded ? 1 : 0),
-          skipped + (wasLoaded ? 0 : 1));
+    private Totals after(Pending record) {
+      int stored = record.outcome == Outcome.LOADED ? 1 : 0;
+      return new Totals(record.line, loaded + stored, skipped + 1 - stored, record.fingerprint);
     }
   }
 
@@ -81,11 +86,13 @@ public final class BulkLoader {
 
   /** A line that is not yet part of the totals, in file order; guarded by the loader's lock. */
   private static final class Pending {
-    private final LoadLine line;
+    private final long line;
+    private final long fingerprint;
     private Outcome outcome;
 
-    Pending(LoadLine line, Outcome outcome) {
+    Pending(long line, long fingerprint, Outcome outcome) {
       this.line = line;
+      this.fingerprint = fingerprint;
       this.outcome = outcome;
     }
   }
@@ -124,24 +131,36 @@ public final class BulkLoader {
    *     gives up; nothing is in flight any more then
    */
   public Totals run() throws IOException, InterruptedException {
+    try {
+      send();
+    } catch (IOException e) {
+      Totals unused = drain();
+      throw e;
+    }
+    return drain();
+  }
+
+  private void send() throws IOException, InterruptedException {
+    long fingerprint = acknowledged().fingerprint();
     for (@Nullable LoadLine line = reader.next(); line != null; line = reader.next()) {
+      fingerprint = line.fingerprint(fingerprint);
       if (line instanceof LoadLine.Entry entry) {
-        Pending waiting = admit(entry);
+        Pending waiting = admit(entry, fingerprint);
         if (waiting == null) {
           break;
         }
         CompletableFuture<Void> unused =
             sink.put(entry.key(), entry.value())
                 .whenComplete((done, error) -> completed(waiting, entry, error));
-      } else if (line instanceof LoadLine.Unreadable bad && !passOver(bad)) {
+      } else if (line instanceof LoadLine.Unreadable bad && !passOver(bad, fingerprint)) {
         break;
       }
     }
-    return drain();
   }
 
   /** Waits for a free place; null when the load has failed. */
-  private @Nullable Pending admit(LoadLine.Entry entry) throws InterruptedException {
+  private @Nullable Pending admit(LoadLine.Entry entry, long fingerprint)
+      throws InterruptedException {
     ByteBuffer key = ByteBuffer.wrap(entry.key());
     long size = (long) entry.key().length + entry.value().length;
     lock.lock();
@@ -149,13 +168,14 @@ public final class BulkLoader {
       while (failure == null
           && (putsInFlight >= options.inFlight()
               || (putsInFlight > 0 && bytesInFlight + size > options.inFlightBytes())
+              || pending.size() >= PENDING_MAX
               || keysInFlight.contains(key))) {
         changed.await();
       }
       if (failure != null) {
         return null;
       }
-      Pending waiting = new Pending(entry, Outcome.IN_FLIGHT);
+      Pending waiting = new Pending(entry.number(), fingerprint, Outcome.IN_FLIGHT);
       pending.addLast(waiting);
       keysInFlight.add(key);
       putsInFlight++;
@@ -177,8 +197,7 @@ public final class BulkLoader {
         waiting.outcome = Outcome.LOADED;
       } else if (cause instanceof RefusedRecordException refused) {
         LoadLine.Unreadable bad =
-            new LoadLine.Unreadable(
-                entry.number(), entry.endOffset(), String.valueOf(refused.getMessage()));
+            new LoadLine.Unreadable(entry.number(), String.valueOf(refused.getMessage()));
         waiting.outcome = judge(bad);
       } else {
         waiting.outcome = Outcome.FAILED;
@@ -199,10 +218,13 @@ public final class BulkLoader {
   }
 
   /** Whether the load may go on after a line that cannot be used. */
-  private boolean passOver(LoadLine.Unreadable bad) {
+  private boolean passOver(LoadLine.Unreadable bad, long fingerprint) throws InterruptedException {
     lock.lock();
     try {
-      pending.addLast(new Pending(bad, judge(bad)));
+      while (failure == null && pending.size() >= PENDING_MAX) {
+        changed.await();
+      }
+      pending.addLast(new Pending(bad.number(), fingerprint, judge(bad)));
       advance();
       return failure == null;
     } finally {
@@ -243,7 +265,7 @@ public final class BulkLoader {
       if (outcome == Outcome.IN_FLIGHT || outcome == Outcome.FAILED) {
         return;
       }
-      totals = totals.after(pending.removeFirst().line, outcome == Outcome.LOADED);
+      totals = totals.after(pending.removeFirst());
     }
   }
 

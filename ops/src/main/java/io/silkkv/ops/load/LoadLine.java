@@ -1,25 +1,35 @@
 package io.silkkv.ops.load;
 
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
+
 /**
- * One line of a load file.
+ * One record of a load file. In CSV and in JSON documents it may span lines, or share one.
  *
  * @see LoadReader
  */
 public sealed interface LoadLine {
-  /** Number of the line, from 1. */
+  /** Number of the line on which it begins, from 1. */
   long number();
 
-  /** Position of the first byte after the line and its line end. */
-  long endOffset();
+  /** 64 bits of SHA-256 over this record and the fingerprint of all before it. */
+  default long fingerprint(long before) {
+    RecordDigest digest = new RecordDigest();
+    digest.add(ByteBuffer.allocate(Long.BYTES).putLong(before).array(), new byte[0]);
+    if (this instanceof Entry entry) {
+      digest.add(entry.key(), entry.value());
+    }
+    return HexFormat.fromHexDigitsToLong(digest.hex(), 0, 2 * Long.BYTES);
+  }
 
-  /** A line that says what to store. */
+  /** A record that says what to store. */
   @SuppressWarnings("ArrayRecordComponent") // carried, never compared
-  record Entry(long number, long endOffset, byte[] key, byte[] value) implements LoadLine {}
+  record Entry(long number, byte[] key, byte[] value) implements LoadLine {}
 
   /**
-   * A line that cannot be used.
+   * A record that cannot be used.
    *
    * @param reason says what is wrong with it, without the line number
    */
-  record Unreadable(long number, long endOffset, String reason) implements LoadLine {}
+  record Unreadable(long number, String reason) implements LoadLine {}
 }

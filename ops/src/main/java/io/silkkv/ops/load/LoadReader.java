@@ -1,100 +1,137 @@
 package io.silkkv.ops.load;
 
-import java.io.ByteArrayOutputStream;
+import io.silkkv.ops.base.ByteText;
+import io.silkkv.router.Limits;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a load file line by line; a line ends with LF or with the file. Empty lines are passed
- * over. It holds one line at a time, and a line longer than {@link #LINE_BYTES_MAX} not even once,
- * so that a file that is no load file does no harm. Not thread-safe.
+ * Reads a load file of any format, record by record. It never seeks, and holds one record of
+ * bounded size at a time. For one thread, but any thread may ask for {@link #bytesRead}.
  */
 public final class LoadReader implements Closeable {
-  /** Longest line in bytes: the largest value (2 MiB), every byte escaped, and some. */
+  /** Longest line or JSON record in bytes: the largest value, every byte escaped, and some. */
   static final int LINE_BYTES_MAX = 16 << 20;
 
-  private final InputStream in;
-  private final LoadFormat format;
-  private final ByteArrayOutputStream line = new ByteArrayOutputStream(1 << 12);
-  private final byte[] buffer = new byte[1 << 16];
+  private final MeteredStream saved;
+  private final Dialect dialect;
+  private final Consumer<String> notes;
 
-  /** What of the buffer is still to be read. */
-  private int position;
+  /** Each note is given once; there are about ten. */
+  private final Set<String> noted = new HashSet<>();
 
-  private int end;
-  private long offset;
-  private long number;
+  private final Lookahead text;
+  private final RecordSource source;
+
+  /** A reader that detects all but the format, and gives no notes. */
+  public LoadReader(InputStream in, LoadFormat format) throws IOException {
+    this(in, Dialect.of(format), note -> {});
+  }
 
   /**
-   * @param in stands at {@code offset}; closed with this reader
-   * @param offset position of the next byte
-   * @param number lines before it
+   * @param in closed with this reader
+   * @param notes told what is loaded but may not be meant so
+   * @throws IOException also for a file of a kind that cannot be loaded
    */
-  public LoadReader(InputStream in, LoadFormat format, long offset, long number) {
-    this.in = in;
-    this.format = format;
-    this.offset = offset;
-    this.number = number;
-  }
-
-  /** Reads from the beginning. */
-  public LoadReader(InputStream in, LoadFormat format) {
-    this(in, format, 0, 0);
-  }
-
-  /** The next line that is not empty; null at the end. */
-  public @Nullable LoadLine next() throws IOException {
-    while (true) {
-      long start = offset;
-      readLine();
-      if (offset == start) {
-        return null;
-      }
-      number++;
-      if (line.size() > LINE_BYTES_MAX) {
-        return new LoadLine.Unreadable(number, offset, "longer than " + LINE_BYTES_MAX + " bytes");
-      }
-      if (line.size() > 0) {
-        return parse(line.toByteArray());
-      }
-    }
-  }
-
-  /** Goes to the next line. Of one that is too long, one byte more is kept than is allowed. */
-  private void readLine() throws IOException {
-    line.reset();
-    boolean ended = false;
-    while (!ended && (position < end || fill())) {
-      int from = position;
-      while (position < end && buffer[position] != '\n') {
-        position++;
-      }
-      line.write(buffer, from, Math.min(position - from, LINE_BYTES_MAX + 1 - line.size()));
-      ended = position < end;
-      position += ended ? 1 : 0;
-      offset += position - from;
-    }
-  }
-
-  private boolean fill() throws IOException {
-    position = 0;
-    end = Math.max(0, in.read(buffer));
-    return end > 0;
-  }
-
-  private LoadLine parse(byte[] bytes) {
+  public LoadReader(InputStream in, Dialect dialect, Consumer<String> notes) throws IOException {
+    this.saved = new MeteredStream(in);
+    this.dialect = dialect;
+    this.notes = notes;
     try {
-      KeyValue parsed = format.parse(bytes);
-      return new LoadLine.Entry(number, offset, parsed.key(), parsed.value());
+      text = PlainText.of(saved, dialect.encoding());
+      int skipped = 0;
+      while (skipped < dialect.skipLines() && text.skipLine()) {
+        skipped++;
+      }
+      source = source(dialect.format());
+    } catch (IOException e) {
+      in.close();
+      throw e;
+    }
+  }
+
+  /** Checks a packed file ahead: damage unpacks to wrong records long before the checksum comes. */
+  public static void verify(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      PlainText.verify(in);
+    }
+  }
+
+  private RecordSource source(LoadFormat format) throws IOException {
+    return switch (format) {
+      case AUTO -> source(LoadFormat.ofContent(text));
+      case TSV -> new LineRecords(text, dialect, new TsvLines(dialect, this::note));
+      case CSV -> new CsvRecords(text, dialect, this::note);
+      case JSONL ->
+          JsonDocument.beginsWith(text.firstLine())
+              ? new JsonDocument(text, dialect, this::note)
+              : new LineRecords(text, dialect, JsonRecord::ofLine);
+    };
+  }
+
+  /**
+   * The next record; null at the end.
+   *
+   * @throws IOException also for a fault after which no further record can be found
+   */
+  public @Nullable LoadLine next() throws IOException {
+    try {
+      KeyValue record = source.next();
+      return record == null
+          ? null
+          : entry(dialect.fields() == Dialect.Fields.HEX ? record.fromHex() : record);
     } catch (UnreadableLineException e) {
-      return new LoadLine.Unreadable(number, offset, String.valueOf(e.getMessage()));
+      return new LoadLine.Unreadable(source.line(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Bytes that were taken from the file as it is saved; a little ahead of the last record. */
+  public long bytesRead() {
+    return saved.count();
+  }
+
+  private LoadLine entry(KeyValue record) throws UnreadableLineException {
+    if (record.key().length == 0) {
+      throw new UnreadableLineException("the key is empty");
+    }
+    checkSize("key", record.key(), Limits.DEFAULT.keyBytes());
+    checkSize("value", record.value(), Limits.DEFAULT.valueBytes());
+    if (dialect.header() != Dialect.Header.ABSENT && record.looksLikeHeader()) {
+      note(
+          "the record 'key' = 'value' looks like a header, but is stored; see --header and --skip-lines");
+    }
+    if (dialect.encoding() == null
+        && dialect.fields() != Dialect.Fields.HEX
+        && !ByteText.isUtf8(record.key())) {
+      note(
+          "some keys are not UTF-8; their bytes are kept (--encoding windows-1252 converts such text)");
+    }
+    return new LoadLine.Entry(source.line(), record.key(), record.value());
+  }
+
+  private static void checkSize(String what, byte[] bytes, int limit)
+      throws UnreadableLineException {
+    if (bytes.length > limit) {
+      throw new UnreadableLineException(
+          "the " + what + " has " + bytes.length + " bytes, but the limit is " + limit);
+    }
+  }
+
+  private void note(String note) {
+    if (noted.add(note)) {
+      notes.accept(note);
     }
   }
 
   @Override
   public void close() throws IOException {
-    in.close();
+    text.close();
   }
 }

@@ -2,75 +2,61 @@ package io.silkkv.ops.load;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 
 /**
- * How far a load came: everything before {@code offset} is acknowledged or was passed over. Lies
- * next to the load file, and is deleted when the load is complete.
+ * How far a load came. Lies next to the load file, and is deleted when the load is complete.
+ *
+ * <pre>
+ * state = "format=2" LF "cluster=" uuid LF "lines=" n LF "loaded=" n LF "skipped=" n LF
+ *         "fingerprint=" 16HEX LF
+ * </pre>
+ *
+ * The fingerprint covers records as they were read, not bytes. So it notices other options as well
+ * as any edit of the loaded part, and ignores what does not change a record.
  *
  * @param clusterId cluster that was loaded
- * @param fingerprint of the beginning of the file, see {@link #fingerprint}
- * @param offset position of the first byte that may have to be loaded again
- * @param lines lines before it
- * @param loaded puts acknowledged before it
- * @param skipped unreadable lines before it
+ * @param done records that are acknowledged or were passed over
  */
-public record LoadState(
-    String clusterId, String fingerprint, long offset, long lines, long loaded, long skipped) {
-  private static final int FINGERPRINT_BYTES = 64 << 10;
-  private static final String FORMAT = "1";
+public record LoadState(String clusterId, BulkLoader.Totals done) {
+  private static final int FILE_BYTES_MAX = 4 << 10;
+  private static final String FORMAT = "2";
+
+  /** Its fingerprint covers the first 64 KiB only, so nothing counts as done. */
+  private static final String FORMAT_UNVERIFIABLE = "1";
 
   /** The state file of a load file. */
   public static Path fileFor(Path loadFile) {
-    return loadFile.resolveSibling(loadFile.getFileName() + ".silkkv-load");
-  }
-
-  /** Tells load files apart without reading all of them: SHA-256 of the first 64 KiB. */
-  public static String fingerprint(Path loadFile) throws IOException {
-    try (InputStream in = Files.newInputStream(loadFile)) {
-      byte[] head = in.readNBytes(FINGERPRINT_BYTES);
-      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(head));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java platform has SHA-256", e);
-    }
+    return UserFiles.withSuffix(loadFile, ".silkkv-load");
   }
 
   /**
    * What an earlier load left, or nothing.
    *
-   * @throws OpsException when the state file is unreadable or belongs to another file or cluster
+   * @throws OpsException when the state file is unreadable or belongs to another cluster
    */
-  public static Optional<LoadState> read(Path loadFile, String clusterId) throws IOException {
+  public static Optional<LoadState> read(Path loadFile, String clusterId) {
     Path file = fileFor(loadFile);
     if (!Files.exists(file)) {
       return Optional.empty();
     }
     LoadState state;
-    try {
+    try (InputStream in = Files.newInputStream(file)) {
       Properties stored = new Properties();
-      stored.load(new StringReader(Files.readString(file)));
-      if (!FORMAT.equals(stored.getProperty("format"))) {
-        throw new IllegalArgumentException("format is " + stored.getProperty("format"));
-      }
-      state =
-          new LoadState(
-              text(stored, "cluster"),
-              text(stored, "fingerprint"),
-              Long.parseLong(text(stored, "offset")),
-              Long.parseLong(text(stored, "lines")),
-              Long.parseLong(text(stored, "loaded")),
-              Long.parseLong(text(stored, "skipped")));
+      stored.load(new ByteArrayInputStream(in.readNBytes(FILE_BYTES_MAX)));
+      state = new LoadState(text(stored, "cluster"), totals(stored));
+    } catch (IOException e) {
+      throw refuse(file, "cannot be read (" + UserFiles.reason(e) + ")");
     } catch (IllegalArgumentException e) {
       throw refuse(file, "cannot be read (" + e.getMessage() + ")");
     }
@@ -78,10 +64,34 @@ public record LoadState(
       throw refuse(
           file, "is about cluster " + state.clusterId + ", but this is cluster " + clusterId);
     }
-    if (!state.fingerprint.equals(fingerprint(loadFile)) || state.offset > Files.size(loadFile)) {
-      throw refuse(file, "is about an earlier content of " + loadFile);
-    }
     return Optional.of(state);
+  }
+
+  private static BulkLoader.Totals totals(Properties stored) {
+    String format = text(stored, "format");
+    return switch (format) {
+      case FORMAT ->
+          new BulkLoader.Totals(
+              Long.parseLong(text(stored, "lines")),
+              Long.parseLong(text(stored, "loaded")),
+              Long.parseLong(text(stored, "skipped")),
+              HexFormat.fromHexDigitsToLong(text(stored, "fingerprint")));
+      case FORMAT_UNVERIFIABLE -> BulkLoader.Totals.NONE;
+      default -> throw new IllegalArgumentException("format is " + format);
+    };
+  }
+
+  /** Reads past the records that are done; false when the file no longer begins with them. */
+  public boolean skipDone(LoadReader reader) throws IOException {
+    long fingerprint = BulkLoader.Totals.NONE.fingerprint();
+    for (long left = done.loaded() + done.skipped(); left > 0; left--) {
+      LoadLine line = reader.next();
+      if (line == null) {
+        return false;
+      }
+      fingerprint = line.fingerprint(fingerprint);
+    }
+    return fingerprint == done.fingerprint();
   }
 
   private static OpsException refuse(Path file, String why) {
@@ -101,7 +111,7 @@ public record LoadState(
   /** Stores it; a crash leaves the old or the new state. */
   public void write(Path loadFile) throws IOException {
     Path file = fileFor(loadFile);
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
+    Path draft = UserFiles.withSuffix(file, ".new");
     Files.writeString(
         draft,
         String.format(
@@ -110,19 +120,17 @@ public record LoadState(
         # How far 'silkkv load' came. Deleted when it is complete.
         format=%s
         cluster=%s
-        fingerprint=%s
-        offset=%d
         lines=%d
         loaded=%d
         skipped=%d
+        fingerprint=%016x
         """,
             FORMAT,
             clusterId,
-            fingerprint,
-            offset,
-            lines,
-            loaded,
-            skipped));
+            done.lines(),
+            done.loaded(),
+            done.skipped(),
+            done.fingerprint()));
     Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }

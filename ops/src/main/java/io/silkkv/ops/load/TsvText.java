@@ -1,8 +1,12 @@
 package io.silkkv.ops.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
  * Keys and values as tab-separated text.
@@ -15,23 +19,43 @@ import java.io.OutputStream;
  * escape = "\t" / "\n" / "\r" / "\\" / "\x" HEX HEX
  * </pre>
  *
- * Bytes are taken as they are: a CR before the line end belongs to the value.
+ * All other bytes are taken as they are.
  */
 public final class TsvText {
   private TsvText() {}
 
-  static KeyValue parse(byte[] line) throws UnreadableLineException {
-    int tab = 0;
-    while (tab < line.length && line[tab] != '\t') {
-      tab++;
-    }
-    if (tab == line.length) {
-      throw new UnreadableLineException("no TAB between key and value");
+  static KeyValue parse(byte[] line, boolean escapes) throws UnreadableLineException {
+    int tab = indexOf(line, '\t');
+    if (tab < 0) {
+      boolean likeCsv = indexOf(line, ',') > 0 || indexOf(line, ';') > 0;
+      throw new UnreadableLineException(
+          "no TAB between key and value" + (likeCsv ? " (for CSV, use --format csv)" : ""));
     }
     if (tab == 0) {
       throw new UnreadableLineException("the key before the TAB is empty");
     }
-    return new KeyValue(unescape(line, 0, tab), unescape(line, tab + 1, line.length));
+    return escapes
+        ? new KeyValue(unescape(line, 0, tab), unescape(line, tab + 1, line.length))
+        : new KeyValue(Arrays.copyOf(line, tab), Arrays.copyOfRange(line, tab + 1, line.length));
+  }
+
+  static int indexOf(byte[] line, char wanted) {
+    for (int i = 0; i < line.length; i++) {
+      if (line[i] == wanted) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** As {@link #write}, and so that the line is not taken for the start of gzip or UTF-16. */
+  public static void writeKey(OutputStream out, byte[] key) throws IOException {
+    if (Signature.of(key) == Signature.NONE && PlainText.unmarkedUtf16(key) == null) {
+      write(out, key);
+    } else {
+      out.write(("\\x" + HexFormat.of().toHexDigits(key[0])).getBytes(ISO_8859_1));
+      write(out, Arrays.copyOfRange(key, 1, key.length));
+    }
   }
 
   /** Writes a key or a value so that {@link #parse} reads the same bytes. */
@@ -80,7 +104,7 @@ public final class TsvText {
                 "bad escape at byte "
                     + (at - 1)
                     + " of the line: known are \\t \\n \\r \\\\ and \\xNN; write a backslash as"
-                    + " \\\\");
+                    + " \\\\, or use --no-escapes");
       }
     }
     return bytes.toByteArray();
@@ -91,7 +115,9 @@ public final class TsvText {
     int low = at + 1 < to ? Character.digit(line[at + 1], 16) : -1;
     if (high < 0 || low < 0) {
       throw new UnreadableLineException(
-          "\\x at byte " + (at - 1) + " of the line is not followed by two hex digits");
+          "\\x at byte "
+              + (at - 1)
+              + " of the line is not followed by two hex digits; see --no-escapes");
     }
     return high * 16 + low;
   }

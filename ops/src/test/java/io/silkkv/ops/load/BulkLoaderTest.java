@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,56 +39,61 @@ class BulkLoaderTest {
     return CompletableFuture.completedFuture(null);
   }
 
-  private BulkLoader loader(String text, RecordSink sink, BulkLoader.Options options) {
+  private BulkLoader loader(String text, RecordSink sink, BulkLoader.Options options)
+      throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     return new BulkLoader(
-        new LoadReader(new ByteArrayInputStream(bytes), LoadFormat.TSV, 0, 0),
+        new LoadReader(new ByteArrayInputStream(bytes), LoadFormat.TSV),
         sink,
         options,
         BulkLoader.Totals.NONE,
         bad -> skippedLines.add(bad.number()));
   }
 
+  private static long[] counts(BulkLoader.Totals totals) {
+    return new long[] {totals.lines(), totals.loaded(), totals.skipped()};
+  }
+
   @Test
   void everythingIsStoredAndCounted() throws Exception {
     BulkLoader.Totals totals = loader("a\t1\nb\t2\na\t3\n", this::putAtOnce, STOP).run();
     assertThat(store).containsExactly(Map.entry("a", "3"), Map.entry("b", "2"));
-    assertThat(totals).isEqualTo(new BulkLoader.Totals(12, 3, 3, 0));
+    assertThat(counts(totals)).containsExactly(3, 3, 0);
   }
 
   @Test
-  void anUnreadableLineStopsTheLoadAndIsNamed() {
+  void anUnreadableLineStopsTheLoadAndIsNamed() throws IOException {
     BulkLoader loader = loader("a\t1\nbad\nc\t3\n", this::putAtOnce, STOP);
     assertThatThrownBy(loader::run)
         .isInstanceOfSatisfying(
             OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.BAD_INPUT))
         .hasMessageStartingWith("line 2: no TAB between key and value")
         .hasMessageContaining("--on-error skip");
-    assertThat(loader.acknowledged()).isEqualTo(new BulkLoader.Totals(4, 1, 1, 0));
+    assertThat(counts(loader.acknowledged())).containsExactly(1, 1, 0);
     assertThat(store).doesNotContainKey("c");
   }
 
   @Test
   void unreadableAndRefusedLinesArePassedOverWhenAsked() throws Exception {
     BulkLoader.Totals totals = loader("a\t1\nbad\nhuge\tx\nc\t3\n", this::putAtOnce, SKIP).run();
-    assertThat(totals).isEqualTo(new BulkLoader.Totals(19, 4, 2, 2));
+    assertThat(counts(totals)).containsExactly(4, 2, 2);
     assertThat(skippedLines).containsExactly(2L, 3L);
   }
 
   @Test
-  void aRefusedRecordStopsTheLoadLikeAnUnreadableLine() {
+  void aRefusedRecordStopsTheLoadLikeAnUnreadableLine() throws IOException {
     assertThatThrownBy(loader("huge\tx\n", this::putAtOnce, STOP)::run)
         .hasMessageStartingWith("line 1: key is too large");
   }
 
   @Test
-  void aClusterThatGivesUpStopsTheLoadAtTheLastAcknowledgedLine() {
+  void aClusterThatGivesUpStopsTheLoadAtTheLastAcknowledgedLine() throws IOException {
     BulkLoader loader = loader("a\t1\ndead\t2\nc\t3\n", this::putAtOnce, SKIP);
     assertThatThrownBy(loader::run)
         .isInstanceOfSatisfying(
             OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.UNAVAILABLE))
         .hasMessageContaining("line 2 was not acknowledged: no node answers");
-    assertThat(loader.acknowledged()).isEqualTo(new BulkLoader.Totals(4, 1, 1, 0));
+    assertThat(counts(loader.acknowledged())).containsExactly(1, 1, 0);
   }
 
   @Test
@@ -115,7 +121,7 @@ class BulkLoaderTest {
       puts.get(1).complete(null);
       assertThat(loader.acknowledged().lines()).isZero();
       puts.get(0).complete(null);
-      assertThat(loader.acknowledged()).isEqualTo(new BulkLoader.Totals(8, 2, 2, 0));
+      assertThat(counts(loader.acknowledged())).containsExactly(2, 2, 0);
       puts.get(2).complete(null);
       assertThat(run.get(10, TimeUnit.SECONDS).loaded()).isEqualTo(3);
     } finally {

@@ -16,7 +16,7 @@ class LoadReaderTest {
   private static List<LoadLine> read(LoadFormat format, String text) throws IOException {
     List<LoadLine> lines = new ArrayList<>();
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    try (LoadReader reader = new LoadReader(new ByteArrayInputStream(bytes), format, 0, 0)) {
+    try (LoadReader reader = new LoadReader(new ByteArrayInputStream(bytes), format)) {
       for (LoadLine line = reader.next(); line != null; line = reader.next()) {
         lines.add(line);
       }
@@ -41,13 +41,6 @@ class LoadReaderTest {
         .containsExactly("1:a=1", "3:b=2\t3", "4:c=");
   }
 
-  @Test
-  void theOffsetOfALineIsWhereTheNextOneStarts() throws IOException {
-    assertThat(read(LoadFormat.TSV, "a\t1\n\nb\tä\nc\t"))
-        .extracting(LoadLine::endOffset)
-        .containsExactly(4L, 10L, 12L);
-  }
-
   /** The reader's buffer holds 64 KiB. */
   @Test
   void linesMayEndAnywhereInABuffer() throws IOException {
@@ -56,7 +49,6 @@ class LoadReaderTest {
       String value = "v".repeat(length);
       List<LoadLine> lines = read(LoadFormat.TSV, "a\t" + value + "\n\nb\t2\n");
       assertThat(lines).extracting(LoadReaderTest::show).containsExactly("1:a=" + value, "3:b=2");
-      assertThat(lines).extracting(LoadLine::endOffset).containsExactly(length + 3L, length + 8L);
     }
   }
 
@@ -68,10 +60,10 @@ class LoadReaderTest {
   }
 
   @Test
-  void aCarriageReturnBelongsToTheValue() throws IOException {
-    assertThat(read(LoadFormat.TSV, "a\t1\r\n"))
+  void onlyACarriageReturnInsideALineBelongsToTheValue() throws IOException {
+    assertThat(read(LoadFormat.TSV, "a\t1\r2\r\nb\t3\n"))
         .extracting(LoadReaderTest::show)
-        .containsExactly("1:a=1\r");
+        .containsExactly("1:a=1\r2", "2:b=3");
   }
 
   @Test
@@ -117,12 +109,15 @@ class LoadReaderTest {
       quoteCharacter = '\'',
       value = {
         "nonsense|not one JSON object",
-        "[1]|not one JSON object",
+        "[1]|column 2: not one JSON object",
         "{\"key\":\"a\"|not one JSON object",
         "{\"key\":\"a\"}|the value is missing",
         "{\"value\":\"a\"}|the key is missing or empty",
         "{\"key\":\"\",\"value\":\"a\"}|the key is missing or empty",
-        "{\"key\":1,\"value\":\"a\"}|\"key\" is not a string",
+        "{\"key\":\"\\ud800\",\"value\":1}|\"key\" holds a lone surrogate",
+        "{\"key\":1,\"value\":1},|a comma ends the line",
+        "{\"key\":1,\"value\":null}|\"value\" is null",
+        "{\"key\":[],\"value\":\"a\"}|\"key\" is not a string",
         "{\"key\":\"a\",\"val\":\"a\"}|unknown member \"val\"",
         "{\"key\":\"a\",\"value\":\"b\",\"value\":\"c\"}|the value is given twice",
         "{\"key\":\"a\",\"value_base64\":\"?\"}|\"value_base64\" is not base64",

@@ -1,13 +1,12 @@
 package io.silkkv.ops.load;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.base.OpsException;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LoadStateTest {
   @TempDir private Path dir;
@@ -28,7 +29,14 @@ class LoadStateTest {
   }
 
   private LoadState state() throws IOException {
-    return new LoadState("cluster-1", LoadState.fingerprint(file), 4, 1, 1, 0);
+    try (LoadReader reader = reader(Files.readString(file))) {
+      return new LoadState(
+          "cluster-1", new BulkLoader.Totals(1, 1, 0, reader.next().fingerprint(0)));
+    }
+  }
+
+  private static LoadReader reader(String text) throws IOException {
+    return new LoadReader(new ByteArrayInputStream(text.getBytes(UTF_8)), LoadFormat.TSV);
   }
 
   @Test
@@ -51,47 +59,38 @@ class LoadStateTest {
         .hasMessageContaining("--restart");
   }
 
-  @Test
-  void theStateOfAnotherContentIsRefused() throws IOException {
-    state().write(file);
-    Files.writeString(file, "something else\t1\n");
-    assertThatThrownBy(() -> LoadState.read(file, "cluster-1"))
-        .isInstanceOf(OpsException.class)
-        .hasMessageContaining("is about an earlier content of " + file);
+  @ParameterizedTest
+  @ValueSource(strings = {"", "a\t2\n", "a1\t\n", "a 1\n", "b\t2\na\t1\n"})
+  void anotherContentIsNoticed(String text) throws IOException {
+    assertThat(state().skipDone(reader(text))).isFalse();
   }
 
   @Test
   void anUnreadableStateFileIsRefused() throws IOException {
-    Files.writeString(LoadState.fileFor(file), "format=1\ncluster=c\n");
+    Files.writeString(LoadState.fileFor(file), "format=2\ncluster=c\n");
     assertThatThrownBy(() -> LoadState.read(file, "cluster-1"))
         .isInstanceOf(OpsException.class)
-        .hasMessageContaining("fingerprint is missing");
+        .hasMessageContaining("lines is missing");
   }
 
   @Test
   void aLoadThatGoesOnReadsOnlyTheRest() throws Exception {
-    state().write(file);
-    LoadState state = LoadState.read(file, "cluster-1").orElseThrow();
+    LoadReader reader = reader(Files.readString(file));
+    assertThat(state().skipDone(reader)).isTrue();
     List<String> keys = new ArrayList<>();
-    try (FileChannel channel = FileChannel.open(file).position(state.offset())) {
-      BulkLoader.Totals totals =
-          new BulkLoader(
-                  new LoadReader(
-                      Channels.newInputStream(channel),
-                      LoadFormat.TSV,
-                      state.offset(),
-                      state.lines()),
-                  (key, value) -> {
-                    keys.add(new String(key, StandardCharsets.UTF_8));
-                    return CompletableFuture.completedFuture(null);
-                  },
-                  new BulkLoader.Options(4, 1 << 20, false),
-                  new BulkLoader.Totals(
-                      state.offset(), state.lines(), state.loaded(), state.skipped()),
-                  bad -> {})
-              .run();
-      assertThat(totals).isEqualTo(new BulkLoader.Totals(12, 3, 3, 0));
-    }
+    RecordSink sink =
+        (key, value) -> {
+          keys.add(new String(key, UTF_8));
+          return CompletableFuture.completedFuture(null);
+        };
+    BulkLoader.Totals totals =
+        new BulkLoader(
+                reader, sink, new BulkLoader.Options(4, 1 << 20, false), state().done(), bad -> {})
+            .run();
     assertThat(keys).containsExactly("b", "c");
+    assertThat(totals.loaded()).isEqualTo(3);
+    assertThat(new LoadState("cluster-1", totals).skipDone(reader(Files.readString(file))))
+        .as("after a second stop")
+        .isTrue();
   }
 }

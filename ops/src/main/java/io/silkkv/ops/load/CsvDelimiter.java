@@ -1,0 +1,39 @@
+package io.silkkv.ops.load;
+
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** Finds the character between the columns of a table. */
+final class CsvDelimiter {
+  private static final int ROWS = 50;
+
+  /** A field in quotes, whatever the delimiter is; a sample may end inside it. */
+  private static final Pattern QUOTED = Pattern.compile("(?<![^,;\t\r\n\"])\"[^\"]*+(\"|\\z)");
+
+  private CsvDelimiter() {}
+
+  /**
+   * Of TAB, comma and semicolon, the one that most rows hold outside of quotes. TAB wins a tie, and
+   * else the one that comes first: values hold punctuation more often than keys do.
+   */
+  static char detect(String sample, Consumer<String> notes) {
+    // A last row that is cut off may lack its delimiter.
+    int end = sample.length() < Lookahead.SAMPLE_BYTES ? -1 : sample.lastIndexOf('\n');
+    String bare = QUOTED.matcher(end > 1 ? sample.substring(0, end) : sample).replaceAll("");
+    long commas = rowsWith(bare, ",");
+    long semicolons = rowsWith(bare, ";");
+    if (rowsWith(bare, "\t") >= Math.max(commas, semicolons)) {
+      return '\t';
+    }
+    if (commas != semicolons) {
+      return commas > semicolons ? ',' : ';';
+    }
+    char first = bare.charAt(Math.min(bare.indexOf(','), bare.indexOf(';')));
+    notes.accept("rows hold both ',' and ';'; they are split at '" + first + "' (see --delimiter)");
+    return first;
+  }
+
+  private static long rowsWith(String text, String delimiter) {
+    return text.lines().limit(ROWS).filter(row -> row.contains(delimiter)).count();
+  }
+}

@@ -1,0 +1,217 @@
+package io.silkkv.ops.load;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
+import com.google.gson.stream.JsonWriter;
+import io.silkkv.ops.base.ByteText;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.StringReader;
+import java.io.StringWriter;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record as a JSON object in UTF-8. Other members are errors, so that a misspelt one is not lost.
+ *
+ * <pre>
+ * record = "{" key "," value "}"                          ; in any order
+ * key    = "key": (string / number) / "key_base64": string
+ * value  = "value": (string / other) / "value_base64": string
+ * other  = object / array / number / true / false         ; stored as JSON without white space
+ * </pre>
+ *
+ * Members are read one by one and a fault is told at the end, so that the reader always gets past
+ * the object. Not thread-safe.
+ */
+final class JsonRecord {
+  private static final int SHOWN_CHARS = 64;
+
+  private byte @Nullable [] key;
+  private byte @Nullable [] value;
+  private @Nullable UnreadableLineException fault;
+
+  /** What a line of exactly one object says. */
+  static KeyValue ofLine(byte[] line) throws UnreadableLineException {
+    String text = ByteText.decode(line).strip();
+    if (text.endsWith(",")) {
+      throw new UnreadableLineException(
+          "a comma ends the line; JSON lines have none, and an array needs [ ] around it");
+    }
+    try (JsonReader json = new JsonReader(new StringReader(text))) {
+      json.setStrictness(Strictness.STRICT);
+      KeyValue record = read(json);
+      if (json.peek() != JsonToken.END_DOCUMENT) {
+        throw new UnreadableLineException("not one JSON object: more follows it");
+      }
+      return record;
+    } catch (IOException e) {
+      throw new UnreadableLineException("not one JSON object: " + JsonPlace.describe(e));
+    }
+  }
+
+  /** What the next value of a reader says. */
+  static KeyValue read(JsonReader json) throws IOException, UnreadableLineException {
+    begin(json);
+    return new JsonRecord().readRest(json);
+  }
+
+  /** Enters an object, or reads past what is there instead. */
+  static void begin(JsonReader json) throws IOException, UnreadableLineException {
+    if (json.peek() != JsonToken.BEGIN_OBJECT) {
+      json.skipValue();
+      throw new UnreadableLineException("not one JSON object with \"key\" and \"value\"");
+    }
+    json.beginObject();
+  }
+
+  /** What an element of etcd's "kvs" says: both parts are base64, an empty value is left out. */
+  static KeyValue readEtcd(JsonReader json, Consumer<String> notes)
+      throws IOException, UnreadableLineException {
+    begin(json);
+    JsonRecord record = new JsonRecord();
+    while (json.hasNext()) {
+      String name = json.nextName();
+      if (name.equals("key") || name.equals("value")) {
+        record.readMember(name + "_base64", json);
+      } else {
+        if (name.equals("lease")) {
+          notes.accept("etcd's leases are not loaded: their keys will not expire");
+        }
+        json.skipValue();
+      }
+    }
+    record.value = Objects.requireNonNullElse(record.value, new byte[0]);
+    return record.readRest(json);
+  }
+
+  /** Reads the remaining members and leaves the object. */
+  KeyValue readRest(JsonReader json) throws IOException, UnreadableLineException {
+    while (json.hasNext()) {
+      readMember(json.nextName(), json);
+    }
+    json.endObject();
+    if (fault != null) {
+      throw fault;
+    }
+    if (key == null || key.length == 0) {
+      throw new UnreadableLineException("the key is missing or empty");
+    }
+    if (value == null) {
+      throw new UnreadableLineException("the value is missing");
+    }
+    return new KeyValue(key, value);
+  }
+
+  /** Reads the value of the member whose name was just read. */
+  void readMember(String name, JsonReader json) throws IOException {
+    if (fault != null) {
+      json.skipValue();
+      return;
+    }
+    JsonToken type = json.peek();
+    String text = type == JsonToken.STRING ? json.nextString() : compact(json);
+    try {
+      byte[] bytes = bytes(name, type, text);
+      boolean isKey = name.startsWith("key");
+      if ((isKey ? key : value) != null) {
+        throw new UnreadableLineException("the " + (isKey ? "key" : "value") + " is given twice");
+      }
+      if (isKey) {
+        key = bytes;
+      } else {
+        value = bytes;
+      }
+    } catch (UnreadableLineException e) {
+      fault = e;
+    }
+  }
+
+  private static byte[] bytes(String name, JsonToken type, String text)
+      throws UnreadableLineException {
+    boolean fits =
+        switch (name) {
+          case "key" -> type == JsonToken.STRING || type == JsonToken.NUMBER;
+          case "value" -> type != JsonToken.NULL;
+          case "key_base64", "value_base64" -> type == JsonToken.STRING;
+          default ->
+              throw new UnreadableLineException(
+                  "unknown member \""
+                      + name.substring(0, Math.min(name.length(), SHOWN_CHARS))
+                      + "\": known are key, value, key_base64 and value_base64"
+                      + " (jq -c 'to_entries[]' converts a map of keys to values)");
+        };
+    if (!fits) {
+      throw new UnreadableLineException(
+          "\"" + name + "\" is " + (type == JsonToken.NULL ? "null, " : "") + "not a string");
+    }
+    return name.endsWith("_base64") ? base64(text, name) : utf8(text, name);
+  }
+
+  /** Readers turn bytes that are not UTF-8 into lone surrogates too. */
+  private static byte[] utf8(String text, String name) throws UnreadableLineException {
+    if (!UTF_8.newEncoder().canEncode(text)) {
+      throw new UnreadableLineException(
+          "\""
+              + name
+              + "\" holds a lone surrogate or is not UTF-8; name the file's --encoding, or use "
+              + name
+              + "_base64");
+    }
+    return text.getBytes(UTF_8);
+  }
+
+  private static byte[] base64(String text, String name) throws UnreadableLineException {
+    try {
+      return Base64.getDecoder().decode(text);
+    } catch (IllegalArgumentException e) {
+      throw new UnreadableLineException("\"" + name + "\" is not base64: " + e.getMessage());
+    }
+  }
+
+  /** Token by token: a tree would drop repeated members and take many times the memory. */
+  private static String compact(JsonReader json) throws IOException {
+    StringWriter text = new StringWriter();
+    JsonWriter out = new JsonWriter(text);
+    int depth = 0;
+    do {
+      switch (json.peek()) {
+        case BEGIN_OBJECT -> {
+          json.beginObject();
+          out.beginObject();
+          depth++;
+        }
+        case END_OBJECT -> {
+          json.endObject();
+          out.endObject();
+          depth--;
+        }
+        case BEGIN_ARRAY -> {
+          json.beginArray();
+          out.beginArray();
+          depth++;
+        }
+        case END_ARRAY -> {
+          json.endArray();
+          out.endArray();
+          depth--;
+        }
+        case NULL -> {
+          json.nextNull();
+          out.nullValue();
+        }
+        case NAME -> out.name(json.nextName());
+        case STRING -> out.value(json.nextString());
+        case NUMBER -> out.jsonValue(json.nextString());
+        case BOOLEAN -> out.value(json.nextBoolean());
+        case END_DOCUMENT -> throw new EOFException();
+      }
+    } while (depth > 0);
+    return text.toString();
+  }
+}

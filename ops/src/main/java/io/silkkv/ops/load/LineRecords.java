@@ -1,0 +1,107 @@
+package io.silkkv.ops.load;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records of one line each. Lines end with LF or CRLF, or with CR in a file that has no others.
+ * Blank lines are passed over. It holds one line at a time, and no more of it than {@link
+ * LoadReader#LINE_BYTES_MAX}. Not thread-safe.
+ */
+final class LineRecords implements RecordSource {
+  private static final byte DOS_END_OF_FILE = 0x1A;
+
+  /** What a line says; null when it is no record. */
+  @FunctionalInterface
+  interface Parser {
+    @Nullable KeyValue parse(byte[] line) throws UnreadableLineException;
+  }
+
+  private final InputStream in;
+  private final Parser parser;
+  private final boolean keepCr;
+  private final char lineEnd;
+  private final ByteArrayOutputStream line = new ByteArrayOutputStream(1 << 12);
+  private final byte[] buffer = new byte[1 << 16];
+
+  /** What of the buffer is still to be read. */
+  private int position;
+
+  private int end;
+  private long number;
+
+  LineRecords(Lookahead text, Dialect dialect, Parser parser) throws IOException {
+    this.in = text;
+    this.parser = parser;
+    this.keepCr = dialect.keepCr();
+    this.number = dialect.skipLines();
+    boolean onlyCr =
+        !keepCr && text.firstLine().strip().contains("\r") && !text.sample().strip().contains("\n");
+    this.lineEnd = onlyCr ? '\r' : '\n';
+  }
+
+  @Override
+  public @Nullable KeyValue next() throws IOException, UnreadableLineException {
+    while (position < end || fill()) {
+      readLine();
+      number++;
+      if (line.size() > LoadReader.LINE_BYTES_MAX) {
+        throw new UnreadableLineException("longer than " + LoadReader.LINE_BYTES_MAX + " bytes");
+      }
+      byte[] bytes = Signature.withoutByteOrderMark(withoutCr(line.toByteArray()));
+      KeyValue record = isBlank(bytes) ? null : parser.parse(bytes);
+      if (record != null) {
+        return record;
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public long line() {
+    return number;
+  }
+
+  /** Goes to the next line. Of one that is too long, one byte more is kept than is allowed. */
+  private void readLine() throws IOException {
+    line.reset();
+    boolean ended = false;
+    while (!ended && (position < end || fill())) {
+      int from = position;
+      while (position < end && buffer[position] != '\n' && buffer[position] != lineEnd) {
+        position++;
+      }
+      line.write(
+          buffer, from, Math.min(position - from, LoadReader.LINE_BYTES_MAX + 1 - line.size()));
+      ended = position < end;
+      position += ended ? 1 : 0;
+    }
+  }
+
+  private boolean fill() throws IOException {
+    position = 0;
+    end = Math.max(0, in.read(buffer));
+    return end > 0;
+  }
+
+  private byte[] withoutCr(byte[] bytes) {
+    int length = bytes.length;
+    while (!keepCr && length > 0 && bytes[length - 1] == '\r') {
+      length--;
+    }
+    return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
+  }
+
+  /** Spaces before a TAB are a key; TABs alone are an empty row of a spreadsheet. */
+  private static boolean isBlank(byte[] bytes) {
+    for (byte b : bytes) {
+      if (b != ' ' && b != '\r' && b != DOS_END_OF_FILE && !(b == '\t' && bytes[0] == '\t')) {
+        return false;
+      }
+    }
+    return true;
+  }
+}

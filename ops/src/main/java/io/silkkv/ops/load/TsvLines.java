@@ -1,0 +1,40 @@
+package io.silkkv.ops.load;
+
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The lines of one file of {@link TsvText}, and what is doubtful about them. Not thread-safe. */
+final class TsvLines implements LineRecords.Parser {
+  private final Dialect dialect;
+  private final Consumer<String> notes;
+  private boolean atHeader;
+
+  TsvLines(Dialect dialect, Consumer<String> notes) {
+    this.dialect = dialect;
+    this.notes = notes;
+    this.atHeader = dialect.header() == Dialect.Header.PRESENT;
+  }
+
+  @Override
+  public @Nullable KeyValue parse(byte[] line) throws UnreadableLineException {
+    if (atHeader) {
+      atHeader = false;
+      return null;
+    }
+    KeyValue record = TsvText.parse(line, dialect.fields() == Dialect.Fields.USUAL);
+    if (isQuoted(record.key()) || isQuoted(record.value())) {
+      notes.accept("quotes are stored as data; if a spreadsheet added them, use --format csv");
+    }
+    if (!dialect.keepCr() && TsvText.indexOf(line, '\r') >= 0) {
+      notes.accept("a CR inside a line is stored as data; check the line ends of the file");
+    }
+    if (dialect.encoding() == null && TsvText.indexOf(line, '\0') >= 0) {
+      notes.accept("NUL bytes are stored as data; if the file is UTF-16, name its --encoding");
+    }
+    return record;
+  }
+
+  private static boolean isQuoted(byte[] field) {
+    return field.length > 1 && field[0] == '"' && field[field.length - 1] == '"';
+  }
+}

@@ -1,0 +1,264 @@
+package io.silkkv.ops;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.node.KvNode;
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.ops.base.ByteText;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.load.LoadState;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The commands kv and load against one node in this JVM. */
+class DataCommandsTest {
+  private static final String CLUSTER_ID = "6f1c2a4e-0000-4000-8000-000000000002";
+
+  private static KvNode node;
+  private static int port;
+
+  @TempDir private Path dir;
+  private String input = "";
+  private boolean terminal;
+
+  private record Result(int exitCode, String out, String err) {}
+
+  @BeforeAll
+  static void startNode(@TempDir Path home) throws Exception {
+    port = TestPorts.inARow(3);
+    String config =
+        """
+        cluster:
+          id: %s
+          bootstrap: true
+          nodes:
+            - {id: n1, address: "127.0.0.1:%d", raft-address: "127.0.0.1:%d", http-address: "127.0.0.1:%d"}
+        node: {id: n1, data-dir: "%s"}
+        engine: {memtable-bytes: 8MiB, memtable-budget-bytes: 32MiB, block-cache-bytes: 8MiB}
+        io: {policy: none}
+        """
+            .formatted(CLUSTER_ID, port, port + 1, port + 2, home.resolve("data"));
+    Path file = Files.writeString(home.resolve("node.yaml"), config);
+    node =
+        KvNode.start(
+            NodeConfigLoader.load(file, Map.of(), List.of(), 256L << 20),
+            new FaultHandler(exitCode -> {}),
+            System::nanoTime);
+    node.ready().get(2, TimeUnit.MINUTES);
+  }
+
+  @AfterAll
+  static void stopNode() {
+    node.close();
+  }
+
+  @BeforeEach
+  void deleteAll() {
+    assertThat(run("kv del", "--yes", "--prefix", "")).isEqualTo(new Result(0, "", ""));
+  }
+
+  private Result run(String command, Object... arguments) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    ByteArrayOutputStream err = new ByteArrayOutputStream();
+    Console console =
+        new Console(
+            new ByteArrayInputStream(input.getBytes(ISO_8859_1)),
+            new PrintStream(out, true, UTF_8),
+            new PrintStream(err, true, UTF_8),
+            new Console.Terminals(terminal, terminal, terminal),
+            () -> 0,
+            Map.of());
+    String[] words = (command + " --deadline 60 --endpoint 127.0.0.1:" + port).split(" ");
+    int exitCode =
+        OpsMain.run(
+            console,
+            Stream.concat(Stream.of(words), Stream.of(arguments).map(String::valueOf))
+                .toArray(String[]::new));
+    return new Result(exitCode, ByteText.decode(out.toByteArray()), err.toString(UTF_8));
+  }
+
+  private String stored() {
+    return run("kv scan").out();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "@pom.xml",
+        "@@a",
+        "-",
+        "-5",
+        "-0.5",
+        "-08",
+        "-x",
+        "-hello",
+        "-Very",
+        "-----BEGIN",
+        "-- a",
+        "\"a\"",
+        "${sys:user.dir}",
+        "_NULL_",
+        "get",
+        "東京",
+        "a\udcff"
+      })
+  void keysAndValuesArriveAsTyped(String text) {
+    assertThat(run("kv put", text, text).err()).isEmpty();
+    assertThat(run("kv scan", "--prefix", text).out()).isEqualTo(text + "\t" + text + "\n");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--hxe", "-h", "-V", "--help"})
+  void aValueLikeAnOptionNeedsTwoDashes(String value) {
+    Result refused = run("kv put", "k", value);
+    assertThat(refused.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(refused.err()).contains("-- before");
+    run("kv put", "--", "k", value);
+    assertThat(run("kv get", "k").out()).isEqualTo(value + "\n");
+  }
+
+  @Test
+  void controlBytesAreEscapedOnATerminalOnly() {
+    run("kv put", "ä\7", "\33[m\n");
+    assertThat(stored()).isEqualTo("ä\7\t\33[m\\n\n");
+    assertThat(run("kv get", "ä\7").out()).isEqualTo("\33[m\n\n");
+    terminal = true;
+    assertThat(stored()).isEqualTo("ä\\x07\t\\x1b[m\\n\n");
+    assertThat(run("kv get", "ä\7").out()).isEqualTo("\\x1b[m\n\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,y,0,[y/N]", "true,n,2,[y/N]", "true,'',2,[y/N]", "false,n,0,warning"})
+  void deletingAllKeysAsksAPersonAndWarnsAScript(
+      boolean person, String answer, int exitCode, String told) {
+    terminal = person;
+    input = answer;
+    for (List<String> all : List.of(List.of("--prefix", ""), List.of("--range", "", ""))) {
+      run("kv put", "k", "v");
+      Result result = run("kv del", all.toArray());
+      assertThat(result.exitCode()).isEqualTo(exitCode);
+      assertThat(result.err()).contains("deletes all keys", told);
+      assertThat(stored()).isEqualTo(exitCode == 0 ? "" : "k\tv\n");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kv put k --file=/nowhere/x,does not exist",
+    "kv put k --file=/,cannot be read",
+    "kv put k --file=/dev/zero,larger than a value",
+    "kv get k --file=/nowhere/x,cannot be written",
+    "load /,cannot be read"
+  })
+  void aBadFileIsOneSentence(String command, String message) {
+    run("kv put", "k", "v");
+    Result result = run(command);
+    assertThat(result.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(result.err()).contains(message).hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "--hex|'61\t6263'|'a\tbc'",
+        "--header|'id\tname\na\t1'|'a\t1'",
+        "--no-header|key,value|'key\tvalue'",
+        "--no-escapes|'a\tD:\\new'|'a\tD:\\\\new'",
+        "--keep-cr|'a\t1\r\n'|'a\t1\\r'",
+        "--format csv|'a\t\"1 \"\"2\"\"\"'|'a\t1 \"2\"'",
+        "--encoding windows-1252|'\374;\200'|'ü\t€'",
+        "--skip-lines 1 --key-column id --value-column Name|'Title\nname;x;id\nAda;;7'|'7\tAda'",
+        "--delimiter : --key-column 3 --value-column 1|1:2:3|'3\t1'"
+      })
+  void optionsSayHowAFileIsMeant(String options, String text, String record) {
+    input = text;
+    assertThat(run("load " + options, "-").err()).doesNotContain("silkkv:");
+    assertThat(stored()).isEqualTo(record + "\n");
+  }
+
+  @Test
+  void aLoadThatSkipsEveryLineFails() {
+    input = "a\nb\n";
+    assertThat(run("load --on-error skip -").exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+  }
+
+  @Test
+  void aMendedFileGoesOnWhereItStopped() throws IOException {
+    Path file = Files.writeString(dir.resolve("a.csv"), "key,value\na,1\nb\nc,3\n");
+    assertThat(run("load", file).exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    run("kv put", "a", "newer");
+    Files.writeString(file, "key,value\r\na,1\r\nb,2\r\nc,3\r\n");
+    assertThat(run("load", file).out()).startsWith("loaded 3 records");
+    assertThat(stored()).isEqualTo("a\tnewer\nb\t2\nc\t3\n");
+    assertThat(LoadState.fileFor(file)).doesNotExist();
+  }
+
+  @Test
+  void aChangeAnywhereInTheLoadedPartIsLoaded() throws IOException {
+    String head = "a\t" + "x".repeat(100_000) + "\n";
+    Path file = Files.writeString(dir.resolve("a.tsv"), head + "b\tlong\nccccc 3\n");
+    run("load", file);
+    Files.writeString(file, head + "b\t2\nccccc\t3\n");
+    assertThat(run("load", file).err()).contains("has changed");
+    assertThat(stored()).isEqualTo(Files.readString(file));
+  }
+
+  @Test
+  void theOffsetOfAStateInFormatOneIsNotTrusted() throws IOException {
+    Path file = Files.writeString(dir.resolve("a.tsv"), "a\t1\nbbb\t2\n");
+    Files.writeString(
+        LoadState.fileFor(file),
+        "format=1\ncluster="
+            + CLUSTER_ID
+            + "\nfingerprint="
+            + "0".repeat(64)
+            + "\noffset=5\nlines=1\nloaded=1\nskipped=0\n");
+    assertThat(run("load", file).err()).contains("from line 1");
+    assertThat(stored()).isEqualTo(Files.readString(file));
+  }
+
+  @Test
+  void aStateThatCannotBeWrittenIsOnlyAWarning() throws IOException {
+    // Its name would be too long; permissions do not stop root.
+    Result result = run("load", Files.writeString(dir.resolve("a".repeat(250)), "a\t1\n"));
+    assertThat(result.exitCode()).isZero();
+    assertThat(result.err()).containsOnlyOnce("could not go on after a stop");
+    assertThat(stored()).isEqualTo("a\t1\n");
+  }
+
+  @Test
+  void nothingOfADamagedGzipFileIsStored() throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(packed)) {
+      out.write("a\t1\nb\t2\nc\t3\n".getBytes(UTF_8));
+    }
+    byte[] bytes = packed.toByteArray();
+    bytes[bytes.length - 8]++;
+    assertThat(run("load", Files.write(dir.resolve("a.gz"), bytes)).err()).contains("damaged");
+    assertThat(stored()).isEmpty();
+  }
+}

@@ -1,0 +1,259 @@
+package io.silkkv.ops.load;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.ops.base.ByteText;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Files as editors, spreadsheets and other stores save them, read without any option. */
+class SavedFilesTest {
+  private static final String FIRST = "{\"key\":\"p/1\",\"value\":\"grün 🌲\"}";
+  private static final String SECOND = "{\"key\":\"p/2\",\"value\":\"\"}";
+  private static final List<String> SAME_RECORDS =
+      List.of(
+          "p/1\tgrün 🌲\np/2\t",
+          "\np/1\tgrün 🌲\n  \n\t\t\n\uFEFFp/2\t\n\u001a",
+          "p/1,grün 🌲\np/2,\n",
+          "\"p/1\";\"grün 🌲\";;\n;;;\n\np/2;;;\n\u001a",
+          "sep=|\np/1|grün 🌲\np/2|\n",
+          "Value,note, KEY\ngrün 🌲,\"a;\nb\",p/1\n,,p/2",
+          FIRST + "\n\n" + SECOND + "\n",
+          "[" + FIRST + "," + SECOND + "]",
+          "[\n\t" + FIRST + "\n]\n[]\n[" + SECOND + "]\n",
+          (FIRST + SECOND).replace("{", "{\n"),
+          "{\"header\":{\"revision\":3},\"kvs\":[{\"key\":\"cC8x\",\"version\":1,"
+              + "\"value\":\"Z3LDvG4g8J+Msg==\"},{\"key\":\"cC8y\"}],\"count\":2}\n");
+
+  private final List<String> notes = new ArrayList<>();
+
+  private List<String> read(InputStream in) throws IOException {
+    List<String> records = new ArrayList<>();
+    try (LoadReader reader = new LoadReader(in, Dialect.of(LoadFormat.AUTO), notes::add)) {
+      for (LoadLine line = reader.next(); line != null; line = reader.next()) {
+        records.add(
+            line instanceof LoadLine.Entry entry
+                ? ByteText.printable(entry.key()) + "=" + ByteText.printable(entry.value())
+                : line.number() + "!" + ((LoadLine.Unreadable) line).reason());
+      }
+    }
+    return records;
+  }
+
+  private List<String> read(String bytes) throws IOException {
+    return read(new ByteArrayInputStream(bytes.getBytes(ISO_8859_1)));
+  }
+
+  /** A pipe at its worst: a byte at a time, and never anything available. */
+  private static InputStream pipe(byte[] bytes) {
+    InputStream all = new ByteArrayInputStream(bytes);
+    return new ChunkStream() {
+      @Override
+      public int read(byte[] into, int from, int length) throws IOException {
+        return all.read(into, from, Math.min(1, length));
+      }
+    };
+  }
+
+  private static byte[] gzipInTwoMembers(byte[] bytes) throws IOException {
+    ByteArrayOutputStream packed = new ByteArrayOutputStream();
+    for (int[] part : new int[][] {{0, 3}, {3, bytes.length - 3}}) {
+      try (OutputStream out = new GZIPOutputStream(packed)) {
+        out.write(bytes, part[0], part[1]);
+      }
+    }
+    return packed.toByteArray();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "UTF-8,false",
+    "UTF-8,true",
+    "UTF-16LE,true",
+    "UTF-16LE,false",
+    "UTF-16BE,true",
+    "UTF-16BE,false",
+    "UTF-32LE,true",
+    "UTF-32BE,true"
+  })
+  void everyFormatIsReadWithAnyEncodingLineEndAndPacking(Charset charset, boolean marked)
+      throws IOException {
+    for (String text : SAME_RECORDS) {
+      for (String end : List.of("\n", "\r\n", "\r", "\r\r\n")) {
+        byte[] saved = ((marked ? "\uFEFF" : "") + text.replace("\n", end)).getBytes(charset);
+        for (byte[] bytes : List.of(saved, gzipInTwoMembers(saved))) {
+          assertThat(read(pipe(bytes)))
+              .as(ByteText.printable(saved))
+              .containsExactly("p/1=grün 🌲", "p/2=");
+        }
+      }
+    }
+    assertThat(notes).isEmpty();
+  }
+
+  @Test
+  void surrogatePairsSurviveTheEndsOfBuffers() throws IOException {
+    String value = "x🌲".repeat(50_000);
+    assertThat(read(new ByteArrayInputStream(("k\t" + value).getBytes(StandardCharsets.UTF_16))))
+        .containsExactly("k=" + value);
+  }
+
+  @Test
+  void whatAScanWritesIsReadBackWhateverItLooksLike() throws IOException {
+    List<String> pieces =
+        List.of(
+            "\357\273\277",
+            "\377\376",
+            "\376\377",
+            "\37\213\10",
+            "PK\3\4",
+            "a\0b\0",
+            "\0a\0b",
+            "\0",
+            "\"",
+            ",",
+            ";",
+            "{",
+            "[",
+            " ",
+            "\t",
+            "\r",
+            "\n",
+            "\\",
+            "\32",
+            "k");
+    Random random = new Random(1);
+    for (int round = 0; round < 10_000; round++) {
+      ByteArrayOutputStream file = new ByteArrayOutputStream();
+      List<String> written = new ArrayList<>();
+      for (int left = random.nextInt(3); left >= 0; left--) {
+        byte[] key = join(pieces, 1 + random.nextInt(3), random);
+        byte[] value = join(pieces, random.nextInt(3), random);
+        TsvText.writeKey(file, key);
+        file.write('\t');
+        TsvText.write(file, value);
+        file.write('\n');
+        written.add(ByteText.printable(key) + "=" + ByteText.printable(value));
+      }
+      assertThat(read(file.toString(ISO_8859_1))).isEqualTo(written);
+    }
+  }
+
+  private static byte[] join(List<String> pieces, int count, Random random) {
+    return String.join("", random.ints(count, 0, pieces.size()).mapToObj(pieces::get).toList())
+        .getBytes(ISO_8859_1);
+  }
+
+  @Test
+  void quotedFieldsHoldQuotesDelimitersAndLineEnds() throws IOException {
+    assertThat(read("a/1,\"x \"\"y\"\",\nz\r\n\\n\"\r\nb\r\nc,1,2\r\n,3\r\n"))
+        .containsExactly(
+            "a/1=x \"y\",\nz\\x0d\n\\n",
+            "4!column 2 is missing",
+            "5!3 columns instead of 2; put quotes around a field that holds the delimiter",
+            "6!the key is empty");
+  }
+
+  @Test
+  void jsonValuesAreStoredAsTheirText() throws IOException {
+    assertThat(read("{\"key\":7,\"value\":{\"a\": [1.50, 1e400, null, true], \"b\":\"<\\n\"}}"))
+        .containsExactly("7={\"a\":[1.50,1e400,null,true],\"b\":\"<\\n\"}");
+  }
+
+  @Test
+  void aBadElementOfAnArrayLeavesTheOthersReadable() throws IOException {
+    assertThat(read("[\n3,\n{\"key\":\"\374\",\"value\":[]},\n{\"key\":\"a\",\"value\":1}]"))
+        .extracting(record -> record.substring(0, 2))
+        .containsExactly("2!", "3!", "a=");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'key\tvalue'|key=value|--header",
+        "name,town|name=town|--header",
+        "'a\t\"b\"'|a=\"b\"|--format csv",
+        "'\374\t1\n\375\t2'|\\xfc=1|not UTF-8",
+        "a;1,5|a=1,5|--delimiter",
+        "'a,\"1\r\n2\"\r\n'|'a=1\n2'|--keep-cr",
+        "{\"kvs\":[{\"key\":\"YQ==\"}],\"more\":true}|a=|more keys"
+      })
+  void whatMayNotBeMeantIsLoadedWithOneNote(String text, String record, String note)
+      throws IOException {
+    assertThat(read(text)).first().isEqualTo(record);
+    assertThat(notes).singleElement().asString().contains(note);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "a,b,c|--key-column",
+        "'a,1\nb,\"2\nc,3'|line 2 has a quoted field",
+        "'[\n{\"key\":1,\"value\":1},]'|line 2 is not JSON: bad syntax",
+        "[{\"key\":1,\"value\":1}|ends too early",
+        "PK\3\4x|save its data as CSV",
+        "BZh91AY&SY|bzip2 -dc"
+      })
+  void whatCannotBeReadNamesTheRemedy(String text, String message) {
+    assertThatThrownBy(() -> read(text))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(message);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a,\"", "[{\"key\":\""})
+  void aQuoteWithoutEndDoesNotFillTheMemory(String start) {
+    InputStream endless =
+        new ChunkStream() {
+          @Override
+          public int read(byte[] into, int from, int length) {
+            Arrays.fill(into, from, from + length, (byte) 'x');
+            return length;
+          }
+        };
+    assertThatThrownBy(() -> read(new SequenceInputStream(pipe(start.getBytes(UTF_8)), endless)))
+        .hasMessageContaining("of more than");
+  }
+
+  @Test
+  void damagedFilesEndInRecordsOrInASentence() throws IOException {
+    Random random = new Random(2);
+    byte[] marks = "\"',;:[]{}\\/#\t\r\n\0\377u1".getBytes(ISO_8859_1);
+    for (int round = 0; round < 5_000; round++) {
+      byte[] bytes =
+          SAME_RECORDS
+              .get(round % SAME_RECORDS.size())
+              .getBytes(round % 7 == 0 ? StandardCharsets.UTF_16 : UTF_8);
+      bytes = round % 5 == 0 ? gzipInTwoMembers(bytes) : bytes;
+      for (int left = random.nextInt(3); left >= 0; left--) {
+        bytes[random.nextInt(bytes.length)] = marks[random.nextInt(marks.length)];
+      }
+      try {
+        assertThat(read(new ByteArrayInputStream(bytes, 0, random.nextInt(3 * bytes.length))))
+            .noneMatch(record -> record.contains("JsonReader"));
+      } catch (IOException e) {
+        assertThat(e).message().matches("(?s)(it|its|line) .*").doesNotContain("JsonReader");
+      }
+    }
+  }
+}

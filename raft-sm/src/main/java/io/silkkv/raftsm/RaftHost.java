@@ -296,6 +296,10 @@ final class RaftHost implements AutoCloseable {
     leaving.remove(id);
   }
 
+  void introduce(List<PeerSpec> peers) {
+    server.getServerRpc().addRaftPeers(peers(peers));
+  }
+
   private int groupCount() {
     int count = 0;
     for (RaftGroupId unused : server.getGroupIds()) {

@@ -295,6 +295,14 @@ public final class ReplicaServer implements AutoCloseable {
     }
   }
 
+  /**
+   * Tells where peers are. Ratis keeps the first address that it sees of a peer, and a new replica
+   * may find an outdated one in the log.
+   */
+  public void introduce(List<PeerSpec> peers) {
+    requireHost().introduce(peers);
+  }
+
   /** The open replica of a shard; null when {@link #open} was not called for it. */
   public @Nullable ShardReplica replica(long shardId) {
     return replicas.get(shardId);

@@ -50,6 +50,9 @@ final class EntryApplier {
    */
   boolean apply(
       @Nullable Proposal proposal, ByteString bytes, long term, long index, Runnable passed) {
+    if (proposal != null) {
+      proposal.markApplying();
+    }
     LogEntry entry = proposal == null ? EntryCodec.decode(LogBytes.of(bytes)) : proposal.entry();
     Results results = new Results();
     boolean held = whenHealthy(() -> results.list = store.apply(entry, term, index, bytes.size()));

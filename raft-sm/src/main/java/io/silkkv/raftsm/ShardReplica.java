@@ -80,7 +80,13 @@ public final class ShardReplica implements AutoCloseable {
     this.options = options;
     this.clock = clock;
     this.sessionBytes = threads.sessionBytes();
-    this.log = new RaftLogSink(name(), division);
+    this.log =
+        new ApplyWatchdog(
+            new RaftLogSink(name(), division),
+            () -> division.getRaftLog().getLastCommittedIndex(),
+            this::appliedIndex,
+            clock,
+            threads);
     this.batcher = new ProposalBatcher(name(), options, this::overloaded, log, clock, threads);
   }
 

@@ -23,6 +23,9 @@ public final class KvErrors {
           "grpc-status-details-bin",
           ProtoUtils.metadataMarshaller(com.google.rpc.Status.getDefaultInstance()));
 
+  /** A busy node wants a pause of a few log entries. */
+  public static final int OVERLOADED_RETRY_MILLIS = 20;
+
   private KvErrors() {}
 
   /** A detail of a reason, an outcome and a message for people. */
@@ -47,6 +50,11 @@ public final class KvErrors {
   /** A refusal that asks to come again. */
   public static ErrorDetail retryLater(Reason reason, int retryAfterMillis, String message) {
     return refused(reason, message).toBuilder().setRetryAfterMillis(retryAfterMillis).build();
+  }
+
+  /** A refusal because too much is in flight. */
+  public static ErrorDetail overloaded(String message) {
+    return retryLater(Reason.OVERLOADED, OVERLOADED_RETRY_MILLIS, message);
   }
 
   /** This node is not the leader; {@code leaderNodeId} is, when it is known. */
@@ -75,12 +83,16 @@ public final class KvErrors {
 
   /** The exception that carries a detail over gRPC; its code suits tools that know only codes. */
   public static StatusRuntimeException toStatus(ErrorDetail detail) {
-    return StatusProto.toStatusRuntimeException(
-        com.google.rpc.Status.newBuilder()
-            .setCode(code(detail.getReason()).value())
-            .setMessage(detail.getMessage())
-            .addDetails(Any.pack(detail))
-            .build());
+    return StatusProto.toStatusRuntimeException(toProto(detail));
+  }
+
+  /** What {@code grpc-status-details-bin} holds for a detail. */
+  public static com.google.rpc.Status toProto(ErrorDetail detail) {
+    return com.google.rpc.Status.newBuilder()
+        .setCode(code(detail.getReason()).value())
+        .setMessage(detail.getMessage())
+        .addDetails(Any.pack(detail))
+        .build();
   }
 
   /**

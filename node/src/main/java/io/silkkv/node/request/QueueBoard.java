@@ -28,6 +28,9 @@ final class QueueBoard {
         return byTime != 0 ? byTime : Long.compare(a.number, b.number);
       };
 
+  /** For a connection with at most this part of a queue's requests, a queue is twice as long. */
+  private static final int MODEST_PART = 16;
+
   private final RequestOptions options;
   private final QueueChoice choice;
   private final List<WorkerQueue> queues = new ArrayList<>();
@@ -66,8 +69,10 @@ final class QueueBoard {
     WorkerQueue queue = queues.get(number);
     Tally tally = tally(kind);
     long bytes = request.bytes();
-    boolean fits = queue.waiting.isEmpty() || queue.bytes + bytes <= options.queueBytes();
-    if (!fits || queue.waiting.size() >= options.queueRequests()) {
+    // A connection that fills a queue must not lock out those that ask for little.
+    int room = request.callsOfItsConnection() <= options.queueRequests() / MODEST_PART ? 2 : 1;
+    boolean fits = queue.waiting.isEmpty() || (queue.bytes + bytes) / room <= options.queueBytes();
+    if (!fits || queue.waiting.size() / room >= options.queueRequests()) {
       tally.refused++;
       return -1;
     }

@@ -21,6 +21,11 @@ public abstract class QueuedRequest {
   /** Bytes that it holds while it waits: of the request, or of the value that was found for it. */
   protected abstract long bytes();
 
+  /** How many calls its connection has waiting, this one included. */
+  protected int callsOfItsConnection() {
+    return Integer.MAX_VALUE;
+  }
+
   /**
    * Works on it, on a worker. Must not throw; what goes wrong is its answer.
    *

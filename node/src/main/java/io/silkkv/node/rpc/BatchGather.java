@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
@@ -27,13 +28,16 @@ final class BatchGather {
   @GuardedBy("this")
   private int missing;
 
+  @GuardedBy("this")
+  private long bytes;
+
   BatchGather(PendingCall whole, int keys, int parts) {
     this.whole = whole;
     this.values = new GetResponse[keys];
     this.missing = parts;
   }
 
-  /** The call for the keys of one shard. */
+  /** The call for the keys of one shard. It takes over a {@link PendingCall#hold} of the whole. */
   PendingCall part(Routing.KeyGroup group) {
     BatchGetRequest request = whole.call().getBatchGet();
     // The shard that the caller named, if any, was checked; each part finds its own.
@@ -42,16 +46,22 @@ final class BatchGather {
             .setHeader(
                 RequestHeader.newBuilder()
                     .setHops(whole.header().getHops())
-                    .setRead(whole.header().getRead())
+                    .setReadValue(whole.header().getReadValue())
                     .setMaxAgeMillis(whole.header().getMaxAgeMillis()));
     for (int position : group.positions()) {
       keys.addKeys(request.getKeys(position));
     }
     StreamCall call = StreamCall.newBuilder().setBatchGet(keys).build();
-    return new PendingCall(call, whole.arrivalNanos(), whole.deadlineNanos()) {
+    return new PendingCall(call, whole.account(), whole.arrivalNanos(), whole.deadlineNanos()) {
       @Override
       void deliver(StreamReply.Builder reply) {
-        take(group.positions(), reply);
+        try {
+          take(group.positions(), reply);
+        } catch (CallRefusedException e) {
+          whole.fail(e.error());
+        } finally {
+          whole.letGo();
+        }
       }
     };
   }
@@ -65,7 +75,13 @@ final class BatchGather {
     @Nullable GetResponse[] all;
     synchronized (this) {
       for (int i = 0; i < positions.size(); i++) {
-        values[positions.get(i)] = reply.getBatchGet().getValues(i);
+        GetResponse value = reply.getBatchGet().getValues(i);
+        bytes += value.getValue().size();
+        if (bytes > Limits.REPLY_BYTES) {
+          throw new CallRefusedException(Failures.replyTooLarge(bytes));
+        }
+        whole.reserveValues(Footprint.ofValue(value.getValue().size()));
+        values[positions.get(i)] = value;
       }
       missing--;
       if (missing > 0) {

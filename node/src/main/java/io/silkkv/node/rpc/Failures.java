@@ -2,8 +2,10 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
@@ -17,9 +19,6 @@ final class Failures {
    */
   private static final int NO_LEADER_RETRY_MILLIS = 20;
 
-  /** A busy node wants a pause of a few log entries. */
-  private static final int OVERLOADED_RETRY_MILLIS = 20;
-
   /** What deletes free shows after a compaction at the earliest. */
   private static final int DISK_RETRY_MILLIS = 5_000;
 
@@ -29,7 +28,31 @@ final class Failures {
   private Failures() {}
 
   static ErrorDetail overloaded(String message) {
-    return KvErrors.retryLater(Reason.OVERLOADED, OVERLOADED_RETRY_MILLIS, message);
+    return KvErrors.overloaded(message);
+  }
+
+  static ErrorDetail replyTooLarge(long bytes) {
+    return KvErrors.badField(
+        Reason.BATCH_TOO_LARGE,
+        "keys",
+        "the values of these keys have at least "
+            + bytes
+            + " bytes, the limit of one reply is "
+            + Limits.REPLY_BYTES
+            + " bytes: ask for fewer keys at a time");
+  }
+
+  static ErrorDetail tooManyKeys(int keys, long limit, MemoryPool pool) {
+    return KvErrors.badField(
+        Reason.BATCH_TOO_LARGE,
+        "keys",
+        "there are "
+            + keys
+            + " keys, and "
+            + pool
+            + " allows "
+            + limit
+            + ": ask for fewer keys at a time");
   }
 
   static ErrorDetail deadlineExceeded(PendingCall call) {
@@ -157,7 +180,8 @@ final class Failures {
           KvErrors.detail(Reason.UNAVAILABLE, applied, message);
       case NO_LEADER, NOT_READY ->
           retry(Reason.NO_LEADER, refusal, NO_LEADER_RETRY_MILLIS, message);
-      case OVERLOADED -> retry(Reason.OVERLOADED, refusal, OVERLOADED_RETRY_MILLIS, message);
+      case OVERLOADED ->
+          retry(Reason.OVERLOADED, refusal, KvErrors.OVERLOADED_RETRY_MILLIS, message);
       case TOO_LARGE ->
           KvErrors.detail(Reason.BATCH_TOO_LARGE, applied, message).toBuilder()
               .setField("mutations")

@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.shard.Replica;
-import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
@@ -15,10 +15,9 @@ import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetResponse;
-import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +27,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class GetPath {
   private static final GetResponse ABSENT = GetResponse.getDefaultInstance();
+
+  /** Of the memory for calls, a key of a batch get needs about half of this in all its forms. */
+  private static final int BYTES_PER_KEY = 512;
+
+  /** A batch get of more keys would hold up the event loop. */
+  private static final int SHORT_KEYS = 4096;
 
   private final Limits limits;
   private final ShardLocator locator;
@@ -71,20 +76,21 @@ final class GetPath {
     StorageEngine engine = replica.engine();
     GetResponse inMemory = options.separation() ? probe(engine, key) : null;
     if (inMemory == null) {
-      queue(call, replica, () -> answer(call, site, key, read(engine, key)));
-    } else {
-      answerFromMemory(
-          call, replica, inMemory.getValue().size(), () -> answer(call, site, key, inMemory));
+      queue(call, replica, () -> answer(call, site, key, read(call, engine, key)));
+      return;
     }
-  }
-
-  /** The value is there: few bytes are answered now, many by a worker. */
-  private void answerFromMemory(PendingCall call, Replica replica, long bytes, Runnable answer) {
+    int bytes = inMemory.getValue().size();
     if (bytes < options.longBytes()) {
       work.queues().servedShortRead();
-      answer.run();
+      answer(call, site, key, inMemory);
     } else {
-      work.submit(call, replica.shardId(), RequestClass.LONG_READ, bytes, answer);
+      call.reserveValues(Footprint.ofValue(bytes));
+      work.submit(
+          call,
+          replica.shardId(),
+          RequestClass.LONG_READ,
+          bytes,
+          () -> answer(call, site, key, inMemory));
     }
   }
 
@@ -109,7 +115,12 @@ final class GetPath {
 
   void batchGet(PendingCall call) {
     BatchGetRequest request = call.call().getBatchGet();
-    ErrorDetail fault = limits.check(request);
+    MemoryPool pool = call.account().pool();
+    long mostKeys = pool.limit() / BYTES_PER_KEY;
+    ErrorDetail fault =
+        request.getKeysCount() > mostKeys
+            ? Failures.tooManyKeys(request.getKeysCount(), mostKeys, pool)
+            : limits.check(request);
     if (fault != null) {
       call.fail(fault);
       return;
@@ -126,58 +137,66 @@ final class GetPath {
       }
     }
     List<Routing.KeyGroup> groups = Routing.groupByShard(locator.map(), request.getKeysList());
+    AtomicLong replyBytes = new AtomicLong();
     if (groups.size() == 1) {
-      batchGetInShard(call, groups.get(0).shard());
-      return;
-    }
-    BatchGather gather = new BatchGather(call, request.getKeysCount(), groups.size());
-    for (Routing.KeyGroup group : groups) {
-      batchGetInShard(gather.part(group), group.shard());
+      batchGetInShard(call, groups.get(0).shard(), replyBytes);
+    } else if (work.admit(call)) {
+      BatchGather gather = new BatchGather(call, request.getKeysCount(), groups.size());
+      for (Routing.KeyGroup group : groups) {
+        if (!call.isAnswered() && call.hold()) {
+          batchGetInShard(gather.part(group), group.shard(), replyBytes);
+        }
+      }
     }
   }
 
   /** All keys of the call lie in one shard. */
-  private void batchGetInShard(PendingCall call, Shard shard) {
-    reads.whenReadable(call, shard, site -> batchGet(call, site));
+  private void batchGetInShard(PendingCall call, Shard shard, AtomicLong replyBytes) {
+    reads.whenReadable(
+        call,
+        shard,
+        site -> batchGet(call, site, new BatchRead(call, site.replica().engine(), replyBytes)));
   }
 
-  private void batchGet(PendingCall call, ReadSite site) {
-    Replica replica = site.replica();
-    StorageEngine engine = replica.engine();
-    List<ByteString> keys = call.call().getBatchGet().getKeysList();
-    @Nullable GetResponse[] values = new GetResponse[keys.size()];
-    boolean complete = options.separation();
-    long bytes = 0;
-    for (int i = 0; i < values.length && options.separation(); i++) {
-      GetResponse found = probe(engine, keys.get(i));
-      values[i] = found;
-      complete &= found != null;
-      bytes += found == null ? 0 : found.getValue().size();
+  private void batchGet(PendingCall call, ReadSite site, BatchRead batch) {
+    if (!options.separation()) {
+      readRest(call, site, batch);
+      return;
     }
-    if (complete) {
-      answerFromMemory(call, replica, bytes, () -> answer(call, site, values));
+    boolean few = batch.values().length <= SHORT_KEYS;
+    batch.probe(few ? options.longBytes() : 0);
+    if (batch.needsFiles()) {
+      readRest(call, site, batch);
+    } else if (few && batch.bytes() < options.longBytes()) {
+      work.queues().servedShortRead();
+      answer(call, site, batch.values());
     } else {
-      queue(call, replica, () -> readRest(call, site, keys, values));
+      work.submit(
+          call,
+          site.replica().shardId(),
+          RequestClass.LONG_READ,
+          batch.bytes(),
+          () -> probeRest(call, site, batch));
     }
   }
 
-  private void readRest(
-      PendingCall call, ReadSite site, List<ByteString> keys, @Nullable GetResponse[] values) {
-    List<Integer> missing = new ArrayList<>();
-    for (int i = 0; i < values.length; i++) {
-      if (values[i] == null) {
-        missing.add(i);
-      }
+  private void probeRest(PendingCall call, ReadSite site, BatchRead batch) {
+    batch.probe(Long.MAX_VALUE);
+    if (batch.needsFiles()) {
+      readRest(call, site, batch);
+    } else {
+      answer(call, site, batch.values());
     }
-    List<@Nullable VersionedValue> found =
-        site.replica()
-            .engine()
-            .getAll(missing.stream().map(i -> Bytes.slice(keys.get(i))).toList());
-    for (int i = 0; i < found.size(); i++) {
-      VersionedValue value = found.get(i);
-      values[missing.get(i)] = value == null ? ABSENT : response(value);
-    }
-    answer(call, site, values);
+  }
+
+  private void readRest(PendingCall call, ReadSite site, BatchRead batch) {
+    queue(
+        call,
+        site.replica(),
+        () -> {
+          batch.readRest();
+          answer(call, site, batch.values());
+        });
   }
 
   private void answer(PendingCall call, ReadSite site, @Nullable GetResponse[] values) {
@@ -190,34 +209,17 @@ final class GetPath {
     }
   }
 
-  /** Answers with the values, unless they are too many bytes for one message. */
+  /** Answers with the values; null stands for absent. */
   static void answer(PendingCall call, @Nullable GetResponse[] values) {
     BatchGetResponse.Builder response = BatchGetResponse.newBuilder();
-    long bytes = 0;
     for (GetResponse value : values) {
-      GetResponse given = value == null ? ABSENT : value;
-      bytes += given.getValue().size();
-      response.addValues(given);
-    }
-    if (values.length > 1 && bytes > Limits.REPLY_BYTES) {
-      call.fail(
-          KvErrors.badField(
-              Reason.BATCH_TOO_LARGE,
-              "keys",
-              "the values of these "
-                  + values.length
-                  + " keys have "
-                  + bytes
-                  + " bytes, the limit of one reply is "
-                  + Limits.REPLY_BYTES
-                  + " bytes: ask for fewer keys at a time"));
-      return;
+      response.addValues(value == null ? ABSENT : value);
     }
     call.answer(StreamReply.newBuilder().setBatchGet(response));
   }
 
   /** What memory says; null when files must be asked. */
-  private static @Nullable GetResponse probe(StorageEngine engine, ByteString key) {
+  static @Nullable GetResponse probe(StorageEngine engine, ByteString key) {
     Probe probe = engine.probe(Bytes.slice(key));
     if (probe instanceof Probe.Found found) {
       return response(found.value());
@@ -225,12 +227,16 @@ final class GetPath {
     return probe instanceof Probe.Absent ? ABSENT : null;
   }
 
-  private static GetResponse read(StorageEngine engine, ByteString key) {
-    VersionedValue value = engine.get(Bytes.slice(key));
-    return value == null ? ABSENT : response(value);
+  private static GetResponse read(PendingCall call, StorageEngine engine, ByteString key) {
+    GetResponse response = response(engine.get(Bytes.slice(key)));
+    call.reserveValues(Footprint.ofValue(response.getValue().size()));
+    return response;
   }
 
-  private static GetResponse response(VersionedValue value) {
+  static GetResponse response(@Nullable VersionedValue value) {
+    if (value == null) {
+      return ABSENT;
+    }
     return GetResponse.newBuilder()
         .setFound(true)
         .setValue(Bytes.byteString(value.value()))

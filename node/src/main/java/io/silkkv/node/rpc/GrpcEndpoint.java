@@ -6,6 +6,8 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.silkkv.node.admission.ClientLimits;
+import io.silkkv.node.admission.Connections;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.KvGrpc;
 import java.io.IOException;
@@ -37,28 +39,42 @@ public final class GrpcEndpoint implements AutoCloseable {
     this.otherCalls = otherCalls;
   }
 
+  /** Listens with the limits for a small node. */
+  public static GrpcEndpoint start(
+      InetSocketAddress address, GrpcThreads threads, List<BindableService> services)
+      throws IOException {
+    return start(
+        address, threads, services, new Connections(ClientLimits.auto(256 << 20, 640 << 20, 4096)));
+  }
+
   /**
    * Listens, and serves from now on.
    *
    * @throws IOException when the address is in use or not this machine's; it names the address
    */
   public static GrpcEndpoint start(
-      InetSocketAddress address, GrpcThreads threads, List<BindableService> services)
+      InetSocketAddress address,
+      GrpcThreads threads,
+      List<BindableService> services,
+      Connections connections)
       throws IOException {
     ThreadPoolExecutor otherCalls = otherCalls();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .bossEventLoopGroup(threads.loops())
             .workerEventLoopGroup(threads.loops())
-            .channelType(threads.serverChannelType())
             // Not gRPC's own direct executor: with that one the choice below is ignored.
             .executor(Runnable::run)
             .callExecutor(new ByService(otherCalls))
             .maxInboundMessageSize(Limits.MESSAGE_BYTES)
             .maxConcurrentCallsPerConnection(CALLS_PER_CONNECTION)
+            // A client that never speaks, or whose machine is gone, gives its place back.
+            .handshakeTimeout(20, TimeUnit.SECONDS)
+            .keepAliveTime(1, TimeUnit.MINUTES)
+            .keepAliveTimeout(1, TimeUnit.MINUTES)
             .permitKeepAliveTime(5, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true);
-    services.forEach(builder::addService);
+    connections.guard(builder, threads.serverChannelType(), services);
     try {
       return new GrpcEndpoint(builder.build().start(), otherCalls);
     } catch (IOException e) {

@@ -26,6 +26,9 @@ import java.util.concurrent.atomic.AtomicInteger;
  * entry for one client cost one. Nothing that runs here may wait. Thread-safe.
  */
 public final class GrpcThreads implements AutoCloseable {
+  /** A loop holds the message that it works on outside of all budgets. */
+  private static final long HEAP_PER_LOOP = 64 << 20;
+
   private final EventLoopGroup loops;
   private final Map<Thread, Executor> loopOfThread = new ConcurrentHashMap<>();
   private final boolean epoll = Epoll.isAvailable();
@@ -51,9 +54,11 @@ public final class GrpcThreads implements AutoCloseable {
     }
   }
 
-  /** Half of the processors, at least one. */
+  /** Half of the processors, as far as the heap allows; at least one. */
   public static GrpcThreads forThisMachine() {
-    return new GrpcThreads(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+    Runtime runtime = Runtime.getRuntime();
+    long loops = Math.min(runtime.availableProcessors() / 2, runtime.maxMemory() / HEAP_PER_LOOP);
+    return new GrpcThreads((int) Math.max(1, loops));
   }
 
   /** The loop that runs the calling thread; any of the loops for other threads. */

@@ -11,11 +11,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The calls of this node that wait for something: a log entry, a file, another node. Bounds their
- * number and bytes, and ends those whose deadline passes. Calls that are answered at once never get
- * here. Thread-safe.
+ * number and bytes, reserves their memory, and ends those whose deadline passes. Calls that are
+ * answered at once never get here. Thread-safe.
  */
 final class InFlight {
   private static final Logger LOG = LoggerFactory.getLogger(InFlight.class);
+
+  /** A connection with no more than this part of the calls is not the one that fills the node. */
+  private static final int MODEST_PART = 1024;
 
   private final int maxCalls;
   private final long maxBytes;
@@ -47,13 +50,19 @@ final class InFlight {
     int size = call.call().getSerializedSize();
     int calls = held.incrementAndGet();
     long total = bytes.addAndGet(size);
-    if (calls > maxCalls || total > maxBytes) {
-      forget(size);
+    boolean modest = call.account().waitingCalls().incrementAndGet() <= maxCalls / MODEST_PART;
+    if (!modest && (calls > maxCalls || total > maxBytes)) {
+      forget(call);
       call.fail(
           Failures.overloaded(
               "this node has "
                   + (calls > maxCalls ? maxCalls + " calls" : maxBytes + " request bytes")
                   + " in flight, its limit; send less at a time"));
+      return false;
+    }
+    if (!call.reserveRequest()) {
+      forget(call);
+      call.fail(call.account().pool().overloaded());
       return false;
     }
     call.waitIn(this);
@@ -97,8 +106,9 @@ final class InFlight {
   }
 
   /** Called by a call when nobody needs its request any more. */
-  void forget(int size) {
+  void forget(PendingCall call) {
+    call.account().waitingCalls().decrementAndGet();
     held.decrementAndGet();
-    bytes.addAndGet(-size);
+    bytes.addAndGet(-call.call().getSerializedSize());
   }
 }

@@ -4,6 +4,7 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.admission.InboundCall;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
@@ -47,20 +48,17 @@ final class KvService extends KvGrpc.KvImplBase {
 
   @Override
   public void get(GetRequest request, StreamObserver<GetResponse> out) {
-    unary(StreamCall.newBuilder().setGet(request).build(), out, StreamReply.Builder::getGet);
+    unary(StreamCall.newBuilder().setGet(request).build(), out, StreamReply::getGet);
   }
 
   @Override
   public void batchGet(BatchGetRequest request, StreamObserver<BatchGetResponse> out) {
-    unary(
-        StreamCall.newBuilder().setBatchGet(request).build(),
-        out,
-        StreamReply.Builder::getBatchGet);
+    unary(StreamCall.newBuilder().setBatchGet(request).build(), out, StreamReply::getBatchGet);
   }
 
   @Override
   public void write(WriteRequest request, StreamObserver<WriteResponse> out) {
-    unary(StreamCall.newBuilder().setWrite(request).build(), out, StreamReply.Builder::getWrite);
+    unary(StreamCall.newBuilder().setWrite(request).build(), out, StreamReply::getWrite);
   }
 
   @Override
@@ -74,6 +72,7 @@ final class KvService extends KvGrpc.KvImplBase {
             new ScanStream.PageTimes(clock.nanoTime(), pageDeadline),
             request,
             (ServerCallStreamObserver<ScanPage>) out,
+            replies(),
             counters)
         .start();
   }
@@ -86,13 +85,13 @@ final class KvService extends KvGrpc.KvImplBase {
             views,
             options,
             (ServerCallStreamObserver<StreamResponse>) out,
-            threads.current(),
-            counters)
+            replies(),
+            InboundCall.current())
         .start();
   }
 
   private <R> void unary(
-      StreamCall call, StreamObserver<R> out, Function<StreamReply.Builder, R> response) {
+      StreamCall call, StreamObserver<R> out, Function<StreamReply, R> response) {
     // With a handler, what is sent to a client that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
     Deadline deadline = Context.current().getDeadline();
@@ -100,7 +99,11 @@ final class KvService extends KvGrpc.KvImplBase {
     UnaryCall.Times times =
         new UnaryCall.Times(
             now, deadline == null ? clock.deadlineAfter(now, 0) : clock.deadlineOf(deadline));
-    path.handle(new UnaryCall<>(call, times, out, response, threads.current(), counters));
+    path.handle(new UnaryCall<>(call, times, out, response, replies()));
+  }
+
+  private ReplyMemory replies() {
+    return new ReplyMemory(InboundCall.current().account(), threads.current(), counters);
   }
 
   private static LongSupplier constant(long value) {

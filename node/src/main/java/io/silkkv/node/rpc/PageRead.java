@@ -78,9 +78,7 @@ final class PageRead implements AutoCloseable {
       }
       long now = nanoTime.getAsLong();
       if (isFull(now)) {
-        // Backward, the end of the next page is exclusive: it stops before the last key of this
-        // one.
-        return goOnAt(request.getReverse() ? lastKey() : Bytes.copy(cursor.key()));
+        return endHere();
       }
       if (moved && (bytes >= endBytes || now - endNanos >= 0)) {
         return null;
@@ -90,6 +88,22 @@ final class PageRead implements AutoCloseable {
       next();
     }
     return shardEnded();
+  }
+
+  /** The page as it is; for when {@link #readOn} has said that more follows. */
+  ScanPage endHere() {
+    // Backward, the end of the next page is exclusive: it stops before the last key of this one.
+    return goOnAt(request.getReverse() ? lastKey() : Bytes.copy(cursor.key()));
+  }
+
+  /** The heap that the cursor takes once it reads. */
+  long cursorFootprint() {
+    return Footprint.ofBytes(cursor.blockBytes());
+  }
+
+  /** The heap of the entries so far. */
+  long footprint() {
+    return Footprint.ofBytes(bytes) + (long) page.getEntriesCount() * Footprint.ITEM_BYTES;
   }
 
   private void first() {

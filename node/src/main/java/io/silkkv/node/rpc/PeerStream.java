@@ -213,6 +213,10 @@ final class PeerStream implements AutoCloseable {
     }
 
     void send(Forwarded forwarded) {
+      // The outbox keeps a call beyond its deadline while the other node does not read.
+      if (!forwarded.call.hold()) {
+        return;
+      }
       pending.put(forwarded.id, forwarded);
       forwarded.call.onAnswered(() -> pending.remove(forwarded.id));
       outbox.add(forwarded);
@@ -225,7 +229,7 @@ final class PeerStream implements AutoCloseable {
     @Override
     public boolean ready() {
       ClientCallStreamObserver<StreamRequest> stream = requests;
-      return stream != null && !broken && stream.isReady();
+      return broken || (stream != null && stream.isReady());
     }
 
     @Override
@@ -233,7 +237,8 @@ final class PeerStream implements AutoCloseable {
       ClientCallStreamObserver<StreamRequest> stream = requests;
       StreamRequest.Builder message = StreamRequest.newBuilder();
       for (Forwarded item : items) {
-        if (!item.call.isAnswered()) {
+        item.call.letGo();
+        if (!broken && !item.call.isAnswered()) {
           item.sent = true;
           message.addCalls(item.message);
         }
@@ -281,6 +286,7 @@ final class PeerStream implements AutoCloseable {
       broken = true;
       forget(this);
       loseAll(why);
+      outbox.wake();
     }
 
     private void loseAll(String why) {

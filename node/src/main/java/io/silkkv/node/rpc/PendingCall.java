@@ -1,5 +1,7 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.admission.Account;
+import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
@@ -20,7 +22,15 @@ abstract class PendingCall {
   private static final AtomicIntegerFieldUpdater<PendingCall> HOLDERS =
       AtomicIntegerFieldUpdater.newUpdater(PendingCall.class, "holders");
 
+  /** A node's own calls are few and small, and must not fail because of clients. */
+  private static final Account OWN = new Account(new MemoryPool("own", Long.MAX_VALUE), () -> {});
+
   private final StreamCall call;
+  private final Account account;
+
+  /** For the request and the values read for it, until the last holder lets go. */
+  private final Account.Reservation memory;
+
   private final long arrivalNanos;
   private final long deadlineNanos;
 
@@ -33,18 +43,29 @@ abstract class PendingCall {
   /** Who counts this call while it waits; set before the call is shared with other threads. */
   private volatile @Nullable InFlight waitingIn;
 
-  /** How many still need the request: the caller, and the log. */
-  private volatile int holders;
+  /** How many still have the call: its caller, and the log or a queue. */
+  private volatile int holders = 1;
+
+  /** Written by the one thread that reads for the call. */
+  private volatile long valueBytes;
 
   /** Undone when the call is answered, by whoever answers it. */
   private volatile @Nullable Runnable onAnswered;
 
+  /** A call that this node makes for itself. */
+  PendingCall(StreamCall call, long arrivalNanos, long deadlineNanos) {
+    this(call, OWN, arrivalNanos, deadlineNanos);
+  }
+
   /**
+   * @param account of the connection that pays for it
    * @param arrivalNanos when it reached this node, on the node's nanosecond clock
    * @param deadlineNanos when the caller stops waiting
    */
-  PendingCall(StreamCall call, long arrivalNanos, long deadlineNanos) {
+  PendingCall(StreamCall call, Account account, long arrivalNanos, long deadlineNanos) {
     this.call = call;
+    this.account = account;
+    this.memory = account.open();
     this.arrivalNanos = arrivalNanos;
     this.deadlineNanos = deadlineNanos;
     this.kind = CallKind.first(call);
@@ -55,6 +76,33 @@ abstract class PendingCall {
 
   final StreamCall call() {
     return call;
+  }
+
+  final Account account() {
+    return account;
+  }
+
+  /** Reserves for the request, which is about to wait; false when there is no room. */
+  final boolean reserveRequest() {
+    return memory.tryAdd(Footprint.of(call));
+  }
+
+  /**
+   * Reserves for what is read for the call.
+   *
+   * @throws CallRefusedException when there is no room
+   */
+  final void reserveValues(long bytes) {
+    long before = valueBytes;
+    valueBytes = before + bytes;
+    if (!memory.tryAdd(bytes)) {
+      throw new CallRefusedException(account.pool().overloaded());
+    }
+  }
+
+  /** What {@link #reserveValues} was asked for. */
+  final long valueBytes() {
+    return valueBytes;
   }
 
   final long arrivalNanos() {
@@ -116,8 +164,12 @@ abstract class PendingCall {
     InFlight counter = waitingIn;
     if (counter != null) {
       counter.answered(this);
-      letGo();
     }
+    if (valueBytes > 0 && !reply.hasError()) {
+      // The reply is charged for them from here on.
+      memory.remove(valueBytes);
+    }
+    letGo();
     Runnable cleanup = onAnswered;
     if (cleanup != null) {
       cleanup.run();
@@ -135,7 +187,6 @@ abstract class PendingCall {
   }
 
   final void waitIn(InFlight counter) {
-    holders = 1;
     waitingIn = counter;
   }
 
@@ -156,8 +207,11 @@ abstract class PendingCall {
   /** The opposite of {@link #hold}. */
   final void letGo() {
     InFlight counter = waitingIn;
-    if (HOLDERS.decrementAndGet(this) == 0 && counter != null) {
-      counter.forget(call.getSerializedSize());
+    if (HOLDERS.decrementAndGet(this) == 0) {
+      memory.close();
+      if (counter != null) {
+        counter.forget(this);
+      }
     }
   }
 

@@ -114,12 +114,13 @@ final class ReadSites {
       forwarder.forward(call, shard);
       return;
     }
-    if (work.admit(call)) {
+    if (work.admit(call) && call.hold()) {
       var unused =
           replica
               .readBarrier()
               .whenComplete(
                   (ok, failure) -> {
+                    call.letGo();
                     if (failure == null) {
                       work.run(call, shard.shardId(), () -> read.accept(site));
                     } else {
@@ -158,11 +159,15 @@ final class ReadSites {
     }
     if (fresh.isDone()) {
       proceed(call, shard, site, read, fresh.join());
-    } else if (work.admit(call)) {
+    } else if (work.admit(call) && call.hold()) {
       // On the loop that has the connection: not on the thread that applies the log.
       var unused =
           fresh.thenAcceptAsync(
-              outcome -> proceed(call, shard, site, read, outcome), threads.current());
+              outcome -> {
+                call.letGo();
+                proceed(call, shard, site, read, outcome);
+              },
+              threads.current());
     }
   }
 

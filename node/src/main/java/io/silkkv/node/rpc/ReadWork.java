@@ -66,7 +66,7 @@ final class ReadWork {
    */
   void submit(PendingCall call, long shardId, RequestClass kind, long bytes, Turns work) {
     call.became(CallKind.of(kind));
-    if (inFlight.admit(call)) {
+    if (inFlight.admit(call) && call.hold()) {
       queues.submit(new Queued(call, shardId, bytes, work), kind);
     } else {
       work.close();
@@ -95,6 +95,8 @@ final class ReadWork {
     }
     try {
       return work.get();
+    } catch (CallRefusedException e) {
+      call.fail(e.error());
     } catch (CorruptionException e) {
       LOG.error("Shard {}: a read met damaged data", shardId, e);
       health.corrupt(shardId, e);
@@ -136,24 +138,34 @@ final class ReadWork {
     }
 
     @Override
+    protected int callsOfItsConnection() {
+      return call.account().waitingCalls().get();
+    }
+
+    @Override
     protected Next run() {
       Next next = attempt(call, shardId, work::turn);
       if (next instanceof Next.Done) {
-        work.close();
+        end();
       }
       return next;
     }
 
     @Override
     protected void refused(String why) {
-      work.close();
+      end();
       call.fail(Failures.overloaded(why));
     }
 
     @Override
     protected void stopped() {
-      work.close();
+      end();
       call.fail(Failures.ofClosed(shardId));
+    }
+
+    private void end() {
+      call.letGo();
+      work.close();
     }
   }
 }

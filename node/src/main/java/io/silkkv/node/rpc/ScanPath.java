@@ -16,6 +16,7 @@ import io.silkkv.v1.ReleaseViewResponse;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.StreamReply;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * longer than the page, or from one that stays pinned for the pages that follow. Thread-safe.
  */
 final class ScanPath {
+  private static final int PAUSED_PER_WORKER = 4;
+
   private final Limits limits;
   private final ShardLocator locator;
   private final ReadSites reads;
@@ -31,6 +34,12 @@ final class ScanPath {
   private final ScanPages pages;
   private final PinnedViews views;
   private final Forwarder forwarder;
+
+  /**
+   * A page keeps its cursor between turns, with blocks and read-ahead buffers. A page that gets no
+   * permit for that ends with its first turn.
+   */
+  private final Semaphore pauses;
 
   ScanPath(
       Limits limits,
@@ -47,6 +56,7 @@ final class ScanPath {
     this.pages = pages;
     this.views = views;
     this.forwarder = forwarder;
+    this.pauses = new Semaphore(PAUSED_PER_WORKER * work.queues().options().diskReadWorkers());
   }
 
   void page(PendingCall call) {
@@ -155,11 +165,13 @@ final class ScanPath {
   }
 
   /** A page on its way through the queue, turn by turn. */
-  private abstract static class Page implements ReadWork.Turns {
+  private abstract class Page implements ReadWork.Turns {
     final PendingCall call;
 
     /** What is read so far; null before the first turn and after the last. */
     private @Nullable PageRead read;
+
+    private boolean mayPause;
 
     Page(PendingCall call) {
       this.call = call;
@@ -182,12 +194,17 @@ final class ScanPath {
           return Next.DONE;
         }
         read = open;
+        // Capped, so that a scan alone always gets through.
+        call.reserveValues(Math.min(open.cursorFootprint(), call.account().pool().limit() / 2));
       }
+      long before = open.footprint();
       ScanPage page = open.readOn();
-      if (page == null) {
+      call.reserveValues(open.footprint() - before);
+      if (page == null && (mayPause || pauses.tryAcquire())) {
+        mayPause = true;
         return Next.LATER;
       }
-      answer(page);
+      answer(page == null ? open.endHere() : page);
       return Next.DONE;
     }
 
@@ -195,6 +212,10 @@ final class ScanPath {
     public void close() {
       PageRead open = read;
       read = null;
+      if (mayPause) {
+        mayPause = false;
+        pauses.release();
+      }
       if (open != null) {
         open.close();
       }

@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
+import io.silkkv.node.admission.Account;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.ReleaseViewRequest;
@@ -9,6 +10,7 @@ import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +34,8 @@ final class ScanStream {
   private final RequestPath path;
   private final PageTimes times;
   private final ServerCallStreamObserver<ScanPage> out;
+  private final int requestBytes;
+  private final ReplyMemory replies;
   private final CallCounters counters;
 
   /** What to read next; null while a page is being read, and at the end. */
@@ -50,18 +54,32 @@ final class ScanStream {
       PageTimes times,
       ScanRequest request,
       ServerCallStreamObserver<ScanPage> out,
+      ReplyMemory replies,
       CallCounters counters) {
+    this.replies = replies;
     this.path = path;
     this.times = times;
     this.counters = counters;
     this.out = out;
     this.next = request;
+    this.requestBytes = request.getSerializedSize();
   }
 
   /** Begins; to be called while the call is being set up. */
   void start() {
+    // The request stays while the scan waits for its reader.
+    Account.Reservation memory = replies.account().open();
+    out.setOnCloseHandler(memory::close);
+    out.setOnCancelHandler(
+        () -> {
+          memory.close();
+          cancel();
+        });
+    if (!memory.tryAdd(requestBytes)) {
+      out.onError(KvErrors.toStatus(replies.account().pool().overloaded()));
+      return;
+    }
     out.setOnReadyHandler(this::readOn);
-    out.setOnCancelHandler(this::cancel);
     readOn();
   }
 
@@ -89,7 +107,7 @@ final class ScanStream {
     }
   }
 
-  private void take(ScanRequest request, StreamReply.Builder reply) {
+  private void take(ScanRequest request, StreamReply reply) {
     if (reply.hasError()) {
       out.onError(KvErrors.toStatus(reply.getError()));
       return;
@@ -158,6 +176,7 @@ final class ScanStream {
     Page(ScanRequest request) {
       super(
           StreamCall.newBuilder().setScan(request).build(),
+          replies.account(),
           times.now().getAsLong(),
           times.deadline().getAsLong());
       this.request = request;
@@ -165,8 +184,12 @@ final class ScanStream {
 
     @Override
     void deliver(StreamReply.Builder reply) {
-      counters.count(this, reply);
-      take(request, reply);
+      ReplyMemory.Reserved page = replies.reserve(this, reply);
+      try {
+        take(request, page.reply());
+      } finally {
+        replies.sent(List.of(page));
+      }
     }
   }
 }

@@ -2,14 +2,17 @@ package io.silkkv.node.rpc;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.admission.InboundCall;
 import io.silkkv.node.view.PinnedViews;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.StreamResponse;
 import java.util.List;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +27,25 @@ import org.slf4j.LoggerFactory;
  * <p>Two bounds hold a client back. Calls in flight beyond {@code callsPerStream} are answered
  * OVERLOADED. When replies pile up because the client does not take them, the results of further
  * reads are dropped and answered OVERLOADED, and no further message of it is read until half of the
- * replies are gone.
+ * replies are gone. The same holds while its connection has used up its share of memory.
  */
-final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Transport<StreamReply> {
+final class StreamSession
+    implements StreamObserver<StreamRequest>, Outbox.Transport<ReplyMemory.Reserved> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSession.class);
+
+  /**
+   * A value's size is known only when it is read. Once this much was read for calls of a message
+   * that were refused then, its other gets are refused unread, or they would keep the loop busy.
+   */
+  private static final long WASTED_BYTES = 8 << 20;
 
   private final RequestPath path;
   private final CallClock clock;
   private final PinnedViews views;
   private final ServerCallStreamObserver<StreamResponse> out;
-  private final Outbox<StreamReply> outbox;
-  private final CallCounters counters;
+  private final Outbox<ReplyMemory.Reserved> outbox;
+  private final ReplyMemory memory;
+  private final InboundCall inbound;
   private final int callsPerStream;
   private final long outboundBytes;
 
@@ -59,20 +70,21 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
       PinnedViews views,
       RequestPathOptions options,
       ServerCallStreamObserver<StreamResponse> out,
-      Executor loop,
-      CallCounters counters) {
+      ReplyMemory memory,
+      InboundCall inbound) {
     this.path = path;
     this.clock = clock;
     this.views = views;
     this.out = out;
-    this.counters = counters;
+    this.memory = memory;
+    this.inbound = inbound;
     this.callsPerStream = options.callsPerStream();
     this.outboundBytes = options.outboundBytesPerStream();
     this.outbox =
         new Outbox<>(
-            loop,
+            memory.loop(),
             this,
-            StreamReply::getSerializedSize,
+            reserved -> reserved.reply().getSerializedSize(),
             Limits.PACKED_BYTES,
             options.requests().separation() ? Limits.ALONE_BYTES : Integer.MAX_VALUE);
   }
@@ -88,11 +100,21 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
 
   @Override
   public void onNext(StreamRequest message) {
+    ErrorDetail refusal = inbound.refusal();
+    if (refusal != null && message.getCallsCount() == 0) {
+      abort(refusal);
+      return;
+    }
     boolean held = outbox.hold();
     try {
       long now = clock.nanoTime().getAsLong();
-      for (StreamCall call : message.getCallsList()) {
-        accept(call, now);
+      long wasted = 0;
+      for (int i = 0; i < message.getCallsCount() && !inbound.isEvicted(); i++) {
+        Call call = new Call(message.getCalls(i), now);
+        boolean futile =
+            wasted >= WASTED_BYTES && (call.call().hasGet() || call.call().hasBatchGet());
+        accept(call, futile ? memory.account().pool().overloaded() : refusal);
+        wasted += call.failed ? call.valueBytes() : 0;
       }
     } finally {
       outbox.letGo(held);
@@ -100,10 +122,18 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
     readOnUnlessFull();
   }
 
-  private void accept(StreamCall message, long now) {
-    Call call = new Call(message, now);
+  /** Ends the stream; earlier calls lose their answers. On the loop, which also sends. */
+  private void abort(ErrorDetail why) {
+    end();
+    out.onError(KvErrors.toStatus(why.toBuilder().setApplied(Applied.MAYBE).build()));
+  }
+
+  private void accept(Call call, @Nullable ErrorDetail refusal) {
     unsent.incrementAndGet();
-    if (inFlight.incrementAndGet() > callsPerStream) {
+    int calls = inFlight.incrementAndGet();
+    if (refusal != null) {
+      call.fail(refusal);
+    } else if (calls > callsPerStream) {
       call.fail(
           Failures.overloaded(
               "this stream has " + callsPerStream + " calls in flight, its limit; wait for some"));
@@ -113,7 +143,7 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
   }
 
   private void readOnUnlessFull() {
-    if (outbox.queuedBytes() < outboundBytes) {
+    if (hasRoom(outboundBytes)) {
       out.request(1);
       return;
     }
@@ -122,8 +152,14 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
     resumeWhenDrained();
   }
 
+  /** With nothing queued there is room: no send would come that resumes the stream. */
+  private boolean hasRoom(long queuedLimit) {
+    long queued = outbox.queuedBytes();
+    return queued == 0 || (queued < queuedLimit && !memory.account().isFull());
+  }
+
   private void resumeWhenDrained() {
-    if (outbox.queuedBytes() < outboundBytes / 2 && paused.compareAndSet(true, false)) {
+    if (paused.get() && hasRoom(outboundBytes / 2) && paused.compareAndSet(true, false)) {
       out.request(1);
     }
   }
@@ -134,12 +170,14 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
   }
 
   @Override
-  public void send(List<StreamReply> replies) {
-    if (ended) {
-      return;
-    }
+  public void send(List<ReplyMemory.Reserved> replies) {
     try {
-      out.onNext(StreamResponse.newBuilder().addAllReplies(replies).build());
+      if (ended) {
+        return;
+      }
+      StreamResponse.Builder message = StreamResponse.newBuilder();
+      replies.forEach(reserved -> message.addReplies(reserved.reply()));
+      out.onNext(message.build());
       unsent.addAndGet(-replies.size());
       resumeWhenDrained();
       completeIfDone();
@@ -147,6 +185,8 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
       // The client went away between the check and the send; nobody waits for these replies.
       LOG.debug("a stream ended while replies were sent", e);
       ended = true;
+    } finally {
+      memory.sent(replies);
     }
   }
 
@@ -182,8 +222,14 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
 
   /** One call of this stream. */
   private final class Call extends PendingCall {
+    private volatile boolean failed;
+
     Call(StreamCall message, long now) {
-      super(message, now, clock.deadlineAfter(now, PendingCall.header(message).getTimeoutMillis()));
+      super(
+          message,
+          memory.account(),
+          now,
+          clock.deadlineAfter(now, PendingCall.header(message).getTimeoutMillis()));
     }
 
     /** Views that another node asked for stay: their scans do not end with its connection. */
@@ -202,8 +248,10 @@ final class StreamSession implements StreamObserver<StreamRequest>, Outbox.Trans
                     + outboundBytes
                     + " bytes of replies, the limit of a stream; read them first"));
       }
-      counters.count(this, reply);
-      outbox.add(reply.setCallId(call().getCallId()).build());
+      if (reply.hasError()) {
+        failed = true;
+      }
+      outbox.add(memory.reserve(this, reply.setCallId(call().getCallId())));
     }
   }
 }

@@ -4,7 +4,7 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
-import java.util.concurrent.Executor;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -22,48 +22,48 @@ final class UnaryCall<R> extends PendingCall {
   record Times(long arrivalNanos, long deadlineNanos) {}
 
   private final StreamObserver<R> out;
-  private final Function<StreamReply.Builder, R> response;
-  private final Executor loop;
-  private final CallCounters counters;
+  private final Function<StreamReply, R> response;
+  private final ReplyMemory replies;
 
-  /**
-   * @param loop sends the answers of writes, which come from the thread that applies the log
-   */
   UnaryCall(
       StreamCall call,
       Times times,
       StreamObserver<R> out,
-      Function<StreamReply.Builder, R> response,
-      Executor loop,
-      CallCounters counters) {
-    super(call, times.arrivalNanos(), times.deadlineNanos());
+      Function<StreamReply, R> response,
+      ReplyMemory replies) {
+    super(call, replies.account(), times.arrivalNanos(), times.deadlineNanos());
     this.out = out;
     this.response = response;
-    this.loop = loop;
-    this.counters = counters;
+    this.replies = replies;
   }
 
   @Override
-  void deliver(StreamReply.Builder reply) {
-    counters.count(this, reply);
+  void deliver(StreamReply.Builder answer) {
+    ReplyMemory.Reserved reply = replies.reserve(this, answer);
     if (!isWrite()) {
       send(reply);
       return;
     }
     try {
-      loop.execute(() -> send(reply));
+      // Not on the thread that applies the log.
+      replies.loop().execute(() -> send(reply));
     } catch (RejectedExecutionException e) {
       // The loops end after the server: the client has been told by the end of its connection.
       LOG.debug("a write was answered after the node's connections had ended", e);
     }
   }
 
-  private void send(StreamReply.Builder reply) {
-    if (reply.hasError()) {
-      out.onError(KvErrors.toStatus(reply.getError()));
-    } else {
-      out.onNext(response.apply(reply));
-      out.onCompleted();
+  private void send(ReplyMemory.Reserved reserved) {
+    StreamReply reply = reserved.reply();
+    try {
+      if (reply.hasError()) {
+        out.onError(KvErrors.toStatus(reply.getError()));
+      } else {
+        out.onNext(response.apply(reply));
+        out.onCompleted();
+      }
+    } finally {
+      replies.sent(List.of(reserved));
     }
   }
 }

@@ -9,6 +9,8 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.node.admission.ClientLimits;
+import io.silkkv.node.admission.Connections;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
@@ -41,6 +43,10 @@ import java.util.function.UnaryOperator;
  */
 final class TestCluster implements AutoCloseable {
   static final long TIMEOUT_SECONDS = 20;
+
+  /** The memory of the smallest node. */
+  static final ClientLimits CLIENTS =
+      new ClientLimits(32, ClientLimits.LEAST_CALL_BYTES, ClientLimits.LEAST_RECEIVE_BYTES);
 
   /** What each node's I/O scheduler says. */
   static final IoFigures IO =
@@ -152,6 +158,7 @@ final class TestCluster implements AutoCloseable {
     final GrpcThreads threads = new GrpcThreads(1);
     final NodeChannels channels;
     final NodeServices services;
+    final Connections connections = new Connections(CLIENTS);
     final GrpcEndpoint endpoint;
     final ManagedChannel client;
     final List<Long> corrupt = new ArrayList<>();
@@ -194,7 +201,8 @@ final class TestCluster implements AutoCloseable {
           GrpcEndpoint.start(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
               threads,
-              services.services());
+              services.services(),
+              connections);
       services.start();
       client =
           NettyChannelBuilder.forAddress("127.0.0.1", endpoint.port())

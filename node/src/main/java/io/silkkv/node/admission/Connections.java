@@ -1,0 +1,122 @@
+package io.silkkv.node.admission;
+
+import io.grpc.BindableService;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * The connections of the client port, and the memory that they share.
+ *
+ * <p>Other nodes and operators use the same port, and only a call tells who has connected. So some
+ * spare connections are accepted beyond the limit. A client's {@code Kv} call on one is answered
+ * OVERLOADED, and the connection is closed. Beyond the spare ones, a socket is closed at once.
+ *
+ * <p>Thread-safe.
+ */
+public final class Connections {
+  /** How the gRPC user agent of a node begins. */
+  public static final String NODE_AGENT = "silkkv-node";
+
+  private final ClientLimits limits;
+  private final MemoryPool calls;
+  private final MemoryPool receive;
+  private final Semaphore sockets;
+  private final Semaphore clients;
+  private final LongAdder refused = new LongAdder();
+  private final LongAdder evicted = new LongAdder();
+
+  public Connections(ClientLimits limits) {
+    this.limits = limits;
+    this.calls = new MemoryPool("clients.call-bytes", limits.callBytes());
+    this.receive = new MemoryPool("clients.receive-bytes", limits.receiveBytes());
+    this.sockets = new Semaphore(limits.connections() + limits.spareConnections());
+    this.clients = new Semaphore(limits.connections());
+  }
+
+  /** Makes a server that listens with a kind of channel keep the limits for its services. */
+  public void guard(
+      NettyServerBuilder server,
+      Class<? extends ServerChannel> channelType,
+      List<BindableService> services) {
+    ChannelFactory<? extends ServerChannel> channels = new ReflectiveChannelFactory<>(channelType);
+    server.channelFactory(
+        () -> {
+          ServerChannel listening = channels.newChannel();
+          listening.pipeline().addLast(new Acceptor());
+          return listening;
+        });
+    server.addStreamTracerFactory(InboundCall.INTO_CONTEXT);
+    services.forEach(service -> server.addService(GuardedMethod.allOf(service.bindService())));
+  }
+
+  public ClientLimits limits() {
+    return limits;
+  }
+
+  /** Memory of requests in flight and of replies. */
+  public MemoryPool calls() {
+    return calls;
+  }
+
+  /** Memory of open gRPC calls and of messages that are not decoded yet. */
+  public MemoryPool receive() {
+    return receive;
+  }
+
+  /** Open connections, the spare ones included. */
+  public int open() {
+    return limits.connections() + limits.spareConnections() - sockets.availablePermits();
+  }
+
+  /** Connections that were closed because there were too many. */
+  public long refused() {
+    return refused.sum();
+  }
+
+  /** Connections that were closed because they held memory that others needed. */
+  public long evicted() {
+    return evicted.sum();
+  }
+
+  /** Gives an open connection a client's place until it closes; false when none is free. */
+  boolean seat(Channel channel) {
+    if (!clients.tryAcquire()) {
+      return false;
+    }
+    var unused = channel.closeFuture().addListener(closed -> clients.release());
+    return true;
+  }
+
+  void countRefused() {
+    refused.increment();
+  }
+
+  void countEvicted() {
+    evicted.increment();
+  }
+
+  /** Sees each accepted socket before gRPC does. */
+  private final class Acceptor extends ChannelInboundHandlerAdapter {
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object accepted) {
+      Channel channel = (Channel) accepted;
+      if (!sockets.tryAcquire()) {
+        countRefused();
+        // It has no event loop yet, which close() needs.
+        channel.unsafe().closeForcibly();
+        return;
+      }
+      var unused = channel.closeFuture().addListener(closed -> sockets.release());
+      channel.pipeline().addLast(new Connection(Connections.this, channel));
+      context.fireChannelRead(channel);
+    }
+  }
+}

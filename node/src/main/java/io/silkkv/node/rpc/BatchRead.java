@@ -1,0 +1,95 @@
+package io.silkkv.node.rpc;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.router.Limits;
+import io.silkkv.v1.GetResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a batch get in one shard while they are read. Each is counted and reserved before
+ * the next one is read, so the read stops at the first that is too much. For one thread at a time.
+ */
+final class BatchRead {
+  private final PendingCall call;
+  private final StorageEngine engine;
+  private final AtomicLong replyBytes;
+  private final List<ByteString> keys;
+  private final @Nullable GetResponse[] values;
+
+  /** Positions of the keys that only files can answer. */
+  private final List<Integer> missing = new ArrayList<>();
+
+  private int probed;
+  private long bytes;
+
+  /**
+   * @param replyBytes of the values so far, shared by the parts of one batch get
+   */
+  BatchRead(PendingCall call, StorageEngine engine, AtomicLong replyBytes) {
+    this.call = call;
+    this.engine = engine;
+    this.replyBytes = replyBytes;
+    this.keys = call.call().getBatchGet().getKeysList();
+    this.values = new GetResponse[keys.size()];
+  }
+
+  /**
+   * Asks memory for further keys, until the values have {@code mostBytes}.
+   *
+   * @throws CallRefusedException when a value is too much
+   */
+  void probe(long mostBytes) {
+    for (; probed < values.length && bytes < mostBytes; probed++) {
+      GetResponse found = GetPath.probe(engine, keys.get(probed));
+      if (found == null) {
+        missing.add(probed);
+      } else if (found.getFound()) {
+        count(found.getValue().size());
+        values[probed] = found;
+      }
+    }
+  }
+
+  boolean needsFiles() {
+    return !missing.isEmpty();
+  }
+
+  /**
+   * Reads all that is not known yet.
+   *
+   * @throws CallRefusedException when a value is too much
+   */
+  void readRest() {
+    while (probed < values.length) {
+      missing.add(probed++);
+    }
+    List<@Nullable VersionedValue> found =
+        engine.getAll(missing.stream().map(i -> Bytes.slice(keys.get(i))).toList(), this::count);
+    for (int i = 0; i < found.size(); i++) {
+      values[missing.get(i)] = GetPath.response(found.get(i));
+    }
+  }
+
+  private void count(int length) {
+    bytes += length;
+    if (replyBytes.addAndGet(length) > Limits.REPLY_BYTES) {
+      throw new CallRefusedException(Failures.replyTooLarge(replyBytes.get()));
+    }
+    call.reserveValues(Footprint.ofValue(length));
+  }
+
+  /** Of the values so far. */
+  long bytes() {
+    return bytes;
+  }
+
+  /** In the order of the keys; null for absent. */
+  @Nullable GetResponse[] values() {
+    return values;
+  }
+}

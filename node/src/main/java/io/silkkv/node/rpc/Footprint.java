@@ -1,0 +1,44 @@
+package io.silkkv.node.rpc;
+
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+
+/** Estimates of the heap that requests and replies take. Many small items outweigh their bytes. */
+final class Footprint {
+  /** A key, value or entry: its message, byte string and array. */
+  static final int ITEM_BYTES = 96;
+
+  /** A reply up to this size is no larger than an error, so refusing it saves nothing. */
+  static final int SMALL_REPLY_BYTES = 512;
+
+  private static final int CALL_BYTES = 768;
+  private static final int REPLY_BYTES = 192;
+
+  /** From this size on a collector may give an array regions of its own, and leave half unused. */
+  private static final int HUMONGOUS_BYTES = 1 << 20;
+
+  private Footprint() {}
+
+  static long ofBytes(long bytes) {
+    return bytes < HUMONGOUS_BYTES ? bytes : 2 * bytes;
+  }
+
+  static long ofValue(int length) {
+    return ITEM_BYTES + ofBytes(length);
+  }
+
+  /** Of a call while it waits. A write is there twice: as a request, and encoded for the log. */
+  static long of(StreamCall call) {
+    long bytes = call.getSerializedSize();
+    if (!call.hasWrite()) {
+      return CALL_BYTES + bytes + (long) call.getBatchGet().getKeysCount() * ITEM_BYTES;
+    }
+    long items = (long) call.getWrite().getMutationsCount() + call.getWrite().getConditionsCount();
+    return CALL_BYTES + 2 * Math.max(ofBytes(bytes), bytes + items * ITEM_BYTES);
+  }
+
+  static long of(StreamReply reply) {
+    long items = (long) reply.getBatchGet().getValuesCount() + reply.getScan().getEntriesCount();
+    return REPLY_BYTES + ofBytes(reply.getSerializedSize()) + items * ITEM_BYTES;
+  }
+}

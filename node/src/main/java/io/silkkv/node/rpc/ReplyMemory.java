@@ -1,0 +1,68 @@
+package io.silkkv.node.rpc;
+
+import io.silkkv.node.admission.Account;
+import io.silkkv.v1.StreamReply;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+
+/**
+ * The memory of one gRPC call's replies, from their answer until the connection has their bytes and
+ * charges those. Thread-safe.
+ */
+final class ReplyMemory {
+  /** A reply and what is reserved for it. */
+  record Reserved(StreamReply reply, Account.Reservation memory) {}
+
+  private final Account account;
+  private final Executor loop;
+  private final CallCounters counters;
+
+  /**
+   * @param loop of the connection
+   */
+  ReplyMemory(Account account, Executor loop, CallCounters counters) {
+    this.account = account;
+    this.loop = loop;
+    this.counters = counters;
+  }
+
+  Account account() {
+    return account;
+  }
+
+  Executor loop() {
+    return loop;
+  }
+
+  /**
+   * Counts the answer of a call and reserves for it. Values that have no reservation yet, such as
+   * those from another node, give way to OVERLOADED when there is no room.
+   */
+  Reserved reserve(PendingCall call, StreamReply.Builder answer) {
+    Account.Reservation memory = account.open();
+    StreamReply reply = answer.build();
+    long bytes = Footprint.of(reply);
+    if (bytes <= Footprint.SMALL_REPLY_BYTES
+        || call.isWrite()
+        || reply.hasError()
+        || call.valueBytes() > 0) {
+      memory.add(bytes);
+    } else if (!memory.tryAdd(bytes)) {
+      reply = answer.setError(account.pool().overloaded()).build();
+      memory.add(Footprint.of(reply));
+    }
+    counters.count(call, answer);
+    return new Reserved(reply, memory);
+  }
+
+  /** gRPC has encoded the replies. Its task that hands them to the connection runs before ours. */
+  void sent(List<Reserved> replies) {
+    Runnable free = () -> replies.forEach(reply -> reply.memory().close());
+    try {
+      loop.execute(free);
+    } catch (RejectedExecutionException stopping) {
+      free.run();
+    }
+  }
+}

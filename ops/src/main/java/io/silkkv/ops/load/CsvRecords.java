@@ -130,6 +130,9 @@ final class CsvRecords implements RecordSource {
   }
 
   private byte[] bytes(String cell) {
+    if (cell.startsWith(" ")) {
+      notes.accept("spaces at the start of a field are stored as data");
+    }
     if (crlfIsLineEnd && cell.contains("\r\n")) {
       notes.accept("CRLF inside a field is stored as LF; --keep-cr keeps it");
       return cell.replace("\r\n", "\n").getBytes(ISO_8859_1);

@@ -1,5 +1,7 @@
 package io.silkkv.ops.load;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -25,16 +27,24 @@ final class TsvLines implements LineRecords.Parser {
     if (isQuoted(record.key()) || isQuoted(record.value())) {
       notes.accept("quotes are stored as data; if a spreadsheet added them, use --format csv");
     }
-    if (!dialect.keepCr() && TsvText.indexOf(line, '\r') >= 0) {
-      notes.accept("a CR inside a line is stored as data; check the line ends of the file");
-    }
-    if (dialect.encoding() == null && TsvText.indexOf(line, '\0') >= 0) {
-      notes.accept("NUL bytes are stored as data; if the file is UTF-16, name its --encoding");
-    }
+    noteOddBytes(new String(line, ISO_8859_1));
     return record;
   }
 
+  private void noteOddBytes(String line) {
+    if (line.indexOf('\t') != line.lastIndexOf('\t')) {
+      notes.accept("further TABs are stored as part of the value; --value-column picks one column");
+    }
+    if (!dialect.keepCr() && line.contains("\r")) {
+      notes.accept("a CR inside a line is stored as data; check the line ends of the file");
+    }
+    if (dialect.encoding() == null && line.contains("\0")) {
+      notes.accept("NUL bytes are stored as data; if the file is UTF-16, name its --encoding");
+    }
+  }
+
+  /** The closing quote may be on a later line. */
   private static boolean isQuoted(byte[] field) {
-    return field.length > 1 && field[0] == '"' && field[field.length - 1] == '"';
+    return field.length > 0 && field[0] == '"';
   }
 }

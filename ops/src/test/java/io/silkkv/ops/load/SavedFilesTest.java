@@ -193,6 +193,8 @@ class SavedFilesTest {
         "name,town|name=town|--header",
         "'a\t\"b\"'|a=\"b\"|--format csv",
         "'\374\t1\n\375\t2'|\\xfc=1|not UTF-8",
+        "'a\t1\t2'|'a=1\t2'|--value-column",
+        "a, 1|a= 1|spaces",
         "a;1,5|a=1,5|--delimiter",
         "'a,\"1\r\n2\"\r\n'|'a=1\n2'|--keep-cr",
         "{\"kvs\":[{\"key\":\"YQ==\"}],\"more\":true}|a=|more keys"

@@ -8,6 +8,7 @@ import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.CommandResult.TooManyClients;
 import io.silkkv.raftsm.command.EntryFormatException;
+import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -30,11 +31,18 @@ import org.jspecify.annotations.Nullable;
  * there are too many clients, a new one is turned away. So clients that do not acknowledge, or come
  * in great numbers, do not make other clients' retries apply twice.
  *
+ * <p>A session that is closed frees its place and leaves a tombstone, so that a delayed duplicate
+ * is not taken for a new client's first write. If the close is {@linkplain SessionClose#settled
+ * settled}, no such duplicate is expected, and the tombstone gives way whenever room is needed. Any
+ * other tombstone stays as long as the idle session would have.
+ *
  * <p>Its bytes, stored with every flush, in checkpoints and in both halves of a split:
  *
  * <pre>
  * table    = version:u8 (1)  log-millis:varint  clock-term:varint  clock-millis:varint
  *            count:varint  session*                        (longest idle first)
+ *          | version:u8 (3)  the same fields  settled:tombstones  unsettled:tombstones
+ *                                                          (only with {@link SessionTombstones})
  * session  = client-id:16 bytes  idle-millis:varint  floor:varint  count:varint  result*
  * result   = sequence-step:varint  (from floor, then from the sequence before)
  *            ( 1:u8 version:varint                        (applied)
@@ -46,6 +54,9 @@ import org.jspecify.annotations.Nullable;
 public final class SessionTable {
   static final int VERSION = 1;
 
+  /** 2 is taken by {@link ShardState}, whose bytes may begin with a table. */
+  static final int TOMBSTONES_VERSION = 3;
+
   /** A longer gap between two entries counts as this much: the clock may have been set. */
   static final long LONGEST_STEP_MILLIS = 60_000;
 
@@ -56,6 +67,10 @@ public final class SessionTable {
   static final long SESSION_BYTES = 176;
 
   static final long RESULT_BYTES = 80;
+  static final long TOMBSTONE_BYTES = 104;
+
+  /** New clients are turned away from this many unsettled tombstones per place on. */
+  static final long UNSETTLED_PER_PLACE = 10;
 
   /** A client with fewer outcomes than this is not worth a search for the one with most. */
   private static final int FEW_RESULTS = 4;
@@ -69,6 +84,8 @@ public final class SessionTable {
   private final long idleLimitMillis;
   // Ordered by last access, and record() follows begin() at once: the longest idle comes first.
   private final LinkedHashMap<UUID, Session> sessions = new LinkedHashMap<>(16, 0.75f, true);
+  private final SessionTombstones settled = new SessionTombstones();
+  private final SessionTombstones unsettled = new SessionTombstones();
   // The clock of the log: time that passed since its beginning, as far as it was seen.
   private long logMillis;
   // The last entry's term and leader time.
@@ -98,6 +115,8 @@ public final class SessionTable {
     }
     clockTerm = term;
     clockMillis = leaderMillis;
+    settled.dropUpTo(logMillis - PLACE_KEPT_MILLIS, 0);
+    unsettled.dropUpTo(logMillis - idleLimitMillis, 0);
     Iterator<Session> eldestFirst = sessions.values().iterator();
     while (eldestFirst.hasNext()) {
       Session session = eldestFirst.next();
@@ -118,8 +137,9 @@ public final class SessionTable {
    */
   void limit(long bytes) {
     limitBytes = bytes == 0 ? Long.MAX_VALUE : bytes;
+    trimTombstones(sessions.size());
     boolean made = true;
-    while (made && sessions.size() * SESSION_BYTES > limitBytes / 2) {
+    while (made && clientBytes() > limitBytes / 2) {
       made = makePlace();
     }
     forgetResultsOverLimit();
@@ -127,16 +147,38 @@ public final class SessionTable {
 
   /** Memory of the table, about. */
   long bytes() {
-    return sessions.size() * SESSION_BYTES + resultCount * RESULT_BYTES;
+    return clientBytes() + resultCount * RESULT_BYTES;
   }
 
-  private boolean isFull() {
-    return sessions.size() >= options.maxSessions()
-        || (sessions.size() + 1) * SESSION_BYTES > limitBytes / 2;
+  private long clientBytes() {
+    return sessions.size() * SESSION_BYTES + tombstones() * TOMBSTONE_BYTES;
+  }
+
+  private int tombstones() {
+    return settled.size() + unsettled.size();
+  }
+
+  /** Whether one more client fits, after forgetting what may be forgotten for it. */
+  private boolean admit() {
+    trimTombstones(sessions.size() + 1);
+    boolean full =
+        sessions.size() >= options.maxSessions() || clientBytes() + SESSION_BYTES > limitBytes / 2;
+    return unsettled.size() < maxUnsettled() && (!full || makePlace());
+  }
+
+  private long maxUnsettled() {
+    return UNSETTLED_PER_PLACE * options.maxSessions();
+  }
+
+  /** Drops tombstones, as far as they may go, until they fit beside so many sessions. */
+  private void trimTombstones(int places) {
+    long room = (limitBytes / 2 - places * SESSION_BYTES) / TOMBSTONE_BYTES;
+    unsettled.dropUpTo(logMillis - PLACE_KEPT_MILLIS, Math.min(room, maxUnsettled() - 1));
+    settled.dropUpTo(logMillis, Math.min(room - unsettled.size(), options.maxSessions()));
   }
 
   private void forgetResultsOverLimit() {
-    long room = Math.max(limitBytes / 2, limitBytes - sessions.size() * SESSION_BYTES);
+    long room = Math.max(limitBytes / 2, limitBytes - clientBytes());
     if (resultCount * RESULT_BYTES <= room) {
       return;
     }
@@ -179,7 +221,10 @@ public final class SessionTable {
         // this write was applied before nobody can tell any more.
         return EXPIRED;
       }
-      if (isFull() && !makePlace()) {
+      if (isClosed(stamp.clientId())) {
+        return EXPIRED;
+      }
+      if (!admit()) {
         return TOO_MANY;
       }
       session = new Session();
@@ -207,6 +252,23 @@ public final class SessionTable {
       forgetHalf(largest());
     }
     forgetResultsOverLimit();
+  }
+
+  /** Ends a session. May be repeated, and may overtake the session's first write. */
+  void close(SessionClose close) {
+    Session session = sessions.remove(close.clientId());
+    if (session != null) {
+      resultCount -= session.results.size();
+    } else if (isClosed(close.clientId()) || !admit()) {
+      // Safe without room too: a write that is still to come would be applied for the first time.
+      return;
+    }
+    (close.settled() ? settled : unsettled).add(close.clientId(), logMillis);
+    trimTombstones(sessions.size());
+  }
+
+  private boolean isClosed(UUID clientId) {
+    return settled.contains(clientId) || unsettled.contains(clientId);
   }
 
   /** Forgets the longest idle client; false when even that one came a moment ago. */
@@ -243,7 +305,7 @@ public final class SessionTable {
     }
   }
 
-  /** Number of clients that are remembered. */
+  /** Number of open sessions. */
   public int size() {
     return sessions.size();
   }
@@ -266,13 +328,14 @@ public final class SessionTable {
 
   /** The table as bytes; equal tables give equal bytes. */
   public byte[] encode() {
-    ByteWriter out = new ByteWriter(32 + 32 * sessions.size() + 12 * resultCount);
-    out.u8(VERSION).varint(logMillis).varint(clockTerm).varint(clockMillis);
+    ByteWriter out =
+        new ByteWriter(32 + 32 * sessions.size() + 12 * resultCount + 20 * tombstones());
+    int version = tombstones() == 0 ? VERSION : TOMBSTONES_VERSION;
+    out.u8(version).varint(logMillis).varint(clockTerm).varint(clockMillis);
     out.varint(sessions.size());
     for (Map.Entry<UUID, Session> entry : sessions.entrySet()) {
-      UUID clientId = entry.getKey();
       Session session = entry.getValue();
-      out.u64(clientId.getMostSignificantBits()).u64(clientId.getLeastSignificantBits());
+      out.uuid(entry.getKey());
       out.varint(logMillis - session.lastUsedMillis).varint(session.floor);
       out.varint(session.results.size());
       long previous = session.floor;
@@ -281,6 +344,10 @@ public final class SessionTable {
         previous = result.getKey();
         encode(result.getValue(), out);
       }
+    }
+    if (version == TOMBSTONES_VERSION) {
+      settled.encode(out, logMillis);
+      unsettled.encode(out, logMillis);
     }
     return out.finish();
   }
@@ -297,16 +364,23 @@ public final class SessionTable {
       return table;
     }
     ByteReader in = new ByteReader("session table", bytes, bytes.length);
-    in.version(VERSION);
+    int version = in.version(TOMBSTONES_VERSION);
+    if (version != VERSION && version != TOMBSTONES_VERSION) {
+      throw in.corrupt("format version " + version);
+    }
     table.logMillis = in.varint();
     table.clockTerm = in.varint();
     table.clockMillis = in.varint();
     int count = in.count(SMALLEST_SESSION_BYTES);
     for (int i = 0; i < count; i++) {
-      UUID clientId = new UUID(in.u64(), in.u64());
+      UUID clientId = in.uuid();
       if (table.sessions.put(clientId, table.decodeSession(in)) != null) {
         throw in.corrupt("client " + clientId + " twice");
       }
+    }
+    if (version == TOMBSTONES_VERSION) {
+      table.settled.decode(in, table.logMillis);
+      table.unsettled.decode(in, table.logMillis);
     }
     in.end();
     return table;

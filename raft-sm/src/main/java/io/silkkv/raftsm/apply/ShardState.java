@@ -1,7 +1,6 @@
 package io.silkkv.raftsm.apply;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
@@ -20,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *       | version:u8 (2)  length:varint  end  session table
  * </pre>
  *
- * <p>A session table begins with its own version, which is 1. Not thread-safe: guarded by the mutex
- * of {@link ReplicaStore}.
+ * <p>A session table begins with its own version, which is never 2. Not thread-safe: guarded by the
+ * mutex of {@link ReplicaStore}.
  */
 final class ShardState {
   static final int VERSION = 2;
@@ -57,7 +56,8 @@ final class ShardState {
 
   /** Whether no key of a command was given away. */
   boolean holds(Command command) {
-    if (end == null) {
+    Slice bound = end;
+    if (bound == null) {
       return true;
     }
     for (Condition condition : command.conditions()) {
@@ -67,9 +67,10 @@ final class ShardState {
     }
     for (Mutation mutation : command.mutations().mutations()) {
       boolean all =
-          mutation instanceof WriteBatch.DeleteRange range
-              ? range.end().compareTo(end) <= 0
-              : holds(mutation.key());
+          mutation.match(
+              put -> holds(put.key()),
+              delete -> holds(delete.key()),
+              range -> range.end().compareTo(bound) <= 0);
       if (!all) {
         return false;
       }
@@ -94,7 +95,7 @@ final class ShardState {
    * @throws EntryFormatException when the bytes are damaged or of a newer format
    */
   static ShardState decode(byte[] bytes, SessionOptions options) {
-    if (bytes.length == 0 || bytes[0] == SessionTable.VERSION) {
+    if (bytes.length == 0 || bytes[0] != VERSION) {
       return new ShardState(SessionTable.decode(bytes, options), null);
     }
     ByteReader in = new ByteReader("state of a shard", bytes, bytes.length);

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.command;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.Slice;
+import java.util.UUID;
 
 /**
  * Reads what {@link ByteWriter} wrote. Every method throws {@link EntryFormatException} instead of
@@ -51,6 +52,10 @@ public final class ByteReader {
   public long u64() {
     long high = u32();
     return (high << 32) | (u32() & 0xffff_ffffL);
+  }
+
+  public UUID uuid() {
+    return new UUID(u64(), u64());
   }
 
   /** A varint without sign: at most 63 bits. */

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.command;
 
 import io.silkkv.engine.api.Slice;
 import java.util.Arrays;
+import java.util.UUID;
 
 /**
  * Appends fixed and variable-length fields to a growing array. A varint holds 7 bits per byte,
@@ -43,6 +44,10 @@ public final class ByteWriter {
   /** Eight bytes, highest first. */
   public ByteWriter u64(long value) {
     return u32((int) (value >>> 32)).u32((int) value);
+  }
+
+  public ByteWriter uuid(UUID id) {
+    return u64(id.getMostSignificantBits()).u64(id.getLeastSignificantBits());
   }
 
   public ByteWriter varint(long value) {

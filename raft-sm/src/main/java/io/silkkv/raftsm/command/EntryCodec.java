@@ -7,7 +7,6 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 import java.util.zip.CRC32C;
 
 /**
@@ -18,6 +17,9 @@ import java.util.zip.CRC32C;
  *             count:varint  command*  crc32c:u32
  *           | version:u8 (2)  leader-millis:varint  session-bytes:varint
  *             new-shard:varint  key key  crc32c:u32     (split: first key, end of the new shard)
+ *           | version:u8 (3)  leader-millis:varint  session-bytes:varint
+ *             count:varint  (command | close)*  crc32c:u32   (only with a close; feature level 1)
+ * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*
  * session   = client-id:16 bytes  sequence:varint  acknowledged-below:varint
  * condition = 1:u8 key            (absent)
@@ -41,12 +43,17 @@ public final class EntryCodec {
   /** A release that knows no splits refuses them by this, and does not become different. */
   static final int SPLIT_VERSION = 2;
 
+  /** The same for entries that close a session. */
+  static final int CLOSE_VERSION = 3;
+
   /** An entry is at most this much longer than its commands. */
   public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 10 + 4;
 
   private static final String WHAT = "log entry";
   private static final int SMALLEST_ENTRY_BYTES = 1 + 1 + 1 + 1 + 4;
   private static final int FLAG_SESSION = 1;
+  private static final int FLAG_CLOSE = 2;
+  private static final int FLAG_SETTLED = 4;
   private static final int SMALLEST_COMMAND_BYTES = 3;
   private static final int SMALLEST_ITEM_BYTES = 2;
 
@@ -55,26 +62,31 @@ public final class EntryCodec {
   /** The bytes of one command, to be joined by {@link #entry}. */
   public static byte[] encode(Command command) {
     ByteWriter out = new ByteWriter(encodedBytes(command));
+    SessionClose close = command.close();
+    if (close != null) {
+      return out.u8(FLAG_CLOSE | (close.settled() ? FLAG_SETTLED : 0))
+          .uuid(close.clientId())
+          .finish();
+    }
     SessionStamp session = command.session();
     out.u8(session == null ? 0 : FLAG_SESSION);
     if (session != null) {
-      out.u64(session.clientId().getMostSignificantBits());
-      out.u64(session.clientId().getLeastSignificantBits());
-      out.varint(session.sequence()).varint(session.acknowledgedBelow());
+      out.uuid(session.clientId()).varint(session.sequence()).varint(session.acknowledgedBelow());
     }
     out.varint(command.conditions().size());
     for (Condition condition : command.conditions()) {
-      encode(condition, out);
+      condition.match(
+          absent -> out.u8(1).bytes(absent.key()),
+          present -> out.u8(2).bytes(present.key()),
+          equals -> out.u8(3).bytes(equals.key()).varint(equals.version()),
+          equals -> out.u8(4).bytes(equals.key()).bytes(equals.value()));
     }
     out.varint(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {
-      if (mutation instanceof WriteBatch.Put put) {
-        out.u8(1).bytes(put.key()).bytes(put.value());
-      } else if (mutation instanceof WriteBatch.DeleteRange range) {
-        out.u8(3).bytes(range.start()).bytes(range.end());
-      } else {
-        out.u8(2).bytes(mutation.key());
-      }
+      mutation.accept(
+          put -> out.u8(1).bytes(put.key()).bytes(put.value()),
+          delete -> out.u8(2).bytes(delete.key()),
+          range -> out.u8(3).bytes(range.start()).bytes(range.end()));
     }
     return out.finish();
   }
@@ -83,10 +95,14 @@ public final class EntryCodec {
   public static byte[] entry(long leaderMillis, long sessionBytes, List<byte[]> commands) {
     int size = 1 + varintSize(leaderMillis) + varintSize(sessionBytes);
     size += varintSize(commands.size()) + 4;
+    int version = VERSION;
     for (byte[] command : commands) {
       size = Math.addExact(size, command.length);
+      if ((command[0] & FLAG_CLOSE) != 0) {
+        version = CLOSE_VERSION;
+      }
     }
-    ByteWriter out = new ByteWriter(size).u8(VERSION).varint(leaderMillis).varint(sessionBytes);
+    ByteWriter out = new ByteWriter(size).u8(version).varint(leaderMillis).varint(sessionBytes);
     out.varint(commands.size());
     for (byte[] command : commands) {
       out.raw(command, 0, command.length);
@@ -114,7 +130,7 @@ public final class EntryCodec {
     }
     ByteReader in = new ByteReader(WHAT, bytes, bytes.length - 4);
     // The version decides how everything else is laid out, the checksum included.
-    int version = in.version(SPLIT_VERSION);
+    int version = in.version(CLOSE_VERSION);
     ByteReader tail = new ByteReader(WHAT, bytes, bytes.length);
     tail.skip(bytes.length - 4);
     if (tail.u32() != checksum(bytes, bytes.length - 4)) {
@@ -130,26 +146,17 @@ public final class EntryCodec {
     int count = in.count(SMALLEST_COMMAND_BYTES);
     List<Command> commands = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      commands.add(decodeCommand(in));
+      commands.add(decodeCommand(in, version));
     }
     in.end();
     return new LogEntry(leaderMillis, sessionBytes, commands);
   }
 
-  private static void encode(Condition condition, ByteWriter out) {
-    if (condition instanceof Condition.Absent absent) {
-      out.u8(1).bytes(absent.key());
-    } else if (condition instanceof Condition.Present present) {
-      out.u8(2).bytes(present.key());
-    } else if (condition instanceof Condition.VersionEquals equals) {
-      out.u8(3).bytes(equals.key()).varint(equals.version());
-    } else if (condition instanceof Condition.ValueEquals equals) {
-      out.u8(4).bytes(equals.key()).bytes(equals.value());
-    }
-  }
-
-  private static Command decodeCommand(ByteReader in) {
+  private static Command decodeCommand(ByteReader in, int version) {
     int flags = in.u8();
+    if (version == CLOSE_VERSION && (flags & ~FLAG_SETTLED) == FLAG_CLOSE) {
+      return Command.closing(new SessionClose(in.uuid(), (flags & FLAG_SETTLED) != 0));
+    }
     if ((flags & ~FLAG_SESSION) != 0) {
       throw in.corrupt("unknown command flags " + flags);
     }
@@ -189,8 +196,7 @@ public final class EntryCodec {
   }
 
   private static SessionStamp decodeSession(ByteReader in) {
-    UUID clientId = new UUID(in.u64(), in.u64());
-    return new SessionStamp(clientId, in.varint(), in.varint());
+    return new SessionStamp(in.uuid(), in.varint(), in.varint());
   }
 
   private static Condition decodeCondition(ByteReader in) {
@@ -207,6 +213,9 @@ public final class EntryCodec {
 
   /** Exactly what {@link #encode} makes: a large value must not be copied once more at the end. */
   static int encodedBytes(Command command) {
+    if (command.close() != null) {
+      return 1 + 16;
+    }
     long bytes = 1;
     SessionStamp session = command.session();
     if (session != null) {
@@ -215,20 +224,19 @@ public final class EntryCodec {
     bytes += varintSize(command.conditions().size());
     for (Condition condition : command.conditions()) {
       bytes += 1 + fieldBytes(condition.key());
-      if (condition instanceof Condition.ValueEquals equals) {
-        bytes += fieldBytes(equals.value());
-      } else if (condition instanceof Condition.VersionEquals equals) {
-        bytes += varintSize(equals.version());
-      }
+      bytes +=
+          condition.<Long>match(
+              absent -> 0L,
+              present -> 0L,
+              equals -> (long) varintSize(equals.version()),
+              equals -> fieldBytes(equals.value()));
     }
     bytes += varintSize(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {
       bytes += 1 + fieldBytes(mutation.key());
-      if (mutation instanceof WriteBatch.Put put) {
-        bytes += fieldBytes(put.value());
-      } else if (mutation instanceof WriteBatch.DeleteRange range) {
-        bytes += fieldBytes(range.end());
-      }
+      bytes +=
+          mutation.<Long>match(
+              put -> fieldBytes(put.value()), delete -> 0L, range -> fieldBytes(range.end()));
     }
     return (int) Math.min(bytes, Integer.MAX_VALUE - 8);
   }

@@ -15,6 +15,7 @@ import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.RandomCommands;
+import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import java.util.ArrayList;
 import java.util.List;
@@ -131,6 +132,58 @@ class CommandApplierTest {
   }
 
   @Test
+  void aDuplicateBehindTheCloseIsNotApplied() {
+    UUID client = new UUID(3, 4);
+    Command write =
+        new Command(new SessionStamp(client, 1, 1), List.of(), new WriteBatch().put(KEY, ONE));
+    replica.apply(write, Command.closing(new SessionClose(client, false)), put(KEY, TWO));
+    assertThat(replica.store.sessionCount()).isZero();
+    assertThat(replica.apply(write)).containsExactly(new CommandResult.SessionExpired());
+    assertThat(replica.engine.get(KEY)).isEqualTo(new VersionedValue(TWO, 2));
+  }
+
+  @Test
+  void manyConditionsOnLargeValuesReadEachOnce() {
+    Slice large = Slice.wrap(new byte[2 << 20]);
+    replica.apply(put(KEY, large), put(OTHER, large));
+    List<Condition> conditions = new ArrayList<>();
+    for (int i = 0; i < 50_000; i++) {
+      conditions.add(new Condition.Present(KEY));
+      conditions.add(new Condition.VersionEquals(OTHER, 2));
+    }
+    assertThat(
+            replica.apply(
+                new Command(null, conditions, new WriteBatch().put(ONE, ONE)),
+                when(new Condition.ValueEquals(KEY, ONE), KEY, TWO),
+                when(new Condition.Absent(OTHER), KEY, TWO)))
+        .containsExactly(new Applied(3), new ConditionFailed(0, 1), new ConditionFailed(0, 2));
+    assertThat(replica.reads).isEqualTo(2);
+  }
+
+  @Test
+  void conditionsAmongOverlappingRangesEqualTheModel() {
+    long seed = Long.getLong("silkkv.seed", 1);
+    Random random = new Random(seed);
+    CommandModel model = new CommandModel();
+    for (int step = 0; step < 300; step++) {
+      List<Command> commands = new ArrayList<>();
+      for (int i = 0; i < 60; i++) {
+        int number = 10 + random.nextInt(30);
+        Slice key = Slice.utf8("k" + number);
+        Slice end = Slice.utf8("k" + (number + 1 + random.nextInt(8)));
+        commands.add(
+            switch (random.nextInt(8)) {
+              case 0 -> Command.of(new WriteBatch().deleteRange(key, end));
+              case 1, 2 -> when(new Condition.ValueEquals(key, ONE), key, TWO);
+              default -> when(new Condition.Absent(key), key, ONE);
+            });
+      }
+      LogEntry entry = new LogEntry(1_000, 0, commands);
+      assertThat(replica.apply(entry)).as("seed %d", seed).isEqualTo(model.apply(entry));
+    }
+  }
+
+  @Test
   void raftsOwnEntriesOnlyMoveThePosition() {
     replica.apply(put(KEY, ONE));
     replica.store.skip(1, replica.nextIndex++);
@@ -196,13 +249,21 @@ class CommandApplierTest {
     private final ReplicaStore store;
     private FakeEngine engine;
     private long nextIndex;
+    private int reads;
 
     Replica(FakeEngine.Disk disk) {
       this.disk = disk;
       this.store =
           Stores.open(
               (directory, listener) -> {
-                engine = new FakeEngine(disk, listener);
+                engine =
+                    new FakeEngine(disk, listener) {
+                      @Override
+                      public VersionedValue get(Slice key) {
+                        reads++;
+                        return super.get(key);
+                      }
+                    };
                 return engine;
               });
       this.nextIndex = disk.flushed().index() + 1;

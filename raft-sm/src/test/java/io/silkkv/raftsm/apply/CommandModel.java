@@ -2,7 +2,6 @@ package io.silkkv.raftsm.apply;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
-import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -91,14 +90,11 @@ final class CommandModel {
   }
 
   private static boolean holds(Condition condition, VersionedValue found) {
-    if (condition instanceof Condition.Absent) {
-      return found == null;
-    } else if (condition instanceof Condition.VersionEquals v) {
-      return found != null && found.version() == v.version();
-    } else if (condition instanceof Condition.ValueEquals v) {
-      return found != null && found.value().equals(v.value());
-    }
-    return found != null;
+    return condition.match(
+        absent -> found == null,
+        present -> found != null,
+        equals -> found != null && found.version() == equals.version(),
+        equals -> found != null && found.value().equals(equals.value()));
   }
 
   private CommandResult execute(Command command) {
@@ -112,13 +108,10 @@ final class CommandModel {
     }
     for (Mutation mutation : command.mutations().mutations()) {
       sequence++;
-      if (mutation instanceof WriteBatch.Put put) {
-        data.put(put.key(), new VersionedValue(put.value(), sequence));
-      } else if (mutation instanceof WriteBatch.DeleteRange range) {
-        data.subMap(range.start(), range.end()).clear();
-      } else {
-        data.remove(mutation.key());
-      }
+      mutation.accept(
+          put -> data.put(put.key(), new VersionedValue(put.value(), sequence)),
+          delete -> data.remove(delete.key()),
+          range -> data.subMap(range.start(), range.end()).clear());
     }
     return new Applied(sequence);
   }

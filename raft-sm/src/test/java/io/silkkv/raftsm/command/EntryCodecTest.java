@@ -104,14 +104,29 @@ class EntryCodecTest {
   }
 
   @Test
+  void onlyAnEntryThatClosesASessionHasVersionThree() {
+    byte[] write = EntryCodec.encode(Command.of(new WriteBatch().delete(Slice.utf8("k"))));
+    assertThat(EntryCodec.entry(1, 0, List.of(write))).startsWith(1);
+    for (boolean settled : List.of(false, true)) {
+      SessionClose close = new SessionClose(new UUID(-1, 2), settled);
+      byte[] entry =
+          EntryCodec.entry(1, 0, List.of(write, EntryCodec.encode(Command.closing(close)), write));
+      assertThat(entry).startsWith(3);
+      assertThat(EntryCodec.decode(entry).commands())
+          .extracting(Command::close)
+          .containsExactly(null, close, null);
+    }
+  }
+
+  @Test
   void anEntryOfANewerReleaseIsNamed() {
     byte[] entry = EntryCodec.entry(1, 0, List.of());
-    entry[0] = 3;
+    entry[0] = 4;
 
     assertThatThrownBy(() -> EntryCodec.decode(entry))
         .isInstanceOfSatisfying(
             EntryFormatException.class, e -> assertThat(e.fault()).isEqualTo(Fault.TOO_NEW))
-        .hasMessageContaining("format version 3")
+        .hasMessageContaining("format version 4")
         .hasMessageContaining("use a newer SilkKV");
   }
 

@@ -5,8 +5,11 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Routing;
+import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Session;
@@ -21,41 +24,101 @@ import org.jspecify.annotations.Nullable;
 final class Commands {
   private Commands() {}
 
-  /** What a command cannot express; null when all is well. The wire's numbers are unsigned. */
-  static @Nullable ErrorDetail check(WriteRequest request) {
-    for (int i = 0; i < request.getConditionsCount(); i++) {
-      long version = request.getConditions(i).getVersionEquals();
-      if (version < 0) {
-        String field = "conditions[" + i + "].version_equals";
-        return Failures.badField(
-            field,
-            field + " is " + Long.toUnsignedString(version) + ": no version is larger than 2^63-1");
-      }
+  /** Why a request cannot become a command; null when all is well. */
+  static @Nullable ErrorDetail check(WriteRequest request, Limits limits) {
+    if (request.hasCloseSession()) {
+      return checkClose(request);
     }
-    return null;
+    ErrorDetail fault = limits.check(request);
+    for (int i = 0; fault == null && i < request.getConditionsCount(); i++) {
+      fault = check(i, request.getConditions(i));
+    }
+    return fault;
+  }
+
+  /**
+   * False is refused, not negated: it is also what a caller sends who picks the kind and leaves its
+   * value at the default. The wire's numbers are unsigned.
+   */
+  private static @Nullable ErrorDetail check(int index, io.silkkv.v1.Condition condition) {
+    long version = condition.getVersionEquals();
+    return switch (condition.getKindCase()) {
+      case ABSENT ->
+          condition.getAbsent()
+              ? null
+              : badCondition(index, "absent", "false: set either absent or present to true");
+      case PRESENT ->
+          condition.getPresent()
+              ? null
+              : badCondition(index, "present", "false: set either present or absent to true");
+      case VERSION_EQUALS ->
+          version >= 0
+              ? null
+              : badCondition(
+                  index,
+                  "version_equals",
+                  Long.toUnsignedString(version) + ": no version is larger than 2^63-1");
+      case VALUE_EQUALS, KIND_NOT_SET -> null;
+    };
+  }
+
+  private static ErrorDetail badCondition(int index, String kind, String what) {
+    String field = "conditions[" + index + "]." + kind;
+    return Failures.badField(field, field + " is " + what);
+  }
+
+  private static @Nullable ErrorDetail checkClose(WriteRequest request) {
+    if (request.hasSession() || request.getConditionsCount() + request.getMutationsCount() > 0) {
+      return Failures.badField(
+          "close_session",
+          "close_session comes with a session, conditions or mutations: send it alone");
+    }
+    CloseSession close = request.getCloseSession();
+    if (close.getClientId().size() != 16) {
+      return Failures.badField(
+          "close_session.client_id",
+          "close_session.client_id must have 16 bytes but has " + close.getClientId().size());
+    }
+    // Not the node's own limit: a shard may begin at a longer key than that.
+    return close.getKey().isEmpty()
+        ? null
+        : Limits.DEFAULT.checkKey("close_session.key", close.getKey());
   }
 
   /** Whether a write adds data; deletes take a little room too, and give it back. */
   static boolean needsRoom(WriteRequest request) {
-    return request.getMutationsList().stream().anyMatch(Mutation::hasPut);
+    return request.getMutationsList().stream().anyMatch(Commands::needsRoom);
   }
 
-  /** The request must have passed the limits and {@link #check}. */
+  private static boolean needsRoom(Mutation mutation) {
+    return switch (mutation.getKindCase()) {
+      case PUT -> true;
+      case DELETE, DELETE_RANGE, KIND_NOT_SET -> false;
+    };
+  }
+
+  /** The request must have passed {@link #check(WriteRequest, Limits)}. */
   static Command of(WriteRequest request) {
+    if (request.hasCloseSession()) {
+      CloseSession close = request.getCloseSession();
+      return Command.closing(new SessionClose(uuid(close.getClientId()), close.getSettled()));
+    }
     WriteBatch mutations = new WriteBatch();
     for (Mutation mutation : request.getMutationsList()) {
-      if (mutation.hasPut()) {
-        mutations.put(
-            Bytes.slice(mutation.getPut().getKey()), Bytes.slice(mutation.getPut().getValue()));
-      } else if (mutation.hasDeleteRange()) {
-        Mutation.DeleteRange range = mutation.getDeleteRange();
-        mutations.deleteRange(Bytes.slice(range.getStart()), end(range));
-      } else {
-        mutations.delete(Bytes.slice(mutation.getDelete().getKey()));
-      }
+      mutations.add(mutation(mutation));
     }
     return new Command(
         request.hasSession() ? stamp(request.getSession()) : null, conditions(request), mutations);
+  }
+
+  private static WriteBatch.Mutation mutation(Mutation mutation) {
+    Slice key = Bytes.slice(Routing.key(mutation));
+    return switch (mutation.getKindCase()) {
+      case PUT -> new WriteBatch.Put(key, Bytes.slice(mutation.getPut().getValue()));
+      case DELETE -> new WriteBatch.Delete(key);
+      case DELETE_RANGE -> new WriteBatch.DeleteRange(key, end(mutation.getDeleteRange()));
+      case KIND_NOT_SET -> throw new IllegalArgumentException("a mutation is empty");
+    };
   }
 
   /** The wire has no end where the last shard ends. */
@@ -64,11 +127,13 @@ final class Commands {
   }
 
   private static SessionStamp stamp(Session session) {
-    ByteBuffer id = session.getClientId().asReadOnlyByteBuffer();
     return new SessionStamp(
-        new UUID(id.getLong(), id.getLong()),
-        session.getSequence(),
-        session.getAcknowledgedBelow());
+        uuid(session.getClientId()), session.getSequence(), session.getAcknowledgedBelow());
+  }
+
+  private static UUID uuid(ByteString clientId) {
+    ByteBuffer id = clientId.asReadOnlyByteBuffer();
+    return new UUID(id.getLong(), id.getLong());
   }
 
   private static List<Condition> conditions(WriteRequest request) {

@@ -1,11 +1,13 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
@@ -53,12 +55,13 @@ final class WritePath {
 
   void write(PendingCall call) {
     WriteRequest request = call.call().getWrite();
-    ErrorDetail fault = limits.check(request);
-    if (fault == null) {
-      fault = Commands.check(request);
-    }
+    ErrorDetail fault = Commands.check(request, limits);
     if (fault != null) {
       call.fail(fault);
+      return;
+    }
+    if (request.hasCloseSession()) {
+      closeSession(call, request.getCloseSession().getKey());
       return;
     }
     ShardMap map = locator.map();
@@ -72,6 +75,24 @@ final class WritePath {
     } else if (route instanceof Routing.WriteRoute.InShard inShard) {
       write(call, inShard.shard());
     }
+  }
+
+  private void closeSession(PendingCall call, ByteString key) {
+    if (!locator.map().allows(Feature.CLOSE_SESSION)) {
+      // Some replica may be unable to read the entry. The session expires by itself.
+      reply(call, WriteResponse.newBuilder());
+      return;
+    }
+    Shard shard = locator.shardOf(call, key);
+    if (shard != null) {
+      write(call, shard);
+    }
+  }
+
+  /** Whether a close missed the session's copy in a new shard that the map does not show yet. */
+  private static boolean missedSplit(PendingCall call, Shard shard, Replica replica) {
+    Slice end = call.call().getWrite().hasCloseSession() ? replica.end() : null;
+    return end != null && shard.contains(ByteString.copyFrom(end.toByteArray()));
   }
 
   private void write(PendingCall call, Shard shard) {
@@ -108,10 +129,12 @@ final class WritePath {
             .whenComplete(
                 (result, failure) -> {
                   call.letGo();
-                  if (failure == null) {
-                    answer(call, result, shard.shardId());
-                  } else {
+                  if (failure != null) {
                     refused(call, shard, Failures.unwrap(failure));
+                  } else if (missedSplit(call, shard, replica)) {
+                    locator.moved(call, shard.shardId());
+                  } else {
+                    answer(call, result, shard.shardId());
                   }
                 });
   }

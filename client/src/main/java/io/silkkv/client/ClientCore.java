@@ -1,7 +1,6 @@
 package io.silkkv.client;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -106,21 +105,15 @@ final class ClientCore {
     }
   }
 
-  /** Fails what is in flight, closes the connections and ends the thread. Idempotent. */
+  /** Fails what is in flight, closes sessions and connections and ends the thread. Idempotent. */
   void close() {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    CountDownLatch done = new CountDownLatch(1);
-    loop.execute(
-        () -> {
-          dispatcher.close();
-          done.countDown();
-        });
+    loop.execute(dispatcher::close);
     try {
       // A callback that blocks the thread delays this; the thread ends when it returns.
-      var unused = loop.inLoop() || done.await(2, TimeUnit.SECONDS);
-      loop.shutdown();
+      loop.awaitEnd();
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
     }

@@ -128,18 +128,22 @@ final class ClientLoop implements Executor {
   }
 
   /**
-   * Ends the channels, and the thread once they have ended; waits up to two seconds for that unless
-   * called by it. A channel that is still connecting, or looking its node's address up, comes back
-   * to this thread from others, and would meet a thread that is gone.
+   * Ends the channels, and the thread once they have ended. A channel that is still connecting, or
+   * looking its node's address up, comes back to this thread from others, and would meet a thread
+   * that is gone.
    */
-  void shutdown() throws InterruptedException {
+  void shutdown() {
     execute(
         () -> {
           channels.forEach(ManagedChannel::shutdownNow);
           endWithChannels(TERMINATION_POLLS);
         });
+  }
+
+  /** Waits up to three seconds for the end of the thread, unless called by it. */
+  void awaitEnd() throws InterruptedException {
     if (!inLoop()) {
-      group.terminationFuture().await(2, TimeUnit.SECONDS);
+      group.terminationFuture().await(3, TimeUnit.SECONDS);
     }
   }
 

@@ -6,6 +6,7 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
+import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Dispatcher implements NodeStream.Replies {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** How long the client tries to close a session. */
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ClientLoop loop;
   private final SystemSources sources;
@@ -49,7 +54,7 @@ final class Dispatcher implements NodeStream.Replies {
     this.options = options;
     this.limit = limit;
     this.retryPolicy = new RetryPolicy(sources.random());
-    this.sessions = new WriteSessions(sources.sessionIds());
+    this.sessions = new WriteSessions(sources.sessionIds(), this::closeSession);
     this.streams = new NodeStreams(this::open);
     this.routes =
         new RouteCache(
@@ -63,22 +68,49 @@ final class Dispatcher implements NodeStream.Replies {
       fail(operation, new KvException.Closed(false));
       return;
     }
-    if (!ticking) {
-      ticking = true;
-      loop.schedule(this::tick, TICK_NANOS);
-    }
+    keepTicking();
     routes.refreshIfOld();
     dispatch(operation);
   }
 
-  /** Fails all calls and closes the connections. */
+  /** Fails all calls, closes the sessions and then the connections, and ends the thread. */
   void close() {
     closed = true;
     for (Operation<?> operation : List.copyOf(active)) {
-      fail(operation, new KvException.Closed(mayStillApply(operation)));
+      if (!(operation instanceof CloseSessionOperation)) {
+        fail(operation, new KvException.Closed(mayStillApply(operation)));
+      }
     }
+    sessions.close();
+    CompletableFuture<?>[] closes =
+        active.stream()
+            .filter(operation -> operation.parent() == null)
+            .map(Operation::future)
+            .toArray(CompletableFuture<?>[]::new);
+    var unused =
+        CompletableFuture.allOf(closes).whenCompleteAsync((done, failure) -> disconnect(), loop);
+  }
+
+  private void disconnect() {
     routes.close();
     streams.shutdown();
+    loop.shutdown();
+  }
+
+  /** Takes none of the application's room: a full client must be able to close sessions too. */
+  private void closeSession(CloseSession request, Shard range) {
+    Operation<?> close = new CloseSessionOperation(request, range, now() + CLOSE_NANOS);
+    active.add(close);
+    keepTicking();
+    // Not from here: a caller may be in the middle of a list of failures.
+    loop.execute(() -> dispatch(close));
+  }
+
+  private void keepTicking() {
+    if (!ticking) {
+      ticking = true;
+      loop.schedule(this::tick, TICK_NANOS);
+    }
   }
 
   @Override
@@ -121,6 +153,9 @@ final class Dispatcher implements NodeStream.Replies {
     boolean unclear =
         failure.getApplied() != Applied.NEVER && advice != RetryPolicy.Advice.NEW_SESSION;
     operation.failed(failure, unclear);
+    if (!unclear && operation instanceof WriteOperation<?> write && write.ticket() != null) {
+      write.ticket().settle();
+    }
     switch (advice) {
       case FAIL -> refuse(operation, failure);
       case NEW_ROUTE -> reroute(operation, attempt, map, failure);
@@ -161,7 +196,7 @@ final class Dispatcher implements NodeStream.Replies {
   private void send(Operation<?> operation, ShardMap map) {
     Shard shard = operation.target(map);
     if (operation instanceof WriteOperation<?> write && write.ticket() == null) {
-      write.setTicket(sessions.open(shard.shardId()));
+      write.setTicket(sessions.open(shard));
     }
     RequestHeader.Builder header =
         RequestHeader.newBuilder().setTimeoutMillis(timeoutMillis(operation));
@@ -257,7 +292,7 @@ final class Dispatcher implements NodeStream.Replies {
       }
     }
     due.forEach(this::overdue);
-    ticking = !active.isEmpty() && !closed;
+    ticking = !active.isEmpty();
     if (ticking) {
       loop.schedule(this::tick, TICK_NANOS);
     }
@@ -341,7 +376,9 @@ final class Dispatcher implements NodeStream.Replies {
     }
     Operation<?> parent = operation.parent();
     if (parent == null) {
-      limit.release(operation.weight());
+      if (!(operation instanceof CloseSessionOperation)) {
+        limit.release(operation.weight());
+      }
       complete(operation.callbacks(), completion);
       return;
     }

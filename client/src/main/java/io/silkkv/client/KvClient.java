@@ -134,7 +134,8 @@ public final class KvClient implements AutoCloseable {
 
   /**
    * Fails the calls in flight and closes the connections, also for all other views of this client.
-   * Idempotent.
+   * Frees the client's sessions in the shards that it wrote to; when the cluster does not answer
+   * within a second, they are left to expire. Returns within three seconds. Idempotent.
    */
   @Override
   public void close() {

@@ -22,7 +22,8 @@ abstract sealed class Operation<T>
         BatchGetOperation,
         WriteOperation,
         ScanPageOperation,
-        ReleaseViewOperation {
+        ReleaseViewOperation,
+        CloseSessionOperation {
   private final CompletableFuture<T> future = new CompletableFuture<>();
   private final long deadlineNanos;
   private final int weight;

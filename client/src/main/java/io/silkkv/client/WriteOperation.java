@@ -66,7 +66,7 @@ final class WriteOperation<T> extends Operation<T> {
   void fill(StreamCall.Builder call, RequestHeader header) {
     WriteRequest.Builder attempt = request.toBuilder().setHeader(header);
     if (ticket != null) {
-      attempt.setSession(ticket.toProto());
+      attempt.setSession(ticket.attempt());
     }
     call.setWrite(attempt);
   }

@@ -1,10 +1,13 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Shard;
+import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.Session;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 
 /**
@@ -13,6 +16,8 @@ import java.util.function.Supplier;
  * <p>There is a session per shard: a shard without a leader then holds back the acknowledgement of
  * its own writes only, and nodes forget outcomes early. A write keeps its number when the shard is
  * split, because both halves inherit the sessions.
+ *
+ * <p>A session ends when it takes no new writes and its last one is finished.
  *
  * <p>Confined to the client's I/O thread.
  */
@@ -24,24 +29,37 @@ final class WriteSessions {
   static final int WINDOW = 1024;
 
   private final Supplier<ByteString> ids;
+  private final BiConsumer<CloseSession, Shard> ended;
   private final Map<Long, Numbering> current = new HashMap<>();
 
-  WriteSessions(Supplier<ByteString> ids) {
+  /**
+   * @param ended told once of each session that ends, with the shard as it was at its beginning
+   */
+  WriteSessions(Supplier<ByteString> ids, BiConsumer<CloseSession, Shard> ended) {
     this.ids = ids;
+    this.ended = ended;
   }
 
   /** One session: numbers from 1 on, and which of them are finished. */
   private static final class Numbering {
     private final ByteString clientId;
+    private final Shard shard;
     // Bit 0 stands for lowestUnfinished.
     private BitSet finished = new BitSet(WINDOW);
     private long lowestUnfinished = 1;
     private long next = 1;
     // Whether the shard's log holds an outcome of this session.
     private boolean known;
+    // Attempts that acknowledged nothing and may still arrive. Only these can open a session.
+    private long openersInDoubt;
 
-    Numbering(ByteString clientId) {
+    Numbering(ByteString clientId, Shard shard) {
       this.clientId = clientId;
+      this.shard = shard;
+    }
+
+    long acknowledgedBelow() {
+      return known ? lowestUnfinished : 1;
     }
 
     boolean isFull() {
@@ -61,33 +79,45 @@ final class WriteSessions {
   /** The number of one write, the same for all its attempts. */
   static final class Ticket {
     private final Numbering numbering;
-    private final long shardId;
     private final long sequence;
+    // Whether its latest attempt counts in openersInDoubt.
+    private boolean opener;
 
-    private Ticket(Numbering numbering, long shardId, long sequence) {
+    private Ticket(Numbering numbering, long sequence) {
       this.numbering = numbering;
-      this.shardId = shardId;
       this.sequence = sequence;
     }
 
-    /** What travels with an attempt that is sent now. */
-    Session toProto() {
+    /** Begins an attempt; returns what travels with it. */
+    Session attempt() {
+      opener = numbering.acknowledgedBelow() == 1;
+      if (opener) {
+        numbering.openersInDoubt++;
+      }
       return Session.newBuilder()
           .setClientId(numbering.clientId)
           .setSequence(sequence)
-          .setAcknowledgedBelow(numbering.known ? numbering.lowestUnfinished : 1)
+          .setAcknowledgedBelow(numbering.acknowledgedBelow())
           .build();
+    }
+
+    /** The latest attempt was applied or refused: it cannot reach a shard any more. */
+    void settle() {
+      if (opener) {
+        opener = false;
+        numbering.openersInDoubt--;
+      }
     }
   }
 
   /** Numbers a new write. A session whose window is full is left to its writes in flight. */
-  Ticket open(long shardId) {
-    Numbering numbering = current.get(shardId);
+  Ticket open(Shard shard) {
+    Numbering numbering = current.get(shard.shardId());
     if (numbering == null || numbering.isFull()) {
-      numbering = new Numbering(ids.get());
-      current.put(shardId, numbering);
+      numbering = new Numbering(ids.get(), shard);
+      current.put(shard.shardId(), numbering);
     }
-    return new Ticket(numbering, shardId, numbering.next++);
+    return new Ticket(numbering, numbering.next++);
   }
 
   /**
@@ -97,15 +127,37 @@ final class WriteSessions {
    */
   void known(Ticket ticket) {
     ticket.numbering.known = true;
+    ticket.settle();
   }
 
   /** The caller knows the outcome of a write, or has given it up. */
   void finish(Ticket ticket) {
-    ticket.numbering.finish(ticket.sequence);
+    Numbering numbering = ticket.numbering;
+    numbering.finish(ticket.sequence);
+    if (!numbering.equals(current.get(numbering.shard.shardId()))) {
+      endIfFinished(numbering);
+    }
   }
 
   /** The cluster does not know the ticket's session any more: new writes must start another. */
   void expire(Ticket ticket) {
-    current.remove(ticket.shardId, ticket.numbering);
+    current.remove(ticket.numbering.shard.shardId(), ticket.numbering);
+  }
+
+  /** No session takes new writes any more. */
+  void close() {
+    current.values().forEach(this::endIfFinished);
+    current.clear();
+  }
+
+  private void endIfFinished(Numbering numbering) {
+    if (numbering.lowestUnfinished == numbering.next) {
+      ended.accept(
+          CloseSession.newBuilder()
+              .setClientId(numbering.clientId)
+              .setSettled(numbering.openersInDoubt == 0)
+              .build(),
+          numbering.shard);
+    }
   }
 }

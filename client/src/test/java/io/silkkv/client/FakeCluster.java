@@ -10,6 +10,7 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetResponse;
+import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.Entry;
 import io.silkkv.v1.ErrorDetail;
@@ -31,8 +32,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /**
  * Nodes on loopback ports over one sorted map: routing, leaders, sessions and conditions behave as
@@ -50,12 +53,14 @@ final class FakeCluster implements AutoCloseable {
   private final Map<String, WriteResponse> outcomes = new HashMap<>();
   private final List<Session> sessions = new ArrayList<>();
   private final Map<Long, String> leaders = new HashMap<>();
+  private final List<CloseSession> closes = new ArrayList<>();
   private ShardMap map;
   private long version;
   private int applied;
   private int pageEntries = 10;
   private boolean forwarding;
   private volatile Script script = (node, call) -> null;
+  private volatile Script closeScript = (node, call) -> null;
 
   /** Answers a call in the cluster's place; null leaves it to the cluster. */
   interface Script {
@@ -81,6 +86,13 @@ final class FakeCluster implements AutoCloseable {
     return KvClient.builder().endpoints(nodes.stream().map(FakeNode::address).toList());
   }
 
+  /** A client whose deadlines follow the given clock. */
+  KvClient client(LongSupplier nanoTime) {
+    SystemSources sources =
+        new SystemSources(nanoTime, new Random(1), SystemSources.create().sessionIds());
+    return new KvClient(ClientCore.start(client().options(), sources));
+  }
+
   FakeNode node(String id) {
     return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
   }
@@ -104,6 +116,16 @@ final class FakeCluster implements AutoCloseable {
 
   void script(Script given) {
     script = given;
+  }
+
+  /** For calls that close a session; the other script does not see them. */
+  void closeScript(Script given) {
+    closeScript = given;
+  }
+
+  /** The closes that a shard took. */
+  synchronized List<CloseSession> closes() {
+    return List.copyOf(closes);
   }
 
   synchronized void forwarding(boolean on) {
@@ -171,11 +193,12 @@ final class FakeCluster implements AutoCloseable {
   /** Null lets the client wait. */
   StreamReply answer(FakeNode node, StreamCall call) {
     synchronized (this) {
-      if (call.hasWrite()) {
+      if (call.getWrite().hasSession()) {
         sessions.add(call.getWrite().getSession());
       }
     }
-    StreamReply.Builder reply = script.answer(node, call);
+    StreamReply.Builder reply =
+        (call.getWrite().hasCloseSession() ? closeScript : script).answer(node, call);
     if (reply == NO_REPLY) {
       return null;
     }
@@ -212,7 +235,10 @@ final class FakeCluster implements AutoCloseable {
         }
         yield StreamReply.newBuilder().setBatchGet(values);
       }
-      case WRITE -> write(node, call.getWrite());
+      case WRITE ->
+          call.getWrite().hasCloseSession()
+              ? closeSession(node, call.getWrite())
+              : write(node, call.getWrite());
       case SCAN -> scan(node, call.getScan());
       case READ_INDEX, RELEASE_VIEW, CALL_NOT_SET ->
           error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty call"));
@@ -239,6 +265,16 @@ final class FakeCluster implements AutoCloseable {
   private GetResponse entry(ByteString value) {
     version++;
     return GetResponse.newBuilder().setFound(true).setValue(value).setVersion(version).build();
+  }
+
+  private StreamReply.Builder closeSession(FakeNode node, WriteRequest write) {
+    ByteString key = write.getCloseSession().getKey();
+    ErrorDetail refusal = refusal(node, write.getHeader(), key, KeyOrder.next(key));
+    if (refusal != null) {
+      return error(refusal);
+    }
+    closes.add(write.getCloseSession());
+    return StreamReply.newBuilder().setWrite(WriteResponse.newBuilder().setApplied(true));
   }
 
   private StreamReply.Builder write(FakeNode node, WriteRequest write) {

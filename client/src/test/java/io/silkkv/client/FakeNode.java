@@ -55,6 +55,7 @@ final class FakeNode {
     return messages.get();
   }
 
+  /** Calls of the application: closes of sessions do not count. */
   long calls() {
     return calls.get();
   }
@@ -141,7 +142,10 @@ final class FakeNode {
         @Override
         public void onNext(StreamRequest request) {
           messages.incrementAndGet();
-          calls.addAndGet(request.getCallsCount());
+          calls.addAndGet(
+              request.getCallsList().stream()
+                  .filter(call -> !call.getWrite().hasCloseSession())
+                  .count());
           awaitGate();
           StreamResponse.Builder response = StreamResponse.newBuilder();
           for (StreamCall call : request.getCallsList()) {

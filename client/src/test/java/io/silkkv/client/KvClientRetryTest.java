@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,10 +23,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 class KvClientRetryTest {
   private final FakeCluster cluster = new FakeCluster(3, "m");
   private final KvClient client = cluster.client().attemptTimeout(Duration.ofMillis(300)).build();
+  private final AtomicLong nanos = new AtomicLong();
+
+  /** While its clock stands still, only a backoff beyond the deadline ends a call. */
+  private final KvClient stepped = cluster.client(nanos::get);
 
   @AfterEach
   void stop() {
     client.close();
+    stepped.close();
     cluster.close();
   }
 
@@ -160,21 +166,23 @@ class KvClientRetryTest {
   @Test
   void theDeadlineEndsAReadWithItsLastFailure() {
     failFirst(1_000_000, Reason.NO_LEADER, Applied.NEVER);
-    long start = System.nanoTime();
 
-    assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300)).get("a"))
+    assertThatThrownBy(() -> stepped.withDeadline(Duration.ofMillis(300)).get("a"))
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isFalse())
         .hasCauseInstanceOf(KvException.Unavailable.class)
         .hasMessageContaining("NO_LEADER")
         .hasMessageContaining("attempts");
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
   }
 
   @Test
   void aWriteWithoutAnswerMayHaveBeenApplied() {
-    cluster.script((node, call) -> FakeCluster.NO_REPLY);
-    assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(200)).put("a", "1"))
+    cluster.script(
+        (node, call) -> {
+          nanos.set(Duration.ofMillis(200).toNanos());
+          return FakeCluster.NO_REPLY;
+        });
+    assertThatThrownBy(() -> stepped.withDeadline(Duration.ofMillis(200)).put("a", "1"))
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isTrue())
         .hasMessageContaining("it may have been applied");
@@ -183,7 +191,7 @@ class KvClientRetryTest {
   @Test
   void aWriteThatWasAlwaysRefusedWasNotApplied() {
     failFirst(1_000_000, Reason.OVERLOADED, Applied.NEVER);
-    assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(200)).put("a", "1"))
+    assertThatThrownBy(() -> stepped.withDeadline(Duration.ofMillis(200)).put("a", "1"))
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isFalse())
         .hasCauseInstanceOf(KvException.Overloaded.class);
@@ -198,7 +206,7 @@ class KvClientRetryTest {
                 calls.incrementAndGet() == 1
                     ? KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "unclear")
                     : KvErrors.detail(Reason.NO_LEADER, Applied.NEVER, "clear")));
-    assertThatThrownBy(() -> client.withDeadline(Duration.ofMillis(300)).put("a", "1"))
+    assertThatThrownBy(() -> stepped.withDeadline(Duration.ofMillis(300)).put("a", "1"))
         .isInstanceOfSatisfying(
             KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isTrue());
   }
@@ -206,11 +214,10 @@ class KvClientRetryTest {
   @Test
   void aRetryAfterBeyondTheDeadlineFailsAtOnce() {
     cluster.script(
-        (node, call) -> FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 60_000, "full")));
-    long start = System.nanoTime();
-    assertThatThrownBy(() -> client.withDeadline(Duration.ofSeconds(30)).get("a"))
+        (node, call) ->
+            FakeCluster.error(KvErrors.retryLater(Reason.OVERLOADED, 7_200_000, "full")));
+    assertThatThrownBy(() -> stepped.withDeadline(Duration.ofHours(1)).get("a"))
         .isInstanceOf(KvException.DeadlineExceeded.class);
-    assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(20));
   }
 
   @Test

@@ -15,6 +15,8 @@ import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.admission.ClientMeters;
+import io.silkkv.node.admission.Connections;
 import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
@@ -268,12 +270,15 @@ public final class KvNode implements AutoCloseable {
     NodeConfig.Member listen = config.listen();
     List<BindableService> all = new ArrayList<>(services.services());
     all.add(server.transferService());
+    Connections connections = new Connections(Options.clients(config));
+    new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(
         "address",
         listen.address(),
         () ->
             closers.add(
-                "gRPC", GrpcEndpoint.start(listen.address().toSocketAddress(), threads, all)));
+                "gRPC",
+                GrpcEndpoint.start(listen.address().toSocketAddress(), threads, all, connections)));
     services.start();
     closers.add(
         "HTTP pages",

@@ -2,6 +2,7 @@ package io.silkkv.node;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.io.DirectIo;
+import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.request.RequestOptions;
@@ -66,6 +67,13 @@ final class Options {
         self.http().toString(),
         peerId,
         false);
+  }
+
+  static ClientLimits clients(NodeConfig config) {
+    return new ClientLimits(
+        config.get(Setting.CLIENTS_MAX_CONNECTIONS),
+        config.get(Setting.CLIENTS_CALL_BYTES),
+        config.get(Setting.CLIENTS_RECEIVE_BYTES));
   }
 
   static RequestPathOptions rpc(NodeConfig config) {

@@ -16,6 +16,8 @@ import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Parameters;
  * Makes the archive of classes from which nodes start sooner: a node of three does a little of
  * everything and writes what it loaded when it stops. Leadership comes to it and leaves it again
  * while clients write, because at that moment everybody waits for what a node does for the first
- * time. Part of making a distribution; the launcher names the file, and uses it.
+ * time. A second archive, for short commands, holds what a {@code kv get} loads. Part of making a
+ * distribution; the launcher names the files, and uses them.
  */
 @Command(name = "archive", description = "Part of making a distribution.", hidden = true)
 final class ArchiveCommand implements Callable<Integer> {
@@ -61,6 +64,9 @@ final class ArchiveCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "FILE")
   private Path file = Path.of("");
 
+  @Parameters(index = "2", paramLabel = "CLIENT-FILE")
+  private Path clientFile = Path.of("");
+
   ArchiveCommand(Console console) {
     this.console = console;
   }
@@ -74,22 +80,58 @@ final class ArchiveCommand implements Callable<Integer> {
     Path root = Files.createTempDirectory("silkkv-archive-");
     try {
       Path draft = root.resolve("classes.archive");
-      run(root.resolve("cluster"), draft);
-      // Nodes that start meanwhile find the old file or the new one, also when two of these run.
-      Path whole = file.resolveSibling(root.getFileName() + ".new");
-      try {
-        Files.copy(draft, whole);
-        Files.move(whole, file, StandardCopyOption.ATOMIC_MOVE);
-      } finally {
-        Files.deleteIfExists(whole);
-      }
+      Path clientClasses = root.resolve("client.classes");
+      run(root.resolve("cluster"), draft, clientClasses);
+      publish(draft, file, root);
+      Path clientDraft = root.resolve("client.archive");
+      kv(
+          "-Xshare:dump -XX:SharedClassListFile="
+              + clientClasses
+              + " -XX:SharedArchiveFile="
+              + clientDraft);
+      removeClientArchives(home);
+      publish(clientDraft, clientFile, root);
     } finally {
       LocalCluster.deleteTree(root);
     }
     return ExitCode.OK;
   }
 
-  private void run(Path dir, Path draft) throws IOException, InterruptedException {
+  /** JVMs that start meanwhile find the old file or the new one, also when two of these run. */
+  private static void publish(Path draft, Path target, Path root) throws IOException {
+    Path whole = target.resolveSibling(root.getFileName() + ".new");
+    try {
+      Files.copy(draft, whole);
+      Files.move(whole, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(whole);
+    }
+  }
+
+  /** Those of earlier builds have other names. */
+  private static void removeClientArchives(Path home) throws IOException {
+    String names = "client-" + Runtime.version().feature() + "-*.archive";
+    try (DirectoryStream<Path> archives = Files.newDirectoryStream(home, names)) {
+      for (Path archive : archives) {
+        Files.deleteIfExists(archive);
+      }
+    }
+  }
+
+  private static void kv(String javaOptions, String... arguments)
+      throws IOException, InterruptedException {
+    ProcessBuilder command = Launcher.ofThisProcess().command(List.of("kv"));
+    command.command().addAll(List.of(arguments));
+    command.environment().put("SILKKV_JAVA_OPTS", javaOptions);
+    Process process = command.redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.waitFor() != 0) {
+      throw new OpsException(ExitCode.FAULT, "kv wrote no archive of its classes:\n" + output);
+    }
+  }
+
+  private void run(Path dir, Path draft, Path clientClasses)
+      throws IOException, InterruptedException {
     try (LocalCluster cluster =
         LocalCluster.open(
             dir,
@@ -106,6 +148,13 @@ final class ArchiveCommand implements Callable<Integer> {
               String.valueOf(LIMIT.toMillis())));
       cluster.start(List.of(), LIMIT);
       use(cluster);
+      kv(
+          "-XX:DumpLoadedClassList=" + clientClasses,
+          "get",
+          "0/1",
+          "--deadline=" + LIMIT.toSeconds(),
+          "--endpoint",
+          cluster.spec().endpoints().get(0));
       node.requestStop();
       if (!node.awaitExit(LIMIT) || !Files.exists(draft)) {
         throw new OpsException(

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs the launcher in a fake installation, with fake JDKs that print their arguments. */
 class LauncherTest {
@@ -26,6 +31,7 @@ class LauncherTest {
   void install() throws IOException {
     Path bin = Files.createDirectories(dir.resolve("dist/bin"));
     Files.createDirectories(dir.resolve("dist/lib"));
+    Files.createDirectories(dir.resolve("dist/lab"));
     script = bin.resolve("silkkv");
     Files.copy(LAUNCHER, script);
     assertThat(script.toFile().setExecutable(true)).isTrue();
@@ -40,6 +46,26 @@ class LauncherTest {
     return home;
   }
 
+  private Path write(String name, String text) throws IOException {
+    Path file = dir.resolve(name);
+    Files.createDirectories(file.getParent());
+    return Files.writeString(file, text + "\n");
+  }
+
+  /** A program that the launcher finds first. */
+  private void tool(String name, String body) throws IOException {
+    assertThat(write("tools/" + name, "#!/bin/sh\n" + body).toFile().setExecutable(true)).isTrue();
+  }
+
+  private Result runWith(Path launcher, String command, String... variables) throws Exception {
+    Map<String, String> environment = new HashMap<>();
+    environment.put("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
+    for (int i = 0; i < variables.length; i += 2) {
+      environment.put(variables[i], variables[i + 1]);
+    }
+    return run(launcher, environment, command);
+  }
+
   private Result run(Path launcher, Map<String, String> environment, String... arguments)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("bash", launcher.toString()));
@@ -48,9 +74,10 @@ class LauncherTest {
     Path err = dir.resolve("err");
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectOutput(out.toFile()).redirectError(err.toFile());
-    builder.environment().keySet().removeIf(name -> name.startsWith("SILKKV_"));
+    builder.environment().keySet().removeIf(name -> name.contains("SILKKV_"));
     builder.environment().remove("JAVA_HOME");
     builder.environment().put("HOME", dir.toString());
+    builder.environment().put("PATH", dir.resolve("tools") + ":" + System.getenv("PATH"));
     builder.environment().putAll(environment);
     Process process = builder.start();
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
@@ -94,12 +121,9 @@ class LauncherTest {
     assertThat(result.out().lines())
         .startsWith("jdk=jdk99")
         .contains(
-            Runtime.getRuntime().availableProcessors() < 4 ? "-XX:+UseG1GC" : "-XX:+UseZGC",
             "-XX:+UseCompactObjectHeaders",
-            "-XX:+AlwaysPreTouch",
             "--sun-misc-unsafe-memory-access=allow",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Xmx256m")
+            "--enable-native-access=ALL-UNNAMED")
         .endsWith("io.silkkv.node.NodeMain", "--config", "my file.yaml");
   }
 
@@ -109,17 +133,17 @@ class LauncherTest {
     Map<String, String> java25 = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
     Path archive17 = dir.resolve("dist/classes-17.archive");
     Path archive25 = dir.resolve("dist/classes-25.archive");
-    assertThat(run(script, java17, "node").out()).doesNotContain("classes-17", "-Xlog");
+    assertThat(run(script, java17, "node").out()).doesNotContain("classes-17", "-Xlog:cds");
 
     Files.createFile(archive17);
     assertThat(run(script, java17, "node").out().lines())
-        .contains("-XX:SharedArchiveFile=" + archive17, "-Xlog:cds*=off");
+        .contains("-XX:SharedArchiveFile=" + archive17, "-Xlog:cds*=off:stderr");
     assertThat(run(script, java17, "status").out()).doesNotContain("classes-17");
     assertThat(run(script, java25, "node").out()).doesNotContain("classes-");
 
     Files.createFile(archive25);
     assertThat(run(script, java25, "node").out().lines())
-        .contains("-XX:AOTCache=" + archive25, "-Xlog:cds*=off,aot*=off");
+        .contains("-XX:AOTCache=" + archive25, "-Xlog:cds*=off,aot*=off:stderr");
   }
 
   @Test
@@ -128,7 +152,7 @@ class LauncherTest {
     Path archive = Files.createFile(dir.resolve("dist/classes-17.archive"));
     List<String> lines =
         run(script, Map.of("SILKKV_JAVA_HOME", jdk), "archive").out().lines().toList();
-    assertThat(lines).endsWith("archive", "ArchiveClassesAtExit", archive.toString());
+    assertThat(lines).containsSequence("archive", "ArchiveClassesAtExit", archive.toString());
     String making = "-XX:ArchiveClassesAtExit=/tmp/new";
     assertThat(
             run(script, Map.of("SILKKV_JAVA_HOME", jdk, "SILKKV_JAVA_OPTS", making), "node").out())
@@ -149,7 +173,7 @@ class LauncherTest {
   @Test
   void aNodeFitsIntoTheMemoryThatItHas() throws Exception {
     String jdk = fakeJdk("jdk17", "17").toString();
-    assertThat(nodeMemory(jdk, "4096")).containsExactly(1760, 640);
+    assertThat(nodeMemory(jdk, "4096")).containsExactly(1728, 1194);
     assertThat(nodeMemory(jdk, "1088")).containsExactly(256, 640);
     assertThat(nodeMemory(jdk, "892")).containsExactly(200, 500);
     assertThat(nodeMemory(jdk, "512")).containsExactly(128, 192);
@@ -222,27 +246,185 @@ class LauncherTest {
   }
 
   @Test
-  void aFailedBuildIsReported() throws Exception {
-    Path tools = Files.createDirectories(dir.resolve("tools"));
-    Path maven = tools.resolve("mvn");
-    Files.writeString(maven, "#!/bin/sh\necho broken\nexit 1\n");
-    assertThat(maven.toFile().setExecutable(true)).isTrue();
-    Path tree = Files.createDirectories(dir.resolve("tree/ops/bin"));
-    Files.copy(LAUNCHER, tree.resolve("silkkv"));
-    Files.writeString(dir.resolve("tree/pom.xml"), "<project/>");
-    Result result =
-        run(
-            tree.resolve("silkkv"),
-            Map.of(
-                "SILKKV_JAVA_HOME",
-                fakeJdk("jdk17", "17").toString(),
-                "PATH",
-                tools + ":" + System.getenv("PATH")),
-            "status");
-    assertThat(result.exitCode()).isEqualTo(70);
-    assertThat(result.err())
-        .contains("building SilkKV, once")
-        .contains("broken")
-        .contains("the build failed");
+  void aReleaseSaysWhereTheLabIs() throws Exception {
+    Files.delete(dir.resolve("dist/lab"));
+    Result result = runWith(script, "chaos");
+    assertThat(result.exitCode()).isEqualTo(2);
+    assertThat(result.err()).contains("'chaos' is not part of a release").hasLineCount(1);
+  }
+
+  @Test
+  void shortCommandsUseTheArchiveOfTheseVeryJars() throws Exception {
+    Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString());
+    write("dist/lib/a.jar", "old");
+    List<String> making = run(script, jdk, "archive").out().lines().toList();
+    Path archive = write(making.get(making.size() - 1), "classes");
+    assertThat(run(script, jdk, "kv").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
+    write("dist/lib/a.jar", "upgraded");
+    assertThat(run(script, jdk, "status").out()).doesNotContain("SharedArchiveFile");
+  }
+
+  /** 32 CPUs and 128 GiB, whose /proc and /sys lie below machine/. */
+  @Nested
+  class OnAServer {
+    @BeforeEach
+    void fakeMachine() throws IOException {
+      tool("cat", "for file; do sed '' \"$HOME/machine$file\"; done");
+      tool("nproc", "echo 32");
+      write("machine/proc/meminfo", "MemTotal:   134217728 kB\nMemFree: 1 kB");
+    }
+
+    private List<String> node(String... variables) throws Exception {
+      Result result = runWith(script, "node", variables);
+      assertThat(result.err()).isEmpty();
+      return result.out().lines().toList();
+    }
+
+    @Test
+    void aNodeMayUseItButTouchesLittle() throws Exception {
+      assertThat(node())
+          .contains("-Xmx65216m", "-Xms256m", "-XX:+UseZGC", "-XX:ActiveProcessorCount=32")
+          .doesNotContain("-XX:+AlwaysPreTouch");
+    }
+
+    @Test
+    void theNodesOfALocalClusterStaySmall() throws Exception {
+      assertThat(node("_SILKKV_CHILD", "1"))
+          .contains("-Xmx256m", "-XX:+UseG1GC", "-XX:+AlwaysPreTouch");
+    }
+
+    @Test
+    void fewCpusOrTheUserChooseAnotherCollector() throws Exception {
+      assertThat(node("SILKKV_JAVA_OPTS", "-XX:+UseG1GC")).doesNotContain("-XX:+UseZGC");
+      tool("nproc", "echo 2");
+      assertThat(node()).contains("-XX:+UseG1GC");
+    }
+
+    @Test
+    void theLowestLimitOnThePathOfCgroupV2Counts() throws Exception {
+      write("machine/proc/self/cgroup", "0::/pods/one");
+      write("machine/proc/self/mountinfo", "1 0 0:1 / /cg rw shared:4 - cgroup2 cgroup2 rw");
+      write("machine/cg/pods/one/memory.max", "max");
+      write("machine/cg/pods/one/cpu.max", "max 100000");
+      write("machine/cg/pods/memory.max", "2147483648");
+      write("machine/cg/pods/cpu.max", "450000 100000");
+      write("machine/cg/memory.max", "8589934592");
+      assertThat(node()).contains("-Xmx704m", "-XX:+UseG1GC", "-XX:ActiveProcessorCount=5");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/, /box/job", "/, /box", "/box, /job", "/box/job, ''"})
+    void cgroupV1CountsWhereverItIsMounted(String top, String limited) throws Exception {
+      write("machine/proc/self/cgroup", "3:cpuset:/\n2:cpu,cpuacct:/box/job\n1:memory:/box/job");
+      write(
+          "machine/proc/self/mountinfo",
+          """
+          1 0 0:1 TOP /memory rw - cgroup cgroup rw,memory
+          2 0 0:2 TOP /cpu rw - cgroup cgroup rw,cpu,cpuacct
+          """
+              .replace("TOP", top));
+      write("machine/memory/memory.limit_in_bytes", "9223372036854771712");
+      write("machine/cpu/cpu.cfs_quota_us", "-1");
+      write("machine/cpu/cpu.cfs_period_us", "100000");
+      write("machine/memory" + limited + "/memory.limit_in_bytes", "2147483648");
+      write("machine/cpu" + limited + "/cpu.cfs_quota_us", "50000");
+      write("machine/cpu" + limited + "/cpu.cfs_period_us", "100000");
+      assertThat(node()).contains("-Xmx704m", "-XX:ActiveProcessorCount=1");
+    }
+
+    @Test
+    void macOsHasNoProc() throws Exception {
+      Files.delete(dir.resolve("machine/proc/meminfo"));
+      tool("sysctl", "echo 17179869184");
+      tool("nproc", "exit 127");
+      tool("getconf", "echo 8");
+      assertThat(node()).contains("-Xmx7872m", "-XX:ActiveProcessorCount=8");
+    }
+  }
+
+  /** Built by plain Maven. The fake Maven copies the one source into the jar. */
+  @Nested
+  class InACheckout {
+    private Path launcher;
+    private Path source;
+    private Path jar;
+
+    @BeforeEach
+    void checkOut() throws IOException {
+      launcher = Files.createDirectories(dir.resolve("my tree/ops/bin")).resolve("silkkv");
+      Files.copy(script, launcher);
+      write("my tree/pom.xml", "<project/>");
+      source = write("my tree/node/src/main/A.java", "one");
+      jar = write("my tree/ops/target/dist/lib/silkkv-ops-1.jar", "one");
+      tool(
+          "mvn",
+          "lib=ops/target/dist/lib; mkdir $lib; cp node/src/main/A.java $lib/silkkv-ops-1.jar");
+    }
+
+    /** Into the future, which no build catches up with. */
+    private void save(String text) throws IOException {
+      Files.writeString(source, text + "\n");
+      long built = Files.getLastModifiedTime(jar).toMillis();
+      Files.setLastModifiedTime(source, FileTime.fromMillis(built + TimeUnit.DAYS.toMillis(1)));
+    }
+
+    private String notes(String... variables) throws Exception {
+      Result result = runWith(launcher, "status", variables);
+      assertThat(result.exitCode()).as(result.err()).isZero();
+      return result.err();
+    }
+
+    @Test
+    void aChangeIsBuiltOnce() throws Exception {
+      save("two");
+      assertThat(notes("_SILKKV_CHILD", "1")).isEmpty();
+      assertThat(notes("SILKKV_REBUILD", "no")).isEmpty();
+      assertThat(notes()).contains("sources have changed");
+      assertThat(jar).hasContent("two");
+      assertThat(notes()).isEmpty();
+    }
+
+    @Test
+    void aTouchOrATestIsNoChangeButANewSourceIs() throws Exception {
+      assertThat(notes()).isEmpty();
+      save("one");
+      write("my tree/node/src/test/ATest.java", "");
+      assertThat(notes()).isEmpty();
+      write("my tree/ops/lab/src/main/B.java", "");
+      assertThat(notes()).contains("sources have changed");
+    }
+
+    @Test
+    void jarsStayWhileANodeRuns() throws Exception {
+      save("two");
+      Process node =
+          new ProcessBuilder(
+                  "sh",
+                  "-c",
+                  "echo; read x",
+                  "-Dsilkkv.lib=" + jar.getParent().toRealPath(),
+                  "node")
+              .start();
+      try {
+        assertThat(node.getInputStream().read()).isEqualTo('\n');
+        assertThat(notes()).contains("the old build is used", "stop them first");
+        assertThat(jar).hasContent("one");
+      } finally {
+        node.destroy();
+      }
+    }
+
+    @Test
+    void aFailedBuildIsReportedAndKeepsTheOldOne() throws Exception {
+      tool("mvn", "echo broken; exit 1");
+      save("two");
+      assertThat(runWith(launcher, "status").exitCode()).isEqualTo(70);
+      assertThat(jar).hasContent("one");
+
+      Files.delete(jar);
+      Result result = runWith(launcher, "status");
+      assertThat(result.exitCode()).isEqualTo(70);
+      assertThat(result.err()).contains("building SilkKV, once", "broken", "the build failed");
+    }
   }
 }

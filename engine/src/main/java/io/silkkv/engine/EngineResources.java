@@ -258,9 +258,8 @@ public final class EngineResources implements AutoCloseable {
     return cache.blocksInUse();
   }
 
-  /** Announces an engine to the I/O scheduler. */
   EngineIo newEngineIo(Supplier<EngineLoad> load) {
-    return io.add(load);
+    return io.forEngine(load);
   }
 
   SlabPool slabs() {

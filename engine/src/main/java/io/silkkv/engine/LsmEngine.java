@@ -15,14 +15,13 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
-import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.checkpoint.CheckpointWriter;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.flush.FlushQueue;
-import io.silkkv.engine.flush.PendingFlush;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.read.PublishedState;
+import io.silkkv.engine.reclaim.Reclaimer;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.EngineLoad;
@@ -34,7 +33,6 @@ import io.silkkv.engine.version.ObsoleteFiles;
 import io.silkkv.engine.version.ReadSources;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Version;
-import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.engine.version.VersionRecovery;
 import io.silkkv.engine.version.VersionSet;
 import java.io.IOException;
@@ -44,7 +42,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
@@ -80,19 +77,14 @@ public final class LsmEngine implements StorageEngine {
   private final Scrubber scrubber;
   private final Upkeep upkeep;
   private final Runnable heartbeat;
-  private final MemoryBudget.Account memory;
+  private final EngineWriter writer;
   private final WriteStalls stalls;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The first failure; the engine takes no writes after it. */
   private final AtomicReference<@Nullable EngineException> failure = new AtomicReference<>();
 
-  /** Replaced by the single writer only; kept by the published state. */
-  private volatile MemTable active;
-
-  /** Memtable bytes taken since the start. Written by the single writer only. */
-  private final AtomicLong writtenBytes = new AtomicLong();
-
+  /** Builds the parts. No other thread may learn of them before {@link #start}. */
   private LsmEngine(
       Path directory,
       Supplier<EngineOptions> options,
@@ -131,10 +123,13 @@ public final class LsmEngine implements StorageEngine {
             obsoleteFiles,
             () -> options.get().manifestRollBytes());
     checkVersions();
-    this.active = newMemTable();
+    MemTable first = newMemTable();
     this.state =
         new PublishedState(
-            name, active, versions.durable().version(), flushed(), keyVersions, sources);
+            name, first, versions.durable().version(), flushed(), keyVersions, sources);
+    this.writer =
+        new EngineWriter(
+            first, this::newMemTable, state, flushQueue, resources.budget(), notices::flushWanted);
     this.io = resources.newEngineIo(this::load);
     this.compactions =
         new CompactionScheduler(
@@ -156,10 +151,6 @@ public final class LsmEngine implements StorageEngine {
             io,
             new FlushLane.Engine(this::isStopped, this::fail, this::flushed));
     this.scrubber = newScrubber();
-    this.memory =
-        resources
-            .budget()
-            .open(() -> active.heldBytes(), flushQueue::waitingBytes, notices::flushWanted);
     this.upkeep = newUpkeep();
     this.heartbeat = upkeep::look;
   }
@@ -191,9 +182,16 @@ public final class LsmEngine implements StorageEngine {
       EngineResources resources,
       EngineListener listener) {
     LsmEngine engine = new LsmEngine(directory, options, resources, listener);
-    engine.compactions.request();
-    resources.heartbeat().add(engine.heartbeat);
+    engine.start();
     return engine;
+  }
+
+  /** Shows the finished engine to the threads that the node's engines share. */
+  private void start() {
+    writer.memory().open();
+    io.open();
+    compactions.request();
+    resources.heartbeat().add(heartbeat);
   }
 
   /** Sequences start at 1: only a value that has lost its own has 0. */
@@ -219,20 +217,33 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private Upkeep newUpkeep() {
+    var deletes =
+        new Reclaimer.Engine(
+            writer::active,
+            compactions::idleSeconds,
+            () -> writer.memory().askIfOlder(0),
+            compactions::reclaim);
     return new Upkeep(
         name,
         resources,
-        () -> options.get().flushAgeSeconds(),
         scrubber,
+        new Reclaimer(versions, resources.nanoTime(), deletes),
         obsoleteFiles,
         io,
         new Upkeep.Engine(
-            this::isStopped, this::fail, this::note, compactions::request, memory::askIfOlder));
+            this::isStopped, this::fail, this::note, compactions::request, this::flushOld));
+  }
+
+  private void flushOld() {
+    long age = options.get().flushAgeSeconds();
+    if (age > 0) {
+      writer.memory().askIfOlder(TimeUnit.SECONDS.toNanos(age));
+    }
   }
 
   private void note() {
     stalls.note(stallCause());
-    compactions.noteWrites(writtenBytes.get());
+    compactions.noteWrites(writer.writtenBytes());
   }
 
   private MemTable newMemTable() {
@@ -243,25 +254,12 @@ public final class LsmEngine implements StorageEngine {
   public void write(WriteBatch batch, LogPosition position) {
     checkWritable();
     checkFollows(batch, position);
-    long before = active.sizeBytes();
     try {
-      long sequence = position.sequence() - batch.count();
-      for (WriteBatch.Mutation mutation : batch.mutations()) {
-        long at = ++sequence;
-        mutation.accept(
-            put -> active.add(ValueKind.PUT, put.key(), at, put.value()),
-            delete -> active.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
-            range -> active.addRange(range.start(), range.end(), at));
-      }
+      writer.write(batch, position);
     } catch (RuntimeException | Error e) {
       // Half of the batch may be in the memtable: it must never become visible or durable.
       fail(e);
       throw e;
-    }
-    writtenBytes.setRelease(writtenBytes.getPlain() + active.sizeBytes() - before);
-    state.publish(position);
-    if (!batch.isEmpty()) {
-      memory.wrote();
     }
   }
 
@@ -277,37 +275,19 @@ public final class LsmEngine implements StorageEngine {
 
   @Override
   public boolean wantsRotation() {
-    MemTable current = active;
     return !isStopped()
         && flushQueue.waitingMemtables() < options.get().maxWaitingMemtables()
-        && !current.isEmpty()
-        && (current.isFull() || memory.rotationWanted());
+        && writer.wantsRotation();
   }
 
   @Override
   public CompletableFuture<LogPosition> rotate(byte[] attachment) {
     checkWritable();
-    VersionEdit.Flushed mark =
-        new VersionEdit.Flushed(state.applied(), Slice.wrap(attachment.clone()));
-    CompletableFuture<LogPosition> done;
-    if (active.isEmpty()) {
-      PendingFlush newest = flushQueue.newest();
-      if (newest != null && newest.flushed().equals(mark)) {
-        return newest.done();
-      }
-      if (newest == null && versions.durable().flushed().equals(mark)) {
-        return CompletableFuture.completedFuture(mark.position());
-      }
-      done = flushQueue.add(null, mark);
-    } else {
-      MemTable full = active;
-      MemTable fresh = newMemTable();
-      state.rotate(fresh);
-      active = fresh;
-      memory.rotated();
-      done = flushQueue.add(full, mark);
+    CompletableFuture<LogPosition> done =
+        writer.rotate(attachment, () -> versions.durable().flushed());
+    if (!done.isDone()) {
+      flushes.request();
     }
-    flushes.request();
     return done;
   }
 
@@ -390,7 +370,7 @@ public final class LsmEngine implements StorageEngine {
     }
     return new EngineStats(
         List.copyOf(figures),
-        active.heldBytes() + flushQueue.waitingBytes(),
+        writer.active().heldBytes() + flushQueue.waitingBytes(),
         flushQueue.waitingMemtables(),
         flushes.count(),
         flushes.bytes(),
@@ -419,9 +399,9 @@ public final class LsmEngine implements StorageEngine {
   /** For the I/O scheduler; takes no lock. */
   private EngineLoad load() {
     return new EngineLoad(
-        writtenBytes.get(),
+        writer.writtenBytes(),
         flushQueue.waitingBytes(),
-        Math.max(0, options.get().memtableBytes() - active.sizeBytes()),
+        Math.max(0, options.get().memtableBytes() - writer.active().sizeBytes()),
         l0Fill(),
         compactions.debtBytes(versions.durable().version().levels()));
   }
@@ -479,7 +459,7 @@ public final class LsmEngine implements StorageEngine {
       return;
     }
     resources.heartbeat().remove(heartbeat);
-    memory.close();
+    writer.memory().close();
     notices.close();
     flushQueue.fail(new EngineClosedException(name));
     io.wakeStopped();

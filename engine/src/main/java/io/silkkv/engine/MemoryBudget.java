@@ -37,21 +37,14 @@ final class MemoryBudget {
   }
 
   /**
-   * Adds an engine.
+   * An account for an engine. It counts from {@link Account#open} on.
    *
    * @param activeBytes memory held by the memtable that it writes to, in whole slabs
    * @param waitingBytes memory held by the memtables that it is about to flush
    * @param wanted told when it should rotate; must not wait
    */
-  Account open(LongSupplier activeBytes, LongSupplier waitingBytes, Runnable wanted) {
-    Account account = new Account(activeBytes, waitingBytes, wanted);
-    lock.lock();
-    try {
-      accounts.add(account);
-    } finally {
-      lock.unlock();
-    }
-    return account;
+  Account account(LongSupplier activeBytes, LongSupplier waitingBytes, Runnable wanted) {
+    return new Account(activeBytes, waitingBytes, wanted);
   }
 
   /** Whether all memory is in use. */
@@ -116,6 +109,16 @@ final class MemoryBudget {
       this.activeBytes = activeBytes;
       this.waitingBytes = waitingBytes;
       this.wanted = wanted;
+    }
+
+    /** From now on other threads look at the engine. */
+    void open() {
+      lock.lock();
+      try {
+        accounts.add(this);
+      } finally {
+        lock.unlock();
+      }
     }
 
     /** The engine has written to its memtable. */

@@ -2,25 +2,23 @@ package io.silkkv.engine;
 
 import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.reclaim.Reclaimer;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.IoJob;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.scrub.Scrubber;
 import io.silkkv.engine.version.ObsoleteFiles;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * What an engine does because time has passed and not because it was written to: it looks for
- * compactions that have become due, asks for a flush of old writes, verifies tables and removes
- * files at their pace. The {@link Heartbeat} calls {@link #look}, from one thread at a time; the
- * jobs run on their lanes.
+ * compactions that have become due, asks for a flush of old writes, reclaims what deletes have
+ * left, verifies tables and removes files at their pace. The {@link Heartbeat} calls {@link #look},
+ * from one thread at a time; the jobs run on their lanes.
  */
 final class Upkeep {
   private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
@@ -30,12 +28,13 @@ final class Upkeep {
 
   private final String name;
   private final EngineResources resources;
-  private final LongSupplier flushAgeSeconds;
   private final Scrubber scrubber;
+  private final Reclaimer reclaimer;
   private final ObsoleteFiles obsoleteFiles;
   private final EngineIo io;
   private final Engine engine;
   private final BackgroundJobs.Slot scrubs;
+  private final BackgroundJobs.Slot surveys;
 
   /** When compactions were last asked for because of the time. */
   private volatile long lookedSeconds;
@@ -47,31 +46,32 @@ final class Upkeep {
    * @param failed takes whatever a job failed with
    * @param note takes note of what was written, and of why new writes are refused now
    * @param compact looks for compactions soon
-   * @param flushOlder asks for a flush of writes that are older than so many nanoseconds
+   * @param flushOld asks for a flush if writes have been in memory for too long
    */
   record Engine(
       BooleanSupplier stopped,
       Consumer<Throwable> failed,
       Runnable note,
       Runnable compact,
-      LongConsumer flushOlder) {}
+      Runnable flushOld) {}
 
   Upkeep(
       String name,
       EngineResources resources,
-      LongSupplier flushAgeSeconds,
       Scrubber scrubber,
+      Reclaimer reclaimer,
       ObsoleteFiles obsoleteFiles,
       EngineIo io,
       Engine engine) {
     this.name = name;
     this.resources = resources;
-    this.flushAgeSeconds = flushAgeSeconds;
+    this.reclaimer = reclaimer;
     this.scrubber = scrubber;
     this.obsoleteFiles = obsoleteFiles;
     this.io = io;
     this.engine = engine;
     this.scrubs = resources.jobs().slot(Lane.SCRUB, this::scrubNext);
+    this.surveys = resources.jobs().slot(Lane.SCRUB, this::survey);
   }
 
   /** Asks for the work that is due. Does not wait. */
@@ -89,10 +89,10 @@ final class Upkeep {
     if (scrubber.due(resources.nanoTime().getAsLong())) {
       scrubs.request();
     }
-    long age = flushAgeSeconds.getAsLong();
-    if (age > 0) {
-      engine.flushOlder().accept(TimeUnit.SECONDS.toNanos(age));
+    if (reclaimer.due()) {
+      surveys.request();
     }
+    engine.flushOld().run();
     obsoleteFiles.resume();
   }
 
@@ -111,11 +111,21 @@ final class Upkeep {
 
   /** Removes files that nobody needs any more. Runs on the cleanup lane. */
   void deleteObsolete() {
+    run(IoClass.DELETE, obsoleteFiles::deletePending);
+  }
+
+  private void survey() {
+    if (!engine.stopped().getAsBoolean()) {
+      run(IoClass.SCRUB, reclaimer::run);
+    }
+  }
+
+  private void run(IoClass why, Runnable work) {
     try {
       io.run(
-          job(IoClass.DELETE),
+          job(why),
           () -> {
-            obsoleteFiles.deletePending();
+            work.run();
             return 0;
           });
     } catch (RuntimeException | Error e) {
@@ -127,8 +137,9 @@ final class Upkeep {
     return new IoJob.Description(why, 0, 0, () -> 0, engine.stopped());
   }
 
-  /** No table is verified after this. Files may still be removed. */
+  /** No table is read after this. Files may still be removed. */
   void close() {
     scrubs.close();
+    surveys.close();
   }
 }

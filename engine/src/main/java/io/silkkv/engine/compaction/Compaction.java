@@ -31,7 +31,7 @@ public record Compaction(
     SIZE,
     /** Too many tables on level 0, and the base level cannot take them yet. */
     L0_COUNT,
-    /** A table consists of deletions for the most part. */
+    /** The tombstones of a table are many, or hide much. */
     TOMBSTONES,
     /** A table holds old data. */
     AGE,

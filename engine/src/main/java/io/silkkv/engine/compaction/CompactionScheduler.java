@@ -21,6 +21,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -77,8 +78,14 @@ public final class CompactionScheduler {
   @GuardedBy("lock")
   private boolean deeperMayGoOn;
 
-  /** When the engine was last flushed or written to a lot, in seconds since 1970. */
+  /** When the engine was last flushed, in seconds since 1970. */
+  private volatile long flushedSeconds;
+
+  /** When it was last written to a lot. */
   private volatile long busySeconds;
+
+  /** Replaced as a whole by {@link #reclaim}. */
+  private volatile Set<Long> reclaimable = Set.of();
 
   /** What had been written at the last heartbeat. Used by its thread only. */
   private long notedBytes;
@@ -150,7 +157,7 @@ public final class CompactionScheduler {
 
   /** A memtable has become a table. The caller holds no lock. */
   public void flushed() {
-    busySeconds = clock.instant().getEpochSecond();
+    flushedSeconds = clock.instant().getEpochSecond();
     request();
   }
 
@@ -164,6 +171,19 @@ public final class CompactionScheduler {
       busySeconds = clock.instant().getEpochSecond();
     }
     notedBytes = total;
+  }
+
+  /** For how long the engine has had few writes. */
+  public long idleSeconds() {
+    return clock.instant().getEpochSecond() - busySeconds;
+  }
+
+  /** Compacts the tables of these numbers for their tombstones. The caller holds no lock. */
+  public void reclaim(Set<Long> tables) {
+    reclaimable = Set.copyOf(tables);
+    if (!tables.isEmpty()) {
+      request();
+    }
   }
 
   /** What jobs have written to each level since the start. */
@@ -425,7 +445,8 @@ public final class CompactionScheduler {
         live,
         now,
         List.of(passedOver),
-        now - busySeconds >= QUIET_SECONDS);
+        now - Math.max(busySeconds, flushedSeconds) >= QUIET_SECONDS,
+        reclaimable);
   }
 
   @GuardedBy("lock")

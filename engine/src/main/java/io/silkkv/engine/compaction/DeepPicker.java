@@ -162,7 +162,7 @@ public final class DeepPicker {
   private boolean isDense(Situation now, Start start) {
     TableMetadata table = start.table;
     return start.level < Levels.LAST
-        ? table.isDense(options.tombstonePercent())
+        ? now.deletesMuch(table, options.tombstonePercent())
         : table.hasDeletions() && now.live().noneBelow(table.largestSequence());
   }
 

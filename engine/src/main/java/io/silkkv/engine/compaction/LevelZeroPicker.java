@@ -66,7 +66,7 @@ public final class LevelZeroPicker {
         if (busy.contains(seed.number()) || !(due || isWorthItAlone(now, seed))) {
           continue;
         }
-        Reason reason = space ? Reason.SPACE : due ? Reason.SIZE : reasonOf(seed);
+        Reason reason = space ? Reason.SPACE : due ? Reason.SIZE : reasonOf(now, seed);
         Compaction toBase = toBase(now, reason, window, seed);
         if (!now.conflicts(toBase, busy)) {
           return new Choice(Optional.of(toBase), List.of());
@@ -82,11 +82,12 @@ public final class LevelZeroPicker {
   }
 
   private boolean isWorthItAlone(Situation now, TableMetadata table) {
-    return table.isDense(options.tombstonePercent()) || now.isOld(table, options.fileTtlSeconds());
+    return now.deletesMuch(table, options.tombstonePercent())
+        || now.isOld(table, options.fileTtlSeconds());
   }
 
-  private Reason reasonOf(TableMetadata table) {
-    return table.isDense(options.tombstonePercent()) ? Reason.TOMBSTONES : Reason.AGE;
+  private Reason reasonOf(Situation now, TableMetadata table) {
+    return now.deletesMuch(table, options.tombstonePercent()) ? Reason.TOMBSTONES : Reason.AGE;
   }
 
   /**

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param nowSeconds seconds since 1970
  * @param passedOver how often each reason of {@link DeepPicker} was due and another was preferred
  * @param quiet whether nothing has been flushed and little written for a while
+ * @param reclaimable numbers of tables whose tombstones are worth a compaction
  */
 public record Situation(
     Levels levels,
@@ -25,17 +26,20 @@ public record Situation(
     LiveSequences live,
     long nowSeconds,
     List<Integer> passedOver,
-    boolean quiet) {
+    boolean quiet,
+    Set<Long> reclaimable) {
 
   public Situation {
     running = List.copyOf(running);
     damaged = Set.copyOf(damaged);
     passedOver = List.copyOf(passedOver);
+    reclaimable = Set.copyOf(reclaimable);
   }
 
   /** A tree at rest. */
   public static Situation of(Levels levels) {
-    return new Situation(levels, List.of(), Set.of(), LiveSequences.NONE, 0, List.of(), false);
+    return new Situation(
+        levels, List.of(), Set.of(), LiveSequences.NONE, 0, List.of(), false, Set.of());
   }
 
   /** Numbers of the tables that no job may take. */
@@ -63,6 +67,12 @@ public record Situation(
                 candidate.outputsMayMeet(job)
                     || job.tables().stream().anyMatch(table -> wanted.contains(table.number())))
         .toList();
+  }
+
+  /** Whether a table should move down for its tombstones. */
+  boolean deletesMuch(TableMetadata table, int tombstonePercent) {
+    return table.isDense(tombstonePercent)
+        || (reclaimable.contains(table.number()) && live.noneBelow(table.largestSequence()));
   }
 
   /** Whether the oldest data of a table is older than an age. */

@@ -49,6 +49,9 @@ public final class MemTable {
   /** What the range deletions take on the heap, roughly. Written by the single writer. */
   private volatile long rangeBytes;
 
+  /** Written by the single writer, after the tombstone. */
+  private final AtomicLong lastTombstone = new AtomicLong();
+
   /**
    * @param pool where the memory comes from
    * @param limitBytes size in bytes from which on {@link #isFull} is true; a soft limit
@@ -76,6 +79,9 @@ public final class MemTable {
     checkHeld();
     list.insert(kind, key, sequence, value);
     entryCount.setRelease(entryCount.getPlain() + 1);
+    if (kind.isTombstone()) {
+      lastTombstone.setRelease(sequence);
+    }
   }
 
   /** Deletes the keys of {@code [start, end)} that are older than a sequence. */
@@ -91,6 +97,12 @@ public final class MemTable {
             + start.length()
             + end.length()
             + (long) FRAGMENT_BYTES * before.fragmentsIn(start, end);
+    lastTombstone.setRelease(sequence);
+  }
+
+  /** Sequence of the last point or range tombstone; 0 when there is none. */
+  public long lastTombstone() {
+    return lastTombstone.get();
   }
 
   /** The range deletions so far. */
@@ -145,6 +157,11 @@ public final class MemTable {
   /** Bytes of the slabs, with their free rest: what other memtables can use after a flush. */
   public long heldBytes() {
     return arena.heldBytes();
+  }
+
+  /** Size from which on it is full. */
+  public long limitBytes() {
+    return limitBytes;
   }
 
   /** Whether the limit is reached and the memtable should be flushed. */

@@ -36,6 +36,11 @@ public final class EngineIo implements AutoCloseable {
     this.load = load;
   }
 
+  /** From now on the controller's thread asks for the load. */
+  public void open() {
+    scheduler.add(this);
+  }
+
   /**
    * Runs a job of the calling thread: what the thread reads and writes meanwhile counts as part of
    * it.

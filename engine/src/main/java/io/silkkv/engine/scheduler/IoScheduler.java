@@ -124,16 +124,12 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   /**
-   * Adds an engine.
+   * The scheduler as an engine sees it. Its load counts from {@link EngineIo#open} on.
    *
    * @param load how full it is now; asked often and by one thread, must not wait
    */
-  public EngineIo add(Supplier<EngineLoad> load) {
-    EngineIo engine = new EngineIo(this, load);
-    if (control != null) {
-      control.add(engine);
-    }
-    return engine;
+  public EngineIo forEngine(Supplier<EngineLoad> load) {
+    return new EngineIo(this, load);
   }
 
   /**
@@ -156,6 +152,12 @@ public final class IoScheduler implements AutoCloseable {
   public void watchMemory(LongSupplier room) {
     if (control != null) {
       control.watchMemory(room);
+    }
+  }
+
+  void add(EngineIo engine) {
+    if (control != null) {
+      control.add(engine);
     }
   }
 

@@ -107,6 +107,31 @@ public final class SSTableReader implements AutoCloseable {
     return ends;
   }
 
+  /**
+   * The part of the data that lies in {@code [start, end)}, from 0 to 1, exact to a block.
+   *
+   * @param why class of the reads: an index partition for each end that is within the table
+   */
+  public double shareOf(Slice start, Slice end, IoClass why) {
+    return (double) (offsetOf(end, why) - offsetOf(start, why)) / footer.dataEnd();
+  }
+
+  private long offsetOf(Slice key, IoClass why) {
+    if (key.compareTo(properties.smallest()) <= 0) {
+      return 0;
+    }
+    if (key.compareTo(properties.largest()) > 0) {
+      return footer.dataEnd();
+    }
+    IndexIterator index = new IndexIterator(this, new CachedBlocks(this, Kind.META, why));
+    try {
+      index.seek(key, Long.MAX_VALUE);
+      return index.valid() ? index.handle().offset() : footer.dataEnd();
+    } finally {
+      index.leave();
+    }
+  }
+
   /** Bytes of heap that the table holds while it is open, outside of the cache. */
   public long memoryBytes() {
     return BASE_BYTES

@@ -87,7 +87,14 @@ class DeepPickerTest {
           picker
               .pick(
                   new Situation(
-                      now.levels(), List.of(), Set.of(), LiveSequences.NONE, 0, passedOver, false),
+                      now.levels(),
+                      List.of(),
+                      Set.of(),
+                      LiveSequences.NONE,
+                      0,
+                      passedOver,
+                      false,
+                      Set.of()),
                   false)
               .orElseThrow();
       choice.passedOver().forEach(reason -> passedOver.set(reason, passedOver.get(reason) + 1));
@@ -176,7 +183,8 @@ class DeepPickerTest {
     long table = tree.table(6, "a", "z", 100, 1, 0);
     Levels levels = tree.levels();
     Situation held =
-        new Situation(levels, List.of(), Set.of(), LiveSequences.of(5), 0, List.of(), false);
+        new Situation(
+            levels, List.of(), Set.of(), LiveSequences.of(5), 0, List.of(), false, Set.of());
     assertThat(picker.pick(held, false)).isEmpty();
     Compaction picked = pick(now());
     assertThat(Tree.numbers(picked.inputs())).containsExactly(table);

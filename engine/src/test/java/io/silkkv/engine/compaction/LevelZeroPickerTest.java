@@ -237,7 +237,8 @@ class LevelZeroPickerTest {
 
   private Situation with(Set<Long> damaged) {
     Situation now = now();
-    return new Situation(now.levels(), List.of(), damaged, now.live(), 0, now.passedOver(), false);
+    return new Situation(
+        now.levels(), List.of(), damaged, now.live(), 0, now.passedOver(), false, Set.of());
   }
 
   @Test

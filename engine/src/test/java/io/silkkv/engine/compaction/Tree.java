@@ -6,6 +6,7 @@ import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.version.VersionEdit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** A described tree: tables by level, with sizes and key ranges. */
 final class Tree {
@@ -101,12 +102,20 @@ final class Tree {
         now.live(),
         now.nowSeconds(),
         now.passedOver(),
-        false);
+        false,
+        Set.of());
   }
 
   static Situation at(Levels levels, long nowSeconds) {
     Situation now = Situation.of(levels);
     return new Situation(
-        levels, now.running(), now.damaged(), now.live(), nowSeconds, now.passedOver(), false);
+        levels,
+        now.running(),
+        now.damaged(),
+        now.live(),
+        nowSeconds,
+        now.passedOver(),
+        false,
+        Set.of());
   }
 }

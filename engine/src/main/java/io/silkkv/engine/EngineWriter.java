@@ -1,0 +1,113 @@
+package io.silkkv.engine;
+
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.base.ValueKind;
+import io.silkkv.engine.flush.FlushQueue;
+import io.silkkv.engine.flush.PendingFlush;
+import io.silkkv.engine.memtable.MemTable;
+import io.silkkv.engine.read.PublishedState;
+import io.silkkv.engine.version.VersionEdit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * The write path: fills the active memtable and hands it to the flush queue. One thread at a time
+ * writes or rotates; any thread may ask. Never touches a file.
+ */
+final class EngineWriter {
+  private final Supplier<MemTable> memtables;
+  private final PublishedState state;
+  private final FlushQueue queue;
+  private final MemoryBudget.Account memory;
+
+  /** Replaced by the single writer only; kept by the published state. */
+  private volatile MemTable active;
+
+  /** Written by the single writer only. */
+  private final AtomicLong writtenBytes = new AtomicLong();
+
+  /**
+   * @param first the memtable that the state begins with
+   * @param memtables makes the others
+   * @param flushWanted asks the owner for a rotation; must not wait
+   */
+  EngineWriter(
+      MemTable first,
+      Supplier<MemTable> memtables,
+      PublishedState state,
+      FlushQueue queue,
+      MemoryBudget budget,
+      Runnable flushWanted) {
+    this.active = first;
+    this.memtables = memtables;
+    this.state = state;
+    this.queue = queue;
+    this.memory = budget.account(() -> active.heldBytes(), queue::waitingBytes, flushWanted);
+  }
+
+  /** Adds a batch and makes it visible. When this fails, half of it may be in the memtable. */
+  void write(WriteBatch batch, LogPosition position) {
+    MemTable memtable = active;
+    long before = memtable.sizeBytes();
+    long sequence = position.sequence() - batch.count();
+    for (WriteBatch.Mutation mutation : batch.mutations()) {
+      long at = ++sequence;
+      mutation.accept(
+          put -> memtable.add(ValueKind.PUT, put.key(), at, put.value()),
+          delete -> memtable.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
+          range -> memtable.addRange(range.start(), range.end(), at));
+    }
+    writtenBytes.setRelease(writtenBytes.getPlain() + memtable.sizeBytes() - before);
+    state.publish(position);
+    if (!batch.isEmpty()) {
+      memory.wrote();
+    }
+  }
+
+  /** Whether the memtable is full, or somebody has asked for its flush. */
+  boolean wantsRotation() {
+    MemTable current = active;
+    return !current.isEmpty() && (current.isFull() || memory.rotationWanted());
+  }
+
+  /**
+   * Queues a flush of all that was written, unless the same one is queued or done.
+   *
+   * @param durable what the manifest says, as of now
+   */
+  CompletableFuture<LogPosition> rotate(byte[] attachment, Supplier<VersionEdit.Flushed> durable) {
+    var mark = new VersionEdit.Flushed(state.applied(), Slice.wrap(attachment.clone()));
+    if (active.isEmpty()) {
+      PendingFlush newest = queue.newest();
+      if (newest != null && newest.flushed().equals(mark)) {
+        return newest.done();
+      }
+      return newest == null && durable.get().equals(mark)
+          ? CompletableFuture.completedFuture(mark.position())
+          : queue.add(null, mark);
+    }
+    MemTable full = active;
+    MemTable fresh = memtables.get();
+    state.rotate(fresh);
+    active = fresh;
+    memory.rotated();
+    return queue.add(full, mark);
+  }
+
+  MemTable active() {
+    return active;
+  }
+
+  /** Its share of the node's memtable memory. */
+  MemoryBudget.Account memory() {
+    return memory;
+  }
+
+  /** Memtable bytes taken since the start. */
+  long writtenBytes() {
+    return writtenBytes.get();
+  }
+}

@@ -1,0 +1,5 @@
+/** Finds the tombstones that are worth a flush or a compaction which no write would bring about. */
+@NullMarked
+package io.silkkv.engine.reclaim;
+
+import org.jspecify.annotations.NullMarked;

@@ -6,7 +6,6 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.admission.Connections;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.KvGrpc;
@@ -37,14 +36,6 @@ public final class GrpcEndpoint implements AutoCloseable {
   private GrpcEndpoint(Server server, ThreadPoolExecutor otherCalls) {
     this.server = server;
     this.otherCalls = otherCalls;
-  }
-
-  /** Listens with the limits for a small node. */
-  public static GrpcEndpoint start(
-      InetSocketAddress address, GrpcThreads threads, List<BindableService> services)
-      throws IOException {
-    return start(
-        address, threads, services, new Connections(ClientLimits.auto(256 << 20, 640 << 20, 4096)));
   }
 
   /**

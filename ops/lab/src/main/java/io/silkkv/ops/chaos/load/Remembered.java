@@ -105,6 +105,10 @@ final class Remembered {
 
   private void look(KvEntry entry, List<Finding> findings) {
     String key = entry.keyText();
+    if (key.startsWith("~")) {
+      // Such keys belong to nemeses.
+      return;
+    }
     long number;
     try {
       number = ChaosValues.number(entry.value());

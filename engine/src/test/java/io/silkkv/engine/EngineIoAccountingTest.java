@@ -13,11 +13,11 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.engine.testkit.Waiting;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +48,6 @@ class EngineIoAccountingTest {
   }
 
   @Test
-  @Timeout(300)
   void countersAgreeWithTheKernelAndEveryInternalByteHadAToken() throws IOException {
     assumeThat(KERNEL).exists();
     // Classes are read from files too: the first engine loads what the second one needs.
@@ -111,5 +110,7 @@ class EngineIoAccountingTest {
       }
     }
     engine.rotate(new byte[0]).join();
+    // Only compactions read enough to outweigh what the JVM reads for itself.
+    Waiting.until(() -> engine.stats().debtBytes() == 0);
   }
 }

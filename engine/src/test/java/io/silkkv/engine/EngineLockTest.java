@@ -21,6 +21,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -43,7 +45,14 @@ class EngineLockTest {
 
   private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(new MemFileSystem());
 
+  /** To find held locks the JVM walks the heap, with the garbage of earlier tests. */
+  @BeforeEach
+  void collectGarbage() {
+    System.gc();
+  }
+
   @Test
+  @Tag("long")
   void clientsNeverWaitForACallOfTheFileSystemThatAJobMakes() throws Exception {
     EngineOptions options = EngineFixture.TINY.toBuilder().manifestRollBytes(1 << 10).build();
     ExecutorService client = Executors.newSingleThreadExecutor();

@@ -15,6 +15,7 @@ import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -251,6 +252,7 @@ class EngineShapeTest {
 
   /** facebook/rocksdb#5663: space of a store whose keys are overwritten for ever. */
   @Test
+  @Tag("long")
   void overwritingTakesLittleMoreSpaceThanTheData() {
     EngineOptions options =
         TINY.toBuilder().levelMultiplier(10).levelBaseBytes(8 << 10).bloomBitsPerKey(0).build();

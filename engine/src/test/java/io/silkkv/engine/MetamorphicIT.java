@@ -1,6 +1,7 @@
 package io.silkkv.engine;
 
 import io.silkkv.engine.testkit.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -8,6 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * {@link MetamorphicTest} for longer: one and a half minutes on an idle machine, two on a busy one.
  * {@code -Dsilkkv.metamorphic.histories=N} decides how many; 10,000 run for hours.
  */
+@Tag("long")
 class MetamorphicIT {
   private static final int USUAL = 650;
 

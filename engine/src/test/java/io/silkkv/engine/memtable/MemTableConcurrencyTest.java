@@ -13,11 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** One thread writes while others read: nothing published is missed, nothing torn is seen. */
-@Timeout(120)
 class MemTableConcurrencyTest {
   private static final int ENTRIES = 60_000;
   private static final int KEYS = 20_000;

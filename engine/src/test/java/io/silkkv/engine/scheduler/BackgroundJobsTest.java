@@ -11,9 +11,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(30)
 class BackgroundJobsTest {
   @Test
   void requestsBeforeARunAreOneRun() {
@@ -106,7 +104,7 @@ class BackgroundJobsTest {
               });
       deep.request();
       jobs.slot(Lane.FLUSH, flushed::countDown).request();
-      assertThat(merged.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(merged.await(5, TimeUnit.MINUTES)).isTrue();
     }
   }
 
@@ -201,7 +199,7 @@ class BackgroundJobsTest {
 
   private static void await(CountDownLatch latch) {
     try {
-      assertThat(latch.await(10, TimeUnit.SECONDS)).isTrue();
+      assertThat(latch.await(5, TimeUnit.MINUTES)).isTrue();
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

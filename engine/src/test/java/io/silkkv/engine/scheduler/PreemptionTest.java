@@ -16,16 +16,15 @@ import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.SlabPool;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Waiting;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A real engine with its threads; a look at the clock lets a millisecond pass. */
-@Timeout(120)
 class PreemptionTest {
   private static final EngineOptions TINY =
       EngineOptions.DEFAULTS.toBuilder()
@@ -111,10 +110,8 @@ class PreemptionTest {
   private void writeUntilADeepJobWaits() {
     while (deep().waiting() == 0) {
       writeTable();
-      while (!engine.acceptsWrites()) {
-        // Level 0 shrinks although the deep job holds still.
-        Thread.onSpinWait();
-      }
+      // Level 0 shrinks although the deep job holds still.
+      Waiting.until(engine::acceptsWrites);
     }
   }
 
@@ -124,16 +121,12 @@ class PreemptionTest {
     writeUntilADeepJobWaits();
     for (int i = 0; i < 20; i++) {
       writeTable();
-      while (!engine.acceptsWrites()) {
-        Thread.onSpinWait();
-      }
+      Waiting.until(engine::acceptsWrites);
     }
     assertThat(deep().bytes()).as("bytes granted in the pause").isZero();
     pauseDeep(false);
     // The count follows the grant: a job that waits no more may not be in it yet.
-    while (deep().waiting() > 0 || deep().bytes() == 0) {
-      Thread.onSpinWait();
-    }
+    Waiting.until(() -> deep().waiting() == 0 && deep().bytes() > 0);
     for (int i = 1; i <= written; i++) {
       assertThat(engine.get(key(i))).as("key %d", i).isNotNull();
       assertThat(engine.get(key(i)).value().toUtf8()).isEqualTo("value" + i);

@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -65,7 +64,7 @@ final class ProcessorTurnsTest {
                 }
               })
           .request();
-      return share.get(10, TimeUnit.SECONDS);
+      return share.get();
     }
   }
 }

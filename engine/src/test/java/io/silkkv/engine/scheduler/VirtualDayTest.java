@@ -3,6 +3,7 @@ package io.silkkv.engine.scheduler;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Seeded;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * A day of bursts, in seconds: 90 % of the peaks last 10 to 20 s, a few up to 400 s; valleys last 5
  * to 20 s. In a peak, clients use more than half of the volume, in one of five nearly all of it.
  */
+@Tag("long")
 class VirtualDayTest {
   private static final long SECOND = 1_000_000_000;
 

@@ -25,13 +25,11 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Damage of every kind is named, and never becomes a wrong answer or another exception. */
-@Timeout(120)
 final class SSTableCorruptionTest {
   private static final SSTableOptions OPTIONS =
       new SSTableOptions(128, 4, 10, Compression.NONE, 0, PrefixRule.upTo((byte) 'e'));

@@ -117,7 +117,6 @@ final class AddressCheck {
   }
 
   private static StartException refusal(String message) {
-    return new StartException(
-        StartException.BAD_INPUT, message, new IllegalStateException(message));
+    return new StartException(StartException.BAD_INPUT, message);
   }
 }

@@ -4,7 +4,9 @@ import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
-import java.util.ArrayList;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -54,7 +56,7 @@ final class DrainCommand implements Callable<Integer> {
         console.out().println("node " + node + " takes part again");
         return ExitCode.OK;
       }
-      int code = options.await(console, admin, this::left);
+      int code = options.await(console, admin, map -> left(map, node, leadersOnly && !forget));
       if (forget) {
         admin.forgetNode(node);
         console.out().println("node " + node + " is no part of the cluster any more");
@@ -63,27 +65,41 @@ final class DrainCommand implements Callable<Integer> {
     }
   }
 
-  private String left(ClusterMap map) {
-    List<Long> leads = new ArrayList<>();
-    List<Long> holds = new ArrayList<>();
-    map.leaders()
-        .forEach(
-            (shard, leader) -> {
-              if (leader.equals(node)) {
-                leads.add(shard);
-              }
-            });
-    map.shards()
-        .all()
-        .forEach(
-            shard -> {
-              if (shard.replicaOn(node) != null) {
-                holds.add(shard.shardId());
-              }
-            });
-    if (leads.isEmpty() && (leadersOnly || holds.isEmpty())) {
+  /**
+   * What is left of a drain, as text; empty when it is done.
+   *
+   * @throws OpsException when it was undone
+   */
+  static String left(ClusterMap map, String node, boolean leadersOnly) {
+    NodeInfo known = map.shards().findNode(node);
+    if (known != null && !known.draining()) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE, "not done: the drain of node " + node + " was undone");
+    }
+    List<Shard> holds =
+        map.shards().all().stream().filter(shard -> shard.replicaOn(node) != null).toList();
+    // A shard without a known leader may be led by this node.
+    List<Long> leads =
+        holds.stream()
+            .map(Shard::shardId)
+            .filter(id -> map.leaders().getOrDefault(id, node).equals(node))
+            .toList();
+    if (leadersOnly ? leads.isEmpty() : holds.isEmpty()) {
       return "";
     }
-    return "node " + node + " leads shards " + leads + " and holds replicas of " + holds;
+    boolean stuck = !leadersOnly && holds.stream().noneMatch(shard -> canMove(map, shard));
+    return "node "
+        + node
+        + " leads shards "
+        + leads
+        + " and holds replicas of "
+        + holds.stream().map(Shard::shardId).toList()
+        + (stuck ? "; no other node can take them: add one, or use --leaders-only" : "");
+  }
+
+  private static boolean canMove(ClusterMap map, Shard shard) {
+    return shard.changing()
+        || map.shards().nodes().stream()
+            .anyMatch(other -> !other.draining() && shard.replicaOn(other.nodeId()) == null);
   }
 }

@@ -34,7 +34,7 @@ final class MemberOptions {
   /**
    * Waits and says what it waits for whenever that changes.
    *
-   * @param left what is left to be done; empty when all is done
+   * @param left what is left to be done; empty when all is done. Throws when it never will be
    */
   int await(Console console, AdminClient admin, Function<ClusterMap, String> left) {
     long deadline = console.nanoClock().getAsLong() + Duration.ofSeconds(waitSeconds).toNanos();
@@ -56,7 +56,11 @@ final class MemberOptions {
       if (console.nanoClock().getAsLong() > deadline) {
         throw new OpsException(
             ExitCode.UNAVAILABLE,
-            "not done after " + waitSeconds + " s, it goes on: " + now + ". See 'silkkv events'");
+            "not done after "
+                + waitSeconds
+                + " s, it goes on: "
+                + now
+                + ". See 'silkkv status'; 'silkkv shard cancel SHARD' withdraws a change of replicas");
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
     }
@@ -64,10 +68,12 @@ final class MemberOptions {
 
   /** A node that does not answer now may do so soon. */
   private static String leftNow(AdminClient admin, Function<ClusterMap, String> left) {
+    ClusterMap map;
     try {
-      return left.apply(admin.map());
+      map = admin.map();
     } catch (OpsException e) {
-      return "no node answers now";
+      return "no node that knows of the change answers now";
     }
+    return left.apply(map);
   }
 }

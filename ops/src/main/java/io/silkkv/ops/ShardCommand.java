@@ -1,7 +1,6 @@
 package io.silkkv.ops;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.Console;
@@ -9,13 +8,10 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.KeyText;
-import io.silkkv.router.KvErrors;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Reason;
-import java.util.Locale;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -45,6 +41,7 @@ final class ShardCommand implements Runnable {
         .addSubcommand(new AddReplica(console))
         .addSubcommand(new RemoveReplica(console))
         .addSubcommand(new ReplaceReplica(console))
+        .addSubcommand(new CancelChange(console))
         .addSubcommand(new SplitShard(console))
         .addSubcommand(new TransferLeader(console));
   }
@@ -56,13 +53,55 @@ final class ShardCommand implements Runnable {
         group, "name a command: " + String.join(", ", group.getSubcommands().keySet()));
   }
 
-  /** What is on its way, as text; empty when the shard is at rest. */
-  static String left(ClusterMap map, long shardId) {
-    Shard shard = map.shards().byId(shardId);
-    if (shard == null || !(shard.changing() || shard.split() != null)) {
-      return "";
+  /**
+   * What is left of a change of replicas, as text; empty when it is made.
+   *
+   * @throws OpsException when it has ended in another way
+   */
+  static String left(Shard shard, @Nullable String to, @Nullable String from) {
+    ReplicaRef added = to == null ? null : shard.replicaOn(to);
+    ReplicaRef removed = from == null ? null : shard.replicaOn(from);
+    if ((to != null && added == null) || isVoter(removed)) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE,
+          "not done: the change was cancelled, or another one came first; " + describe(shard));
     }
-    return "shard " + shardId + ": " + replicas(shard) + split(shard);
+    return removed == null && (to == null || isVoter(added)) ? "" : describe(shard);
+  }
+
+  /** Like {@link #left}, for a withdrawal. */
+  static String leftToCancel(Shard before, Shard now) {
+    if (now.withdrawing()) {
+      return describe(now);
+    }
+    if (!voters(now).equals(voters(before))) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE, "too late, the voters have changed; " + describe(now));
+    }
+    return "";
+  }
+
+  private static List<String> voters(Shard shard) {
+    return shard.replicas().stream()
+        .filter(replica -> replica.role() != ReplicaRef.Role.LEARNER)
+        .map(ReplicaRef::peerId)
+        .toList();
+  }
+
+  private static boolean isVoter(@Nullable ReplicaRef replica) {
+    return replica != null && replica.role() == ReplicaRef.Role.VOTER;
+  }
+
+  private static Shard shard(ClusterMap map, long shardId) {
+    Shard shard = map.shards().byId(shardId);
+    if (shard == null) {
+      throw new OpsException(ExitCode.BAD_INPUT, "there is no shard " + shardId);
+    }
+    return shard;
+  }
+
+  static String describe(Shard shard) {
+    return "shard " + shard.shardId() + ": " + replicas(shard) + split(shard);
   }
 
   private static String split(Shard shard) {
@@ -73,14 +112,7 @@ final class ShardCommand implements Runnable {
   }
 
   private static String replicas(Shard shard) {
-    return shard.replicas().stream()
-        .map(
-            replica ->
-                replica.nodeId()
-                    + (replica.role() == ReplicaRef.Role.VOTER
-                        ? ""
-                        : " (" + replica.role().name().toLowerCase(Locale.ROOT) + ")"))
-        .collect(Collectors.joining(", "));
+    return shard.replicas().stream().map(ReplicaRef::describe).collect(Collectors.joining(", "));
   }
 
   /** Shows them. */
@@ -143,7 +175,7 @@ final class ShardCommand implements Runnable {
     public final Integer call() {
       try (AdminClient admin = options.connect()) {
         admin.changeReplicas(shard, to(), from());
-        return options.await(console, admin, map -> left(map, shard));
+        return options.await(console, admin, map -> left(shard(map, shard), to(), from()));
       }
     }
   }
@@ -199,7 +231,7 @@ final class ShardCommand implements Runnable {
   /** Moves one. */
   @Command(
       name = "replace-replica",
-      description = "Moves a replica of a shard to another node, in one change of the group.",
+      description = "Moves a replica of a shard to another node.",
       mixinStandardHelpOptions = true)
   private static final class ReplaceReplica extends ReplicaChange {
     @Parameters(index = "1", paramLabel = "FROM", description = "The node that gives it up.")
@@ -220,6 +252,32 @@ final class ShardCommand implements Runnable {
     @Override
     String from() {
       return from;
+    }
+  }
+
+  /** Withdraws what is pending. */
+  @Command(
+      name = "cancel",
+      description = "Withdraws the pending changes of a shard's replicas.",
+      mixinStandardHelpOptions = true)
+  private static final class CancelChange implements Callable<Integer> {
+    private final Console console;
+    @Mixin private MemberOptions options = new MemberOptions();
+
+    @Parameters(index = "0", paramLabel = "SHARD", description = "Number of the shard.")
+    private long shard;
+
+    CancelChange(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      try (AdminClient admin = options.connect()) {
+        Shard before = shard(admin.map(), shard);
+        admin.cancelChange(shard);
+        return options.await(console, admin, map -> leftToCancel(before, shard(map, shard)));
+      }
     }
   }
 
@@ -248,8 +306,20 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       try (AdminClient admin = options.connect()) {
-        admin.splitShard(shard, KeyText.parse(key));
-        return options.await(console, admin, map -> left(map, shard));
+        ByteString at = at();
+        admin.splitShard(shard, at);
+        return options.await(
+            console,
+            admin,
+            map -> map.shards().find(at).start().equals(at) ? "" : describe(shard(map, shard)));
+      }
+    }
+
+    private ByteString at() {
+      try {
+        return KeyText.parse(key);
+      } catch (IllegalArgumentException e) {
+        throw new OpsException(ExitCode.BAD_INPUT, "KEY: " + e.getMessage(), e);
       }
     }
   }
@@ -276,25 +346,7 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       try (AdminClient admin = options.connect()) {
-        ClusterMap map = admin.map();
-        String leader = map.leaders().get(shard);
-        if (leader == null) {
-          throw new OpsException(
-              ExitCode.UNAVAILABLE, "shard " + shard + " does not exist or has no leader now");
-        }
-        if (!leader.equals(node)) {
-          try {
-            admin.transferLeadership(map.shards().node(leader).address(), shard, node);
-          } catch (StatusRuntimeException e) {
-            ErrorDetail detail = KvErrors.fromStatus(e);
-            throw new OpsException(
-                detail.getReason() == Reason.INVALID_ARGUMENT
-                    ? ExitCode.BAD_INPUT
-                    : ExitCode.UNAVAILABLE,
-                detail.getMessage(),
-                e);
-          }
-        }
+        admin.moveLeader(shard, node);
         console.out().println("shard " + shard + " is led by " + node);
         return ExitCode.OK;
       }

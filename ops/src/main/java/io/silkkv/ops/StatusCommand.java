@@ -24,9 +24,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -226,11 +228,42 @@ final class StatusCommand implements Callable<Integer> {
         + map.shards().clusterId()
         + "  shard map "
         + map.shards().version()
+        + "  feature level "
+        + map.shards().featureLevel()
         + "\n\n"
         + nodes
         + "\n"
         + table
+        + changes(map)
+        + outdated(map, statuses)
         + damage(shards);
+  }
+
+  private static String changes(ClusterMap map) {
+    return map.shards().all().stream()
+        .filter(shard -> shard.changing() || shard.split() != null)
+        .map(shard -> "\npending in " + ShardCommand.describe(shard) + "\n")
+        .collect(Collectors.joining());
+  }
+
+  /** One line per node whose release supports less than the cluster or another node. */
+  private static String outdated(ClusterMap map, Map<NodeInfo, StatusOrFailure> statuses) {
+    List<NodeStatus> nodes =
+        statuses.values().stream().map(StatusOrFailure::status).filter(Objects::nonNull).toList();
+    int highest =
+        nodes.stream()
+            .mapToInt(NodeStatus::getSupportedFeatureLevel)
+            .reduce(map.shards().featureLevel(), Math::max);
+    return nodes.stream()
+        .filter(node -> node.getSupportedFeatureLevel() < highest)
+        .map(
+            node ->
+                "\nnode "
+                    + node.getNodeId()
+                    + " does not support feature level "
+                    + highest
+                    + "; upgrade it\n")
+        .collect(Collectors.joining());
   }
 
   /** One line per replica with damaged files; nothing when all are sound. */
@@ -326,6 +359,7 @@ final class StatusCommand implements Callable<Integer> {
     JsonObject root = new JsonObject();
     root.addProperty("cluster_id", map.shards().clusterId().toString());
     root.addProperty("shard_map_version", map.shards().version());
+    root.addProperty("feature_level", map.shards().featureLevel());
     JsonArray nodes = new JsonArray();
     statuses.forEach(
         (node, answer) -> {

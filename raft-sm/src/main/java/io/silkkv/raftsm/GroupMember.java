@@ -32,6 +32,8 @@ interface GroupMember {
    * they get a vote; they must have the group already, with no members. Completes when the new
    * configuration is committed; fails when this replica does not lead, when the voters are not the
    * expected ones any more, when another change is under way, or when a new one does not answer.
+   * Cancelling the future gives the change up, unless it is in the log already; {@link #members} is
+   * not settled until it has ended either way.
    */
   CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters);
 

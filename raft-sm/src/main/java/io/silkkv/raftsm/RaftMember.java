@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
@@ -28,16 +29,20 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A member of a Ratis group. Until the group is there, it knows nobody. Thread-safe. */
 final class RaftMember implements GroupMember {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
   // The target may win its election some time after Ratis gave up waiting for it.
   private static final Duration LEASE_PAUSE = TRANSFER_TIMEOUT.plusSeconds(10);
 
-  /** A follower that answered within this long is there: heartbeats come at least this often. */
+  /** A follower that answered within this long (or an election timeout) is there. */
   private static final long ANSWERED_MILLIS = 2_000;
 
+  private static final long ABANDON_LOOK_MILLIS = 500;
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   /** Ten minutes: a group that does not run by then holds no election either. */
@@ -49,6 +54,9 @@ final class RaftMember implements GroupMember {
   private final LongSupplier nanoTime;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callId = new AtomicLong();
+
+  /** Changes of members in flight: while new voters catch up, the configuration shows nothing. */
+  private final AtomicInteger changes = new AtomicInteger();
 
   RaftMember(
       RaftGroupId group, RaftTransport transport, ReplicaListener listener, LongSupplier nanoTime) {
@@ -89,10 +97,16 @@ final class RaftMember implements GroupMember {
     if (division == null || !division.getInfo().isLeader()) {
       return List.of();
     }
+    return answering(division).stream().filter(members().voters()::contains).toList();
+  }
+
+  /** Followers that answered lately, voters or not; those with most of the log first. */
+  private static List<String> answering(RaftServer.Division division) {
+    long limit = Math.max(ANSWERED_MILLIS, division.properties().minRpcTimeoutMs());
     List<ServerRpcProto> answered = new ArrayList<>();
     for (ServerRpcProto follower :
         division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
-      if (follower.getLastRpcElapsedTimeMs() <= ANSWERED_MILLIS) {
+      if (follower.getLastRpcElapsedTimeMs() <= limit) {
         answered.add(follower);
       }
     }
@@ -100,11 +114,8 @@ final class RaftMember implements GroupMember {
         Comparator.comparingLong(
                 (ServerRpcProto follower) -> commitOf(division, follower.getId().getId()))
             .reversed());
-    Set<String> voters = members().voters();
-    return answered.stream()
-        .map(follower -> follower.getId().getId().toStringUtf8())
-        .filter(voters::contains)
-        .toList();
+
+    return answered.stream().map(follower -> follower.getId().getId().toStringUtf8()).toList();
   }
 
   private static long commitOf(RaftServer.Division division, ByteString peer) {
@@ -133,11 +144,13 @@ final class RaftMember implements GroupMember {
     if (division == null) {
       return new GroupMembers(Set.of(), false);
     }
+    // Before the configuration: a change may end in between.
+    boolean idle = changes.get() == 0;
     RaftConfiguration now = division.getRaftConf();
     Set<String> voters = new HashSet<>();
     now.getCurrentPeers().forEach(peer -> voters.add(peer.getId().toString()));
     boolean committed = division.getRaftLog().getLastCommittedIndex() >= now.getLogEntryIndex();
-    return new GroupMembers(voters, committed && now.getPreviousPeers().isEmpty());
+    return new GroupMembers(voters, idle && committed && now.getPreviousPeers().isEmpty());
   }
 
   @Override
@@ -169,6 +182,52 @@ final class RaftMember implements GroupMember {
                 .setServersInCurrentConf(current)
                 .setServersInNewConf(next)
                 .build());
+    changes.incrementAndGet();
+    CompletableFuture<Void> change =
+        submit(division, request).whenComplete((done, failure) -> changes.decrementAndGet());
+    CompletableFuture<Void> cancellable = change.copy();
+    var unused = cancellable.whenComplete((done, failure) -> abandon(division, change));
+    return cancellable;
+  }
+
+  /**
+   * Ratis gives up on a new voter that is silent, but waits for ever for one that answers and never
+   * catches up. Only the end of the term stops that, at the price of an election.
+   */
+  private void abandon(RaftServer.Division division, CompletableFuture<Void> change) {
+    if (change.isDone() || !leads()) {
+      return;
+    }
+    RaftConfiguration now = division.getRaftConf();
+    if (answering(division).stream().anyMatch(id -> now.getPeer(RaftPeerId.valueOf(id)) == null)) {
+      stepDown(division);
+    }
+    CompletableFuture.delayedExecutor(ABANDON_LOOK_MILLIS, TimeUnit.MILLISECONDS)
+        .execute(() -> abandon(division, change));
+  }
+
+  private void stepDown(RaftServer.Division division) {
+    try {
+      var unused = division.getRaftServer().transferLeadershipAsync(transferTo(division, null));
+    } catch (IOException failure) {
+      LOG.info("shard {}: its leader cannot step down yet", shardId(), failure);
+    }
+  }
+
+  /** With no target, the leader only steps down. */
+  private TransferLeadershipRequest transferTo(
+      RaftServer.Division division, @Nullable RaftPeerId target) {
+    return new TransferLeadershipRequest(
+        clientId,
+        division.getId(),
+        group,
+        callId.incrementAndGet(),
+        target,
+        TRANSFER_TIMEOUT.toMillis());
+  }
+
+  private CompletableFuture<Void> submit(
+      RaftServer.Division division, SetConfigurationRequest request) {
     try {
       return division
           .getRaftServer()
@@ -180,7 +239,7 @@ final class RaftMember implements GroupMember {
                   throw notChanged(reply.getException());
                 }
               });
-    } catch (IOException failure) {
+    } catch (IOException | RuntimeException failure) {
       return CompletableFuture.failedFuture(notChanged(failure));
     }
   }
@@ -263,14 +322,7 @@ final class RaftMember implements GroupMember {
     tell(ReplicaEvent.Kind.TRANSFER_STARTED, "to", peerId);
     // The next leader need not wait until our lease has ended.
     transport.gate(group).suspendLease(LEASE_PAUSE);
-    TransferLeadershipRequest request =
-        new TransferLeadershipRequest(
-            clientId,
-            division.getId(),
-            group,
-            callId.incrementAndGet(),
-            RaftPeerId.valueOf(peerId),
-            TRANSFER_TIMEOUT.toMillis());
+    TransferLeadershipRequest request = transferTo(division, RaftPeerId.valueOf(peerId));
     try {
       return division
           .getRaftServer()

@@ -34,13 +34,22 @@ public final class LeaderBalance {
     int bestGain = 0;
     for (Shard shard : map.all()) {
       String from = leaders.get(shard.shardId());
-      if (from == null || shard.changing()) {
+      if (from == null) {
         continue;
       }
       boolean mustLeave = isDraining(map, from) || leaving.contains(from);
+      // Raft refuses a transfer while a learner catches up; one that is down must not pin the lead.
+      boolean catchesUp = shard.learners().stream().anyMatch(r -> able.contains(r.nodeId()));
+      if (shard.changing() && (catchesUp || !mustLeave)) {
+        continue;
+      }
       for (ReplicaRef replica : shard.replicas()) {
         String to = replica.nodeId();
-        if (to.equals(from) || !able.contains(to) || leaving.contains(to) || isDraining(map, to)) {
+        if (to.equals(from)
+            || replica.role() != ReplicaRef.Role.VOTER
+            || !able.contains(to)
+            || leaving.contains(to)
+            || isDraining(map, to)) {
           continue;
         }
         int difference = counts.getOrDefault(from, 0) - counts.getOrDefault(to, 0);

@@ -7,8 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
  * Changes of the nodes and replicas of a cluster, as functions from a shard map to the next. The
@@ -18,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * add       VOTER VOTER VOTER         + LEARNER  ──Raft──> VOTER VOTER VOTER VOTER
  * remove    VOTER VOTER LEAVING                  ──Raft──> VOTER VOTER
- * replace   VOTER VOTER LEAVING       + LEARNER  ──Raft──> VOTER VOTER VOTER      (one step)
+ * replace   VOTER VOTER LEAVING       + LEARNER  ──Raft──> VOTER VOTER VOTER
  * </pre>
+ *
+ * <p>A withdrawal races with the group, so {@link #withdraw} only marks replicas and deletes none.
+ * The leader stops changing the group, and {@link #halted} then keeps those that vote.
  *
  * <p>One change of a shard at a time. All functions throw {@link IllegalArgumentException} with
  * what is wrong and what would be right.
@@ -92,7 +94,7 @@ public final class Membership {
     }
     List<ReplicaRef> replicas = new ArrayList<>(shard.replicas());
     replicas.remove(lost);
-    if (replicas.stream().noneMatch(replica -> replica.role() == Role.VOTER)) {
+    if (replicas.stream().allMatch(replica -> replica.role() == Role.LEARNER)) {
       throw new IllegalArgumentException(
           "the lost disk of node "
               + now.nodeId()
@@ -100,7 +102,8 @@ public final class Membership {
               + shard.shardId()
               + "; restore the disk");
     }
-    if (lost.role() != Role.LEAVING) {
+    boolean wanted = lost.role() == Role.LEAVING ? lost.withdrawn() : !lost.withdrawn();
+    if (wanted) {
       replicas.add(new ReplicaRef(now.nodeId(), now.peerId(), Role.LEARNER));
     }
     return shard.withReplicas(replicas);
@@ -111,25 +114,61 @@ public final class Membership {
     Shard shard = calm(map, shardId);
     List<ReplicaRef> replicas = new ArrayList<>(shard.replicas());
     replicas.add(learner(map, shard, nodeId));
-    return map.changed(map.nodes(), only(shardId, replicas));
+    return withReplicas(map, shard, replicas);
   }
 
-  /** Removes the replica of a node. */
+  /** Removes the replica of a node. If it is still being added, that add or move is withdrawn. */
   public static ShardMap remove(ShardMap map, long shardId, String nodeId) {
+    Shard known = shard(map, shardId);
+    if (isLearner(known, nodeId)) {
+      return withReplicas(
+          map, known, withdrawn(known, r -> r.nodeId().equals(nodeId) || r.role() == Role.LEAVING));
+    }
     Shard shard = calm(map, shardId);
     if (shard.replicas().size() == 1) {
       throw new IllegalArgumentException(
           "node " + nodeId + " would take the only replica of shard " + shardId + " with it");
     }
-    return map.changed(map.nodes(), only(shardId, leaving(shard, nodeId)));
+    return withReplicas(map, shard, leaving(shard, nodeId));
   }
 
-  /** Moves a replica from one node to another that has none. */
+  /** Moves a replica from one node to another that has none, even while it is being added. */
   public static ShardMap replace(ShardMap map, long shardId, String from, String to) {
+    Shard known = shard(map, shardId);
+    if (isLearner(known, from) && !known.withdrawing()) {
+      List<ReplicaRef> redirected = withdrawn(known, r -> r.nodeId().equals(from));
+      redirected.add(learner(map, known, to));
+      return withReplicas(map, known, redirected);
+    }
     Shard shard = calm(map, shardId);
     List<ReplicaRef> replicas = leaving(shard, from);
     replicas.add(learner(map, shard, to));
-    return map.changed(map.nodes(), only(shardId, replicas));
+    return withReplicas(map, shard, replicas);
+  }
+
+  /** Withdraws all pending changes of a shard's replicas. */
+  public static ShardMap withdraw(ShardMap map, long shardId) {
+    Shard shard = shard(map, shardId);
+    if (!shard.changing()) {
+      throw new IllegalArgumentException(
+          "the replicas of shard "
+              + shardId
+              + " are not changing: "
+              + describe(shard)
+              + (shard.split() == null ? "" : "; a split cannot be cancelled"));
+    }
+    return withReplicas(map, shard, withdrawn(shard, r -> r.role() != Role.VOTER));
+  }
+
+  private static boolean isLearner(Shard shard, String nodeId) {
+    return shard.learners().stream().anyMatch(r -> r.nodeId().equals(nodeId));
+  }
+
+  private static List<ReplicaRef> withdrawn(Shard shard, Predicate<ReplicaRef> which) {
+    List<ReplicaRef> replicas = new ArrayList<>(shard.replicas());
+    replicas.replaceAll(
+        r -> which.test(r) ? new ReplicaRef(r.nodeId(), r.peerId(), r.role(), true) : r);
+    return replicas;
   }
 
   /** Marks a node to be emptied, or takes that back. */
@@ -170,28 +209,58 @@ public final class Membership {
   }
 
   /**
-   * The voters of a shard's Raft group are those that the map wants: the change is over.
+   * Takes note of what a shard's Raft group has done: learners that vote are voters, and the change
+   * is over when the voters are those that the map wants.
    *
    * @param voters peer ids of the committed configuration
-   * @return the same map when the group is not there yet, or nothing was under way
+   * @return the same map when there is no news
    */
   public static ShardMap settled(ShardMap map, long shardId, Set<String> voters) {
     Shard shard = map.byId(shardId);
-    if (shard == null || !shard.changing() || !voters.equals(wanted(shard))) {
+    if (shard == null) {
       return map;
     }
-    List<ReplicaRef> replicas =
-        shard.staying().stream().map(r -> new ReplicaRef(r.nodeId(), r.peerId())).toList();
-    Shard next =
+    boolean over = voters.equals(wanted(shard));
+    return decide(
+        map, shard, voters, r -> over || (r.role() == Role.LEARNER && voters.contains(r.peerId())));
+  }
+
+  /**
+   * Ends a withdrawal: of the withdrawn replicas, those that vote stay.
+   *
+   * @param voters peer ids of the committed configuration, from a leader that has seen the
+   *     withdrawal and has no change in flight
+   */
+  public static ShardMap halted(ShardMap map, long shardId, Set<String> voters) {
+    return decide(map, shard(map, shardId), voters, ReplicaRef::withdrawn);
+  }
+
+  /** Each of the decided replicas becomes a voter if it votes, and goes if it does not. */
+  private static ShardMap decide(
+      ShardMap map, Shard shard, Set<String> voters, Predicate<ReplicaRef> decided) {
+    List<ReplicaRef> replicas = new ArrayList<>();
+    for (ReplicaRef replica : shard.replicas()) {
+      if (!decided.test(replica)) {
+        replicas.add(replica);
+      } else if (voters.contains(replica.peerId())) {
+        replicas.add(new ReplicaRef(replica.nodeId(), replica.peerId()));
+      }
+    }
+    if (replicas.equals(shard.replicas())) {
+      return map;
+    }
+    ShardEpoch epoch =
+        new ShardEpoch(shard.epoch().rangeVersion(), shard.epoch().membershipVersion() + 1);
+    return with(
+        map,
         new Shard(
-            shardId,
+            shard.shardId(),
             shard.start(),
             shard.end(),
-            new ShardEpoch(shard.epoch().rangeVersion(), shard.epoch().membershipVersion() + 1),
+            epoch,
             replicas,
             shard.groupId(),
-            shard.split());
-    return map.changed(map.nodes(), each -> each.shardId() == shardId ? next : each);
+            shard.split()));
   }
 
   /** Peer ids that are to be the voters of a shard. */
@@ -208,39 +277,19 @@ public final class Membership {
    * @param alive nodes that answer
    */
   public static Optional<ShardMap> nextDrainStep(ShardMap map, Set<String> alive) {
-    if (map.all().stream().anyMatch(shard -> shard.changing() || shard.split() != null)) {
-      return Optional.empty();
-    }
-    for (NodeInfo node : map.nodes()) {
-      for (Shard shard : node.draining() ? map.all() : List.<Shard>of()) {
-        if (shard.replicaOn(node.nodeId()) != null) {
-          String target = emptiest(map, shard, alive);
-          if (target != null) {
-            return Optional.of(replace(map, shard.shardId(), node.nodeId(), target));
-          }
-        }
-      }
-    }
-    return Optional.empty();
+    return Draining.next(map, alive, Set.of(), shard -> true);
   }
 
-  private static @Nullable String emptiest(ShardMap map, Shard shard, Set<String> alive) {
-    String best = null;
-    long fewest = Long.MAX_VALUE;
-    for (NodeInfo node : map.nodes()) {
-      if (node.draining()
-          || !alive.contains(node.nodeId())
-          || shard.replicaOn(node.nodeId()) != null) {
-        continue;
-      }
-      long replicas =
-          map.all().stream().filter(each -> each.replicaOn(node.nodeId()) != null).count();
-      if (replicas < fewest) {
-        best = node.nodeId();
-        fewest = replicas;
-      }
+  private static Shard shard(ShardMap map, long shardId) {
+    Shard shard = map.byId(shardId);
+    if (shard == null) {
+      throw new IllegalArgumentException("there is no shard " + shardId);
     }
-    return best;
+    return shard;
+  }
+
+  private static List<String> describe(Shard shard) {
+    return shard.replicas().stream().map(ReplicaRef::describe).toList();
   }
 
   /**
@@ -249,17 +298,16 @@ public final class Membership {
    * @throws IllegalArgumentException when they are not, or there is no such shard
    */
   static Shard calm(ShardMap map, long shardId) {
-    Shard shard = map.byId(shardId);
-    if (shard == null) {
-      throw new IllegalArgumentException("there is no shard " + shardId);
-    }
+    Shard shard = shard(map, shardId);
     if (shard.changing()) {
       throw new IllegalArgumentException(
           "the replicas of shard "
               + shardId
               + " are changing already: "
-              + shard.replicas()
-              + "; wait until that is done (silkkv shard list)");
+              + describe(shard)
+              + "; wait until that is done, or withdraw it (silkkv shard cancel "
+              + shardId
+              + ")");
     }
     if (shard.split() != null) {
       throw new IllegalArgumentException(
@@ -304,7 +352,11 @@ public final class Membership {
     return replicas;
   }
 
-  private static UnaryOperator<Shard> only(long shardId, List<ReplicaRef> replicas) {
-    return shard -> shard.shardId() == shardId ? shard.withReplicas(replicas) : shard;
+  private static ShardMap withReplicas(ShardMap map, Shard shard, List<ReplicaRef> replicas) {
+    return replicas.equals(shard.replicas()) ? map : with(map, shard.withReplicas(replicas));
+  }
+
+  private static ShardMap with(ShardMap map, Shard next) {
+    return map.changed(map.nodes(), each -> each.shardId() == next.shardId() ? next : each);
   }
 }

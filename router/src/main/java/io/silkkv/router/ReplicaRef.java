@@ -1,6 +1,7 @@
 package io.silkkv.router;
 
 import io.silkkv.v1.Replica;
+import java.util.Locale;
 
 /**
  * Where a copy of a shard lives.
@@ -8,8 +9,9 @@ import io.silkkv.v1.Replica;
  * @param nodeId the node that holds it
  * @param peerId its Raft peer id, which belongs to the contents of the node's data directory
  * @param role its part in the group, or what it is about to become
+ * @param withdrawn whether its adding or removal is being withdrawn
  */
-public record ReplicaRef(String nodeId, String peerId, Role role) {
+public record ReplicaRef(String nodeId, String peerId, Role role, boolean withdrawn) {
   /** Part of a replica in its group. */
   public enum Role {
     VOTER,
@@ -17,6 +19,11 @@ public record ReplicaRef(String nodeId, String peerId, Role role) {
     LEARNER,
     /** A voter that is being removed. */
     LEAVING
+  }
+
+  /** A replica whose role is not withdrawn. */
+  public ReplicaRef(String nodeId, String peerId, Role role) {
+    this(nodeId, peerId, role, false);
   }
 
   /** A voter. */
@@ -32,6 +39,13 @@ public record ReplicaRef(String nodeId, String peerId, Role role) {
     }
   }
 
+  /** As operators read it: {@code n1} for a voter, else like {@code n4 (learner)}. */
+  public String describe() {
+    return role == Role.VOTER
+        ? nodeId
+        : nodeId + " (" + role.name().toLowerCase(Locale.ROOT) + (withdrawn ? ", cancelled)" : ")");
+  }
+
   /** The message form. */
   public Replica toProto() {
     Replica.Role wire =
@@ -40,7 +54,12 @@ public record ReplicaRef(String nodeId, String peerId, Role role) {
           case LEARNER -> Replica.Role.LEARNER;
           case LEAVING -> Replica.Role.LEAVING;
         };
-    return Replica.newBuilder().setNodeId(nodeId).setPeerId(peerId).setRole(wire).build();
+    return Replica.newBuilder()
+        .setNodeId(nodeId)
+        .setPeerId(peerId)
+        .setRole(wire)
+        .setWithdrawn(withdrawn)
+        .build();
   }
 
   /** Reads the message form. */
@@ -54,6 +73,6 @@ public record ReplicaRef(String nodeId, String peerId, Role role) {
               throw new IllegalArgumentException(
                   "the replica on " + replica.getNodeId() + " has a role of a newer release");
         };
-    return new ReplicaRef(replica.getNodeId(), replica.getPeerId(), role);
+    return new ReplicaRef(replica.getNodeId(), replica.getPeerId(), role, replica.getWithdrawn());
   }
 }

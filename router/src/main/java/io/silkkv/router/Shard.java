@@ -129,6 +129,16 @@ public record Shard(
     return replicas.stream().anyMatch(r -> r.role() != ReplicaRef.Role.VOTER);
   }
 
+  /** Whether a change of the replicas is being withdrawn. */
+  public boolean withdrawing() {
+    return replicas.stream().anyMatch(ReplicaRef::withdrawn);
+  }
+
+  /** The replicas that are being added, oldest first. */
+  public List<ReplicaRef> learners() {
+    return replicas.stream().filter(r -> r.role() == ReplicaRef.Role.LEARNER).toList();
+  }
+
   /** This shard with other replicas. */
   Shard withReplicas(List<ReplicaRef> others) {
     return new Shard(shardId, start, end, epoch, others, groupId, split);

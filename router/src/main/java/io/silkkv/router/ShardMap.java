@@ -265,7 +265,7 @@ public final class ShardMap {
   }
 
   /** Whether a peer's node was taken out of the cluster. */
-  boolean hasForgotten(String peerId) {
+  public boolean hasForgotten(String peerId) {
     return forgottenPeers.contains(peerId);
   }
 

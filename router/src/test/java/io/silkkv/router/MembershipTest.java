@@ -178,4 +178,52 @@ class MembershipTest {
             new LeaderBalance.Move(DATA, "n2", "n3"));
     assertThat(LeaderBalance.next(map(), leaders, able, able)).isNull();
   }
+
+  @Test
+  void aWithdrawalKeepsExactlyTheReplicasThatVote() {
+    ShardMap moving = Membership.replace(map(), DATA, "n2", "n4");
+    ShardMap withdrawn = Membership.withdraw(moving, DATA);
+    assertThat(replicas(withdrawn, DATA)).isEqualTo(replicas(moving, DATA));
+    assertThat(Membership.remove(moving, DATA, "n4")).isEqualTo(withdrawn);
+    assertThat(ShardMap.fromProto(withdrawn.toProto())).isEqualTo(withdrawn);
+    for (Set<String> voters :
+        List.of(
+            Set.of("n1", "n2", "n3"),
+            Set.of("n1", "n2", "n3", "n4-a"),
+            Set.of("n1", "n3", "n4-a"))) {
+      Shard ended = Membership.halted(withdrawn, DATA, voters).byId(DATA);
+      assertThat(ended.changing()).isFalse();
+      assertThat(Membership.wanted(ended)).isEqualTo(voters);
+    }
+    assertThatThrownBy(() -> Membership.withdraw(map(), DATA)).hasMessageContaining("not changing");
+  }
+
+  @Test
+  void aDrainWithdrawsWhatADeadNodeWasToGet() {
+    ShardMap map = Membership.drain(Membership.add(map(), DATA, "n4"), "n4", true);
+    Set<String> up = Set.of("n1", "n2", "n3");
+    assertThat(Draining.next(map, up, Set.of("n4"), shard -> false))
+        .contains(Membership.withdraw(map, DATA));
+  }
+
+  @Test
+  void aForgottenNodeJoinsOnlyWithANewDisk() {
+    ShardMap map =
+        ShardMap.fromProto(Membership.drain(Membership.forget(map(), "n4"), "n1", true).toProto());
+    for (NodeInfo old : List.of(map().node("n4"), node("n4", 50))) {
+      assertThatThrownBy(() -> Membership.join(map, old)).hasMessageContaining("was taken out");
+    }
+    NodeInfo wiped = new NodeInfo("n4", "h:1", "h:2", "h:3", "n4-b", false);
+    assertThat(Membership.join(map, wiped).node("n4")).isEqualTo(wiped);
+  }
+
+  @Test
+  void onlyTheLatestForgottenPeersAreKept() {
+    ShardMap map = map();
+    for (int i = 0; i <= ShardMap.FORGOTTEN_PEERS; i++) {
+      map = Membership.forget(Membership.join(map, node("x" + i, 50)), "x" + i);
+    }
+    assertThat(map.hasForgotten("x0")).isFalse();
+    assertThat(map.hasForgotten("x1")).isTrue();
+  }
 }

@@ -2,6 +2,7 @@ package io.silkkv.node.member;
 
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.Draining;
 import io.silkkv.router.FeatureLevels;
 import io.silkkv.router.LeaderBalance;
 import io.silkkv.router.Membership;
@@ -15,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,6 +38,9 @@ public final class Coordinator {
   /** Leaderships that leave nodes in one round, together: each is an election for its clients. */
   static final int LEAVE_AT_ONCE = 8;
 
+  /** How long a node must be silent before a drain gives up on a replica that it was to get. */
+  private static final long GONE_NANOS = Duration.ofSeconds(5).toNanos();
+
   private final ShardMapHolder maps;
   private final MapWriter writer;
   private final Peers peers;
@@ -50,6 +52,7 @@ public final class Coordinator {
   private Map<Long, String> leadersBefore = Map.of();
   private long leadersSince;
   private long hintedVersion;
+  private final Map<String, Long> silentSince = new HashMap<>();
 
   /** Shards whose lead was not taken over when it was last to move. */
   private Set<Long> refused = Set.of();
@@ -85,20 +88,7 @@ public final class Coordinator {
   private CompletableFuture<Void> round() {
     ShardMap map = maps.map();
     hint(map);
-    Map<String, NodeStatus> statuses = new LinkedHashMap<>();
-    CompletableFuture<Void> asked = CompletableFuture.completedFuture(null);
-    Map<String, CompletableFuture<Optional<NodeStatus>>> answers = new LinkedHashMap<>();
-    map.nodes().forEach(node -> answers.put(node.nodeId(), peers.status(node)));
-    for (Map.Entry<String, CompletableFuture<Optional<NodeStatus>>> answer : answers.entrySet()) {
-      asked =
-          asked.thenCombine(
-              answer.getValue(),
-              (none, status) -> {
-                status.ifPresent(found -> statuses.put(answer.getKey(), found));
-                return null;
-              });
-    }
-    return asked.thenCompose(none -> act(map, statuses));
+    return Census.take(peers, map.nodes()).thenCompose(census -> act(map, census));
   }
 
   /** Nodes would find the new map by themselves, but later. */
@@ -109,25 +99,34 @@ public final class Coordinator {
     }
   }
 
-  private CompletableFuture<Void> act(ShardMap map, Map<String, NodeStatus> statuses) {
-    Map<Long, ReplicaStatus> leading = new HashMap<>();
-    Map<Long, String> leaders = new HashMap<>();
-    statuses.forEach(
-        (nodeId, status) -> {
-          for (ReplicaStatus replica : status.getReplicasList()) {
-            ReplicaStatus other = leading.get(replica.getShardId());
-            if (replica.getRole().equals("LEADER")
-                && (other == null || other.getTerm() < replica.getTerm())) {
-              leading.put(replica.getShardId(), replica);
-              leaders.put(replica.getShardId(), nodeId);
-            }
-          }
-        });
-    return raise(map, statuses)
-        .thenCompose(none -> settle(map, leading))
-        .thenCompose(none -> route(map, leading))
-        .thenCompose(none -> balance(map, leaders, statuses))
-        .thenCompose(moved -> moved ? done() : drain(map, leaders, statuses.keySet()));
+  private CompletableFuture<Void> act(ShardMap map, Census census) {
+    // A hint may have been lost.
+    census
+        .nodes(status -> status.getShardMapVersion() < map.version())
+        .forEach(nodeId -> peers.hint(map.node(nodeId)));
+    Set<String> gone = gone(map, census);
+    return settle(map, census)
+        .thenCompose(none -> raise(map, census.statuses()))
+        .thenCompose(none -> route(map, census))
+        .thenCompose(none -> balance(map, census.leaders(), census.statuses()))
+        .thenCompose(moved -> moved ? done() : drain(map, census, gone));
+  }
+
+  private Set<String> gone(ShardMap map, Census census) {
+    long now = nanoTime.getAsLong();
+    Set<String> silent = new HashSet<>();
+    map.nodes().forEach(node -> silent.add(node.nodeId()));
+    silent.removeAll(census.statuses().keySet());
+    silentSince.keySet().retainAll(silent);
+    silent.removeIf(nodeId -> now - silentSince.computeIfAbsent(nodeId, id -> now) < GONE_NANOS);
+    return silent;
+  }
+
+  /** A census says nothing about changes that were decided after it: then the next round acts. */
+  private CompletableFuture<Void> write(ShardMap seen, ShardMap next) {
+    return next.equals(seen)
+        ? done()
+        : writer.change(now -> now.equals(seen) ? next : now).thenAccept(this::hint);
   }
 
   private static CompletableFuture<Void> done() {
@@ -143,34 +142,33 @@ public final class Coordinator {
     return writer.change(now -> FeatureLevels.raised(now, statuses)).thenAccept(this::hint);
   }
 
-  /** Changes that the Raft groups have made are over. */
-  private CompletableFuture<Void> settle(ShardMap map, Map<Long, ReplicaStatus> leading) {
-    CompletableFuture<Void> all = done();
+  /** Takes note of the changes that Raft groups have made or given up. */
+  private CompletableFuture<Void> settle(ShardMap map, Census census) {
+    ShardMap next = map;
     for (Shard shard : map.all()) {
-      ReplicaStatus leader = leading.get(shard.shardId());
+      ReplicaStatus leader = census.leader(shard.shardId());
       if (!shard.changing() || leader == null || !leader.getVotersSettled()) {
         continue;
       }
-      Set<String> voters = new HashSet<>(leader.getVotersList());
-      if (!Membership.settled(map, shard.shardId(), voters).equals(map)) {
+      Set<String> voters = Set.copyOf(leader.getVotersList());
+      long before = next.version();
+      next =
+          leader.getHaltedAtMapVersion() == map.version()
+              ? Membership.halted(next, shard.shardId(), voters)
+              : Membership.settled(next, shard.shardId(), voters);
+      if (next.version() != before) {
         LOG.info("shard {}: its voters are now {}", shard.shardId(), voters);
-        all =
-            all.thenCompose(
-                none ->
-                    writer
-                        .change(now -> Membership.settled(now, shard.shardId(), voters))
-                        .thenAccept(this::hint));
       }
     }
-    return all;
+    return write(map, next);
   }
 
   /** New shards that have a leader get their keys. */
-  private CompletableFuture<Void> route(ShardMap map, Map<Long, ReplicaStatus> leading) {
+  private CompletableFuture<Void> route(ShardMap map, Census census) {
     CompletableFuture<Void> all = done();
     for (Shard shard : map.shards()) {
       Shard.Split split = shard.split();
-      ReplicaStatus leader = split == null ? null : leading.get(split.newShardId());
+      ReplicaStatus leader = split == null ? null : census.leader(split.newShardId());
       if (leader != null && leader.getLeaderReady()) {
         LOG.info("{} is split: {}", shard, split);
         Set<String> voters = Set.copyOf(leader.getVotersList());
@@ -271,35 +269,13 @@ public final class Coordinator {
   }
 
   /** Replicas follow the leaderships. */
-  private CompletableFuture<Void> drain(
-      ShardMap map, Map<Long, String> leaders, Set<String> alive) {
-    for (String leader : leaders.values()) {
-      @Nullable NodeInfo node = map.findNode(leader);
-      if (node != null && node.draining() && canLeadElsewhere(map, leaders, leader)) {
-        return done();
-      }
-    }
-    if (Membership.nextDrainStep(map, alive).isEmpty()) {
-      return done();
-    }
-    return writer
-        .change(now -> Membership.nextDrainStep(now, alive).orElse(now))
-        .thenAccept(this::hint);
-  }
-
-  /** The only replica of a shard must be copied before the lead can move. */
-  private static boolean canLeadElsewhere(ShardMap map, Map<Long, String> leaders, String nodeId) {
-    return map.all().stream()
-        .anyMatch(
-            shard ->
-                nodeId.equals(leaders.get(shard.shardId()))
-                    && shard.replicas().stream()
-                        .anyMatch(
-                            replica -> {
-                              NodeInfo node = map.findNode(replica.nodeId());
-                              return !replica.nodeId().equals(nodeId)
-                                  && node != null
-                                  && !node.draining();
-                            }));
+  private CompletableFuture<Void> drain(ShardMap map, Census census, Set<String> gone) {
+    Optional<ShardMap> next =
+        Draining.next(
+            map,
+            census.withRoom(),
+            census.allowsWithdrawal() ? gone : Set.of(),
+            shard -> census.obstacle(shard).isEmpty());
+    return write(map, next.orElse(map));
   }
 }

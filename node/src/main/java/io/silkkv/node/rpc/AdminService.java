@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.engine.EngineOption;
@@ -13,13 +14,14 @@ import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
-import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.Splitting;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
+import io.silkkv.v1.CancelChangeRequest;
+import io.silkkv.v1.CancelChangeResponse;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
 import io.silkkv.v1.ChangeEngineOptionsResponse;
 import io.silkkv.v1.ChangeReplicasRequest;
@@ -53,8 +55,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +68,12 @@ import org.slf4j.LoggerFactory;
  */
 final class AdminService extends AdminGrpc.AdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
+
+  /** A second in all: a new leader may not have heard from the target of a transfer yet. */
+  private static final int TARGET_LOOKS = 10;
+
+  private static final Executor NEXT_LOOK =
+      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
   private final String nodeId;
   private final ReplicaDirectory replicas;
@@ -134,24 +143,26 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   @Override
   public void changeReplicas(
       ChangeReplicasRequest request, StreamObserver<ChangeReplicasResponse> out) {
-    UnaryOperator<ShardMap> change;
-    try {
-      change = MembershipCalls.of(request);
-    } catch (IllegalArgumentException e) {
-      out.onError(KvErrors.toStatus(MembershipCalls.refused(e)));
-      return;
-    }
-    membership.change(
-        change,
+    membership.answer(
+        membership.changeReplicas(request),
         out,
         map -> ChangeReplicasResponse.newBuilder().setShardMapVersion(map.version()).build());
   }
 
   @Override
+  public void cancelChange(CancelChangeRequest request, StreamObserver<CancelChangeResponse> out) {
+    long shardId = request.getShardId();
+    membership.answer(
+        membership.changeShard(shardId, map -> Membership.withdraw(map, shardId)),
+        out,
+        map -> CancelChangeResponse.newBuilder().setShardMapVersion(map.version()).build());
+  }
+
+  @Override
   public void splitShard(SplitShardRequest request, StreamObserver<SplitShardResponse> out) {
     long shardId = request.getShardId();
-    membership.change(
-        map -> Splitting.plan(map, shardId, request.getAt()),
+    membership.answer(
+        membership.changeShard(shardId, map -> Splitting.plan(map, shardId, request.getAt())),
         out,
         map -> {
           Shard.Split split = Objects.requireNonNull(map.byId(shardId)).split();
@@ -164,31 +175,24 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
   @Override
   public void setDraining(SetDrainingRequest request, StreamObserver<SetDrainingResponse> out) {
-    membership.change(
-        map -> Membership.drain(map, request.getNodeId(), request.getDraining()),
+    membership.answer(
+        membership.change(map -> Membership.drain(map, request.getNodeId(), request.getDraining())),
         out,
         map -> SetDrainingResponse.newBuilder().setShardMapVersion(map.version()).build());
   }
 
   @Override
   public void joinCluster(JoinClusterRequest request, StreamObserver<JoinClusterResponse> out) {
-    NodeInfo node;
-    try {
-      node = NodeInfo.fromProto(request.getNode());
-    } catch (IllegalArgumentException e) {
-      out.onError(KvErrors.toStatus(MembershipCalls.refused(e)));
-      return;
-    }
-    membership.change(
-        MembershipCalls.join(node, request.getSupportedFeatureLevel()),
+    membership.answer(
+        membership.join(request),
         out,
         map -> JoinClusterResponse.newBuilder().setShardMapVersion(map.version()).build());
   }
 
   @Override
   public void forgetNode(ForgetNodeRequest request, StreamObserver<ForgetNodeResponse> out) {
-    membership.change(
-        map -> Membership.forget(map, request.getNodeId()),
+    membership.answer(
+        membership.change(map -> Membership.forget(map, request.getNodeId())),
         out,
         map -> ForgetNodeResponse.newBuilder().setShardMapVersion(map.version()).build());
   }
@@ -272,10 +276,31 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       return;
     }
     answerWhenDone(
-        replica.transferLeadership(target.peerId()),
+        target.nodeId().equals(nodeId)
+            ? replica.readBarrier()
+            : handOver(replica, target, TARGET_LOOKS),
         out,
         TransferLeadershipResponse.getDefaultInstance(),
         "moving the leadership of shard " + shard.shardId());
+  }
+
+  /** Only to a voter that answers: Raft refuses writes for as long as it waits for the target. */
+  private static CompletableFuture<Void> handOver(Replica replica, ReplicaRef target, int looks) {
+    if (replica.successors().contains(target.peerId())) {
+      return replica.transferLeadership(target.peerId());
+    }
+    if (looks > 0) {
+      return CompletableFuture.completedFuture(looks - 1)
+          .thenComposeAsync(left -> handOver(replica, target, left), NEXT_LOOK);
+    }
+    String why =
+        "node "
+            + target.nodeId()
+            + " cannot lead shard "
+            + replica.shardId()
+            + ": it does not answer or has no vote yet";
+    return CompletableFuture.failedFuture(
+        KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, why)));
   }
 
   @Override
@@ -319,6 +344,9 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   }
 
   private static ErrorDetail failed(Throwable failure, String what) {
+    if (failure instanceof StatusRuntimeException) {
+      return KvErrors.fromStatus(failure);
+    }
     if (failure instanceof ProposalException refusal) {
       return KvErrors.detail(
           Reason.UNAVAILABLE, Applied.MAYBE, what + " failed: " + refusal.getMessage());

@@ -1,6 +1,8 @@
 package io.silkkv.node.rpc;
 
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.member.Census;
 import io.silkkv.node.member.Peers;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.Replica;
@@ -10,88 +12,176 @@ import io.silkkv.router.FeatureLevels;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ChangeReplicasRequest;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.JoinClusterRequest;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.ReplicaStatus;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Calls that change which nodes and replicas there are. Thread-safe. */
+/**
+ * Calls that change which nodes and replicas there are. Those that could do harm first ask who is
+ * up. Thread-safe.
+ */
 final class MembershipCalls {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipCalls.class);
 
   private final MapWriter writer;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
+  private final Peers peers;
 
-  MembershipCalls(MapWriter writer, ReplicaDirectory replicas, ShardMapHolder maps) {
+  /** Keeps the log short: a refused node asks twice a second. A race costs one more line. */
+  private volatile String lastRefusedJoin = "";
+
+  MembershipCalls(MapWriter writer, ReplicaDirectory replicas, ShardMapHolder maps, Peers peers) {
     this.writer = writer;
     this.replicas = replicas;
     this.maps = maps;
+    this.peers = peers;
   }
 
-  MembershipCalls(
-      MapWriter writer, ReplicaDirectory replicas, ShardMapHolder maps, Peers unusedPeers) {
-    this(writer, replicas, maps);
+  /** Changes the map whoever is up. */
+  CompletableFuture<ShardMap> change(UnaryOperator<ShardMap> change) {
+    return writer.change(change);
   }
 
-  /** What a request asks for, as a change of the map. */
-  static UnaryOperator<ShardMap> of(ChangeReplicasRequest request) {
+  CompletableFuture<ShardMap> changeReplicas(ChangeReplicasRequest request) {
     String add = request.getAddNodeId();
     String remove = request.getRemoveNodeId();
     long shardId = request.getShardId();
     if (add.isEmpty() && remove.isEmpty()) {
-      throw new IllegalArgumentException("name a node to add, a node to remove, or both");
+      return CompletableFuture.failedFuture(
+          new IllegalArgumentException("name a node to add, a node to remove, or both"));
     }
     if (remove.isEmpty()) {
-      return map -> Membership.add(map, shardId, add);
+      return changeShard(shardId, map -> Membership.add(map, shardId, add));
     }
     return add.isEmpty()
-        ? map -> Membership.remove(map, shardId, remove)
-        : map -> Membership.replace(map, shardId, remove, add);
+        ? changeShard(shardId, map -> Membership.remove(map, shardId, remove))
+        : changeShard(shardId, map -> Membership.replace(map, shardId, remove, add));
   }
 
-  /** What a node that started asks for. */
-  static UnaryOperator<ShardMap> join(NodeInfo node, int level) {
-    return map -> {
-      FeatureLevels.checkJoin(map, node.nodeId(), level);
-      return Membership.join(map, node);
-    };
+  /** Changes a shard, unless the change could not finish or would cost its quorum. */
+  CompletableFuture<ShardMap> changeShard(long shardId, UnaryOperator<ShardMap> change) {
+    return withCensus(
+        ShardMap::nodes,
+        (map, census) -> {
+          ShardMap next = change.apply(map);
+          if (!next.equals(map)) {
+            check(
+                Objects.requireNonNull(map.byId(shardId)),
+                Objects.requireNonNull(next.byId(shardId)),
+                census);
+          }
+          return next;
+        });
+  }
+
+  private static void check(Shard before, Shard after, Census census) {
+    if (after.withdrawing() && !census.allowsWithdrawal()) {
+      throw new IllegalArgumentException(
+          "a node of an older release cannot withdraw a change; upgrade all nodes first");
+    }
+    boolean onlyWithdraws =
+        after.withdrawing() && after.replicas().size() == before.replicas().size();
+    String obstacle = onlyWithdraws ? "" : census.obstacle(after);
+    if (!obstacle.isEmpty()) {
+      ReplicaStatus leader = census.leader(after.shardId());
+      Reason reason =
+          leader == null || !leader.getLeaderReady() ? Reason.NO_LEADER : Reason.UNAVAILABLE;
+      throw KvErrors.toStatus(
+          KvErrors.refused(reason, "shard " + after.shardId() + " is not changed: " + obstacle));
+    }
+  }
+
+  /** Takes note of a node that started, unless it would take the place of one that runs. */
+  CompletableFuture<ShardMap> join(JoinClusterRequest request) {
+    String nodeId = request.getNode().getNodeId();
+    return withCensus(
+            map -> map.findNode(nodeId) == null ? List.of() : List.of(map.node(nodeId)),
+            (map, census) -> {
+              NodeInfo node = NodeInfo.fromProto(request.getNode());
+              FeatureLevels.checkJoin(map, nodeId, request.getSupportedFeatureLevel());
+              ShardMap next = Membership.join(map, node);
+              NodeStatus there = census.statuses().get(nodeId);
+              // The old address may lead to the joining node itself, which is not ready until it
+              // has joined.
+              if (!next.equals(map)
+                  && there != null
+                  && (there.getReady() || !there.getPeerId().equals(node.peerId()))) {
+                throw new IllegalArgumentException(
+                    "node "
+                        + nodeId
+                        + " runs at "
+                        + map.node(nodeId).address()
+                        + "; stop it first, or give the node at "
+                        + node.address()
+                        + " another node.id and an empty data directory");
+              }
+              return next;
+            })
+        .whenComplete(
+            (map, failure) -> {
+              if (failure != null
+                  && Failures.unwrap(failure) instanceof IllegalArgumentException e) {
+                logRefusedJoin(String.valueOf(e.getMessage()));
+              }
+            });
+  }
+
+  private void logRefusedJoin(String why) {
+    if (!why.equals(lastRefusedJoin)) {
+      lastRefusedJoin = why;
+      LOG.warn("a node may not join: {}", why);
+    }
+  }
+
+  private CompletableFuture<ShardMap> withCensus(
+      Function<ShardMap, List<NodeInfo>> asked, BiFunction<ShardMap, Census, ShardMap> change) {
+    // A new meta leader may not know all nodes yet, so the map is read first.
+    return writer
+        .change(UnaryOperator.identity())
+        .thenCompose(map -> Census.take(peers, asked.apply(map)))
+        .thenCompose(census -> writer.change(map -> change.apply(map, census)));
   }
 
   /**
-   * Changes the map and answers.
+   * Answers when a change has ended.
    *
    * @param answer makes the response from the map that holds now
    */
-  <R> void change(
-      UnaryOperator<ShardMap> change, StreamObserver<R> out, Function<ShardMap, R> answer) {
+  <R> void answer(
+      CompletableFuture<ShardMap> change, StreamObserver<R> out, Function<ShardMap, R> answer) {
     var unused =
-        writer
-            .change(change)
-            .whenComplete(
-                (map, failure) -> {
-                  if (failure == null) {
-                    out.onNext(answer.apply(map));
-                    out.onCompleted();
-                  } else {
-                    out.onError(KvErrors.toStatus(explain(Failures.unwrap(failure))));
-                  }
-                });
-  }
-
-  /** The answer to a request that makes no sense. */
-  static ErrorDetail refused(IllegalArgumentException e) {
-    return KvErrors.detail(Reason.INVALID_ARGUMENT, Applied.NEVER, String.valueOf(e.getMessage()));
+        change.whenComplete(
+            (map, failure) -> {
+              if (failure == null) {
+                out.onNext(answer.apply(map));
+                out.onCompleted();
+              } else {
+                out.onError(KvErrors.toStatus(explain(Failures.unwrap(failure))));
+              }
+            });
   }
 
   private ErrorDetail explain(Throwable failure) {
     if (failure instanceof IllegalArgumentException wrong) {
-      return refused(wrong);
+      return KvErrors.refused(Reason.INVALID_ARGUMENT, String.valueOf(wrong.getMessage()));
+    }
+    if (failure instanceof StatusRuntimeException) {
+      return KvErrors.fromStatus(failure);
     }
     if (failure instanceof MapWriter.NotHereException) {
       Replica meta = replicas.replica(ShardMap.META_SHARD_ID);

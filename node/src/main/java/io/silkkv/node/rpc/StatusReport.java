@@ -10,6 +10,7 @@ import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.router.Feature;
@@ -167,7 +168,10 @@ final class StatusReport {
     return "";
   }
 
-  private static ReplicaStatus replicaStatus(ShardMap map, Replica replica) {
+  private ReplicaStatus replicaStatus(ShardMap map, Replica replica) {
+    // Before the members, for which it vouches.
+    long haltedAt = maps.haltedAt(replica.shardId());
+    GroupMembers members = replica.members();
     ReplicaState state = replica.state();
     ReplicaStatus.Builder status =
         ReplicaStatus.newBuilder()
@@ -184,8 +188,9 @@ final class StatusReport {
             .setReplayedEntries(state.replayedEntries())
             .setInstalledCheckpoints(state.installedCheckpoints())
             .setRepair(repair(state.repair()))
-            .addAllVoters(new TreeSet<>(replica.members().voters()))
-            .setVotersSettled(replica.members().settled())
+            .addAllVoters(new TreeSet<>(members.voters()))
+            .setVotersSettled(members.settled())
+            .setHaltedAtMapVersion(haltedAt)
             .setLeaderReady(state.ready());
     try {
       addEngine(status, replica.engine().stats());

@@ -92,7 +92,8 @@ public interface Replica {
 
   /**
    * Makes the group consist of other voters, at its leader; new ones are brought up to date first.
-   * Completes when that is committed.
+   * Completes when that is committed. Cancelling the future gives the change up, unless it is in
+   * the log already; {@link #members} is not settled until it has ended either way.
    *
    * @param expected peer ids of the voters now; with others nothing is changed
    */

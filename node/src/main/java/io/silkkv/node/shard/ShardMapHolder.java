@@ -2,6 +2,8 @@ package io.silkkv.node.shard;
 
 import io.silkkv.router.ShardMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
@@ -14,6 +16,9 @@ import java.util.function.Consumer;
 public final class ShardMapHolder {
   private final Object lock = new Object();
   private final List<Consumer<ShardMap>> listeners = new CopyOnWriteArrayList<>();
+
+  /** One entry per shard at most; see {@link #halted}. */
+  private final Map<Long, Long> halts = new ConcurrentHashMap<>();
 
   // Written under the lock; read without it.
   private volatile ShardMap map;
@@ -44,6 +49,16 @@ public final class ShardMapHolder {
    */
   public boolean readSinceStart() {
     return readSinceStart;
+  }
+
+  /** A group that is led here obeys the withdrawal in a version of the map: it changes no more. */
+  public void halted(long shardId, long version) {
+    halts.put(shardId, version);
+  }
+
+  /** The version last given to {@link #halted}; 0 when there is none. */
+  public long haltedAt(long shardId) {
+    return halts.getOrDefault(shardId, 0L);
   }
 
   /** Called with every map that replaces another or confirms the first, one call at a time. */

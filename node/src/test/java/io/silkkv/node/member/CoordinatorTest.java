@@ -15,23 +15,13 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
-import io.silkkv.v1.DiskStatus;
-import io.silkkv.v1.NodeStatus;
-import io.silkkv.v1.ReplicaStatus;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -41,88 +31,13 @@ class CoordinatorTest {
 
   private final FakeShard meta = new FakeShard(ShardMap.META_SHARD_ID);
   private final AtomicLong clock = new AtomicLong();
-  private final Cluster cluster = new Cluster();
+  private final FakePeers cluster = new FakePeers();
   private ShardMapHolder maps;
   private MapWriter writer;
   private Coordinator coordinator;
 
   private static NodeInfo node(int number) {
     return new NodeInfo("n" + number, "h:" + number, "h:1" + number, "h:2" + number);
-  }
-
-  /** Leaders and voters of the groups; every node answers unless it is down. */
-  private static final class Cluster implements Peers {
-    private final Map<Long, String> leaders = new HashMap<>();
-    private final Map<Long, Set<String>> voters = new HashMap<>();
-    private final Set<String> down = new TreeSet<>();
-    private final List<String> transfers = new ArrayList<>();
-    private final Set<String> hinted = new TreeSet<>();
-    private final Set<String> slow = new TreeSet<>();
-
-    /** Shards whose leader does not let go. */
-    private final Set<Long> stuck = new TreeSet<>();
-
-    /** When not null, hand-overs end with it and not at once. */
-    private @Nullable CompletableFuture<Void> slowHandOver;
-
-    @Override
-    public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
-      if (down.contains(node.nodeId())) {
-        return CompletableFuture.completedFuture(Optional.empty());
-      }
-      NodeStatus.Builder status =
-          NodeStatus.newBuilder()
-              .setNodeId(node.nodeId())
-              .setReady(true)
-              .setDisk(DiskStatus.newBuilder().setSlow(slow.contains(node.nodeId())));
-      leaders.forEach(
-          (shard, leader) -> {
-            if (leader.equals(node.nodeId())) {
-              status.addReplicas(
-                  ReplicaStatus.newBuilder()
-                      .setShardId(shard)
-                      .setRole("LEADER")
-                      .addAllVoters(voters.get(shard))
-                      .setVotersSettled(true));
-            }
-          });
-      return CompletableFuture.completedFuture(Optional.of(status.build()));
-    }
-
-    @Override
-    public CompletableFuture<Boolean> transferLeadership(
-        NodeInfo from, long shardId, String toNodeId) {
-      transfers.add(shardId + " " + leaders.get(shardId) + ">" + toNodeId);
-      if (stuck.contains(shardId)) {
-        return CompletableFuture.completedFuture(false);
-      }
-      if (slowHandOver != null) {
-        return slowHandOver.thenApply(done -> leaders.put(shardId, toNodeId) != null);
-      }
-      leaders.put(shardId, toNodeId);
-      return CompletableFuture.completedFuture(true);
-    }
-
-    @Override
-    public void hint(NodeInfo node) {
-      hinted.add(node.nodeId());
-    }
-
-    @Override
-    public CompletableFuture<Boolean> join(NodeInfo asked, NodeInfo joining) {
-      return CompletableFuture.completedFuture(false);
-    }
-
-    /** What the leaders of shards do. */
-    void follow(ShardMap map) {
-      for (Shard shard : map.all()) {
-        voters.put(shard.shardId(), Membership.wanted(shard));
-        ReplicaRef leading = shard.replicaOn(leaders.get(shard.shardId()));
-        if (leading == null || leading.role() == ReplicaRef.Role.LEAVING) {
-          leaders.put(shard.shardId(), shard.staying().get(0).nodeId());
-        }
-      }
-    }
   }
 
   @BeforeEach
@@ -133,9 +48,10 @@ class CoordinatorTest {
   private void start(int shards) {
     ShardMap map =
         Membership.join(
-            ShardMap.initial(
-                new UUID(1, 0), List.of(node(1), node(2), node(3)), SplitPoints.evenly(shards)),
-            node(4));
+                ShardMap.initial(
+                    new UUID(1, 0), List.of(node(1), node(2), node(3)), SplitPoints.evenly(shards)),
+                node(4))
+            .withFeatureLevel(1);
     meta.leader = "n1";
     meta.engine.apply(
         new WriteBatch()
@@ -286,5 +202,40 @@ class CoordinatorTest {
         .failsWithin(Duration.ofSeconds(5))
         .withThrowableOfType(ExecutionException.class)
         .withCauseInstanceOf(MapWriter.NotHereException.class);
+  }
+
+  @Test
+  void aWithdrawnReplicaIsKeptUntilTheLeaderHasHaltedForThatMap() {
+    cluster.haltedAt = writer.change(map -> Membership.add(map, 2, "n4")).join().version();
+    writer.change(map -> Membership.withdraw(map, 2)).join();
+    round();
+    assertThat(maps.map().byId(2).replicaOn("n4")).as("it may still get its vote").isNotNull();
+    cluster.haltedAt = maps.map().version();
+    round();
+    assertThat(maps.map().byId(2).replicaOn("n4")).isNull();
+  }
+
+  @Test
+  void aDrainWhoseTargetDiesGoesOnWithAnother() {
+    writer.change(map -> Membership.drain(Membership.join(map, node(5)), "n3", true)).join();
+    round();
+    assertThat(maps.map().meta().replicaOn("n4")).isNotNull();
+    cluster.down.add("n4");
+    round();
+    assertThat(maps.map().byId(2).replicaOn("n5")).as("other shards do not wait").isNotNull();
+    assertThat(maps.map().meta().withdrawing()).as("n4 may only be restarting").isFalse();
+    for (int i = 0; i < 12; i++) {
+      maps.map().all().stream()
+          .filter(shard -> shard.replicaOn("n4") == null)
+          .forEach(shard -> cluster.voters.put(shard.shardId(), Membership.wanted(shard)));
+      cluster.haltedAt = maps.map().meta().withdrawing() ? maps.map().version() : 0;
+      round();
+    }
+    assertThat(maps.map().all())
+        .allSatisfy(
+            shard ->
+                assertThat(shard.replicas())
+                    .extracting(ReplicaRef::describe)
+                    .containsOnly("n1", "n2", "n5"));
   }
 }

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** What nodes do about the replicas that the shard map wants. */
@@ -33,6 +34,7 @@ class MembersTest {
   private static final long SHARD = 2;
 
   private final FakeShard shard = new FakeShard(SHARD);
+  private final FakePeers peers = new FakePeers();
   private final List<String> done = new ArrayList<>();
 
   /** Shards of which the node has files. */
@@ -170,18 +172,33 @@ class MembersTest {
   }
 
   private GroupChanger changer(ShardMap known, ShardMap inMeta) {
-    ByteString stored = inMeta.toProto().toByteString();
+    return changer(new ShardMapHolder(known, true), () -> inMeta);
+  }
+
+  private GroupChanger changer(ShardMapHolder maps, Supplier<ShardMap> inMeta) {
+    peers.leaders.put(SHARD, "n1");
+    peers.follow(maps.map());
     return new GroupChanger(
         "n1",
-        new ShardMapHolder(known, true),
+        maps,
         new FakeReplicas().add(shard.on("n1")),
-        () -> CompletableFuture.completedFuture(Optional.of(stored)));
+        peers,
+        () ->
+            CompletableFuture.completedFuture(Optional.of(inMeta.get().toProto().toByteString())));
+  }
+
+  /** n1 leads, and all others answer it. */
+  private void leadsWith(String... others) {
+    Set<String> voters = new HashSet<>(List.of(others));
+    voters.add("n1");
+    shard.leader = "n1";
+    shard.successors = List.of(others);
+    shard.members = new GroupMembers(voters, true);
   }
 
   @Test
   void theLeaderMakesItsGroupFollowTheMap() {
-    shard.leader = "n1";
-    shard.members = new GroupMembers(Set.of("n1", "n2", "n3"), true);
+    leadsWith("n2", "n3");
     ShardMap moving = Membership.replace(map(), SHARD, "n2", "n4");
     changer(moving, moving).tick();
     assertThat(shard.members.voters()).containsExactlyInAnyOrder("n1", "n3", "n4");
@@ -189,16 +206,17 @@ class MembersTest {
 
   @Test
   void anOldMapInTheHandsOfANewLeaderUndoesNothing() {
-    shard.leader = "n1";
+    leadsWith("n3", "n4");
     ShardMap moving = Membership.replace(map(), SHARD, "n2", "n4");
     ShardMap moved = Membership.settled(moving, SHARD, Set.of("n1", "n3", "n4"));
-    shard.members = new GroupMembers(Set.of("n1", "n3", "n4"), true);
+
     changer(map(), moved).tick();
     assertThat(shard.members.voters()).containsExactlyInAnyOrder("n1", "n3", "n4");
   }
 
   @Test
   void followersAndGroupsWithAChangeUnderWayAreLeftAlone() {
+    shard.successors = List.of("n2", "n3");
     ShardMap moving = Membership.replace(map(), SHARD, "n2", "n4");
     shard.members = new GroupMembers(Set.of("n1", "n2", "n3"), true);
     shard.leader = "n2";
@@ -218,5 +236,73 @@ class MembersTest {
     changer(moving, moving).tick();
     assertThat(shard.transfers).containsExactly("n3");
     assertThat(shard.members.voters()).containsExactlyInAnyOrder("n1", "n2", "n3");
+  }
+
+  private static ShardMap without(ShardMap map, String nodeId) {
+    ShardMap removing = Membership.remove(map, SHARD, nodeId);
+    return Membership.settled(removing, SHARD, Membership.wanted(removing.byId(SHARD)));
+  }
+
+  @Test
+  void oneOfTwoReplicasMovesByAddingFirst() {
+    leadsWith("n2");
+    ShardMap moving = Membership.replace(without(map(), "n3"), SHARD, "n2", "n4");
+    changer(moving, moving).tick();
+    assertThat(shard.members.voters()).containsOnly("n1", "n2", "n4");
+    leadsWith("n2", "n4");
+    changer(moving, moving).tick();
+    assertThat(shard.members.voters()).containsOnly("n1", "n4");
+  }
+
+  @Test
+  void theOnlyReplicaAddsItsSuccessorAndHandsOver() {
+    leadsWith();
+    ShardMap moving = Membership.replace(without(without(map(), "n3"), "n2"), SHARD, "n1", "n4");
+    changer(moving, moving).tick();
+    assertThat(shard.members.voters()).containsOnly("n1", "n4");
+    leadsWith("n4");
+    changer(moving, moving).tick();
+    assertThat(shard.transfers).containsExactly("n4");
+  }
+
+  @Test
+  void aRemovalWaitsWhenAnotherVoterHasDiedSinceItWasDecided() {
+    leadsWith("n2", "n3");
+    shard.successors = List.of("n2");
+    ShardMap removing = Membership.remove(map(), SHARD, "n2");
+    changer(removing, removing).tick();
+    assertThat(shard.members.voters()).containsOnly("n1", "n2", "n3");
+  }
+
+  @Test
+  void aDeadLearnerDoesNotHoldUpARepair() {
+    leadsWith("n2", "n3");
+    peers.down.add("n4");
+    ShardMap both =
+        Membership.join(
+            Membership.replace(map(), SHARD, "n2", "n4"),
+            new NodeInfo("n3", "h:30", "h:31", "h:32", "n3-b", false));
+    changer(both, both).tick();
+    changer(both, both).tick();
+    assertThat(shard.members.voters()).containsOnly("n1", "n2", "n3-b");
+  }
+
+  @Test
+  void aWithdrawalIsConfirmedOnlyAfterTheChangeHasEndedAndByAProvenLeader() {
+    leadsWith("n2", "n3");
+    shard.staging = new CompletableFuture<>();
+    ShardMapHolder maps = new ShardMapHolder(Membership.add(map(), SHARD, "n4"), true);
+    GroupChanger changer = changer(maps, maps::map);
+    changer.tick();
+    maps.update(Membership.withdraw(maps.map(), SHARD));
+    changer.tick();
+    assertThat(shard.staging).isCancelled();
+    assertThat(maps.haltedAt(SHARD)).isZero();
+    leadsWith("n2", "n3");
+    shard.barrier = new CompletableFuture<>();
+    changer.tick();
+    assertThat(maps.haltedAt(SHARD)).isZero();
+    shard.barrier.complete(null);
+    assertThat(maps.haltedAt(SHARD)).isEqualTo(maps.map().version());
   }
 }

@@ -156,7 +156,17 @@ class AdminServiceTest {
   }
 
   @Test
+  void leadershipIsNotOfferedToANodeThatDoesNotAnswer() {
+    ErrorDetail error =
+        errorOf(() -> cluster.node(1).admin().transferLeadership(transfer(2, "n2")));
+
+    assertThat(error.getMessage()).contains("n2 cannot lead shard 2");
+    assertThat(cluster.shard(2).transfers).isEmpty();
+  }
+
+  @Test
   void leadershipMoves() {
+    cluster.shard(2).successors = List.of("n2");
     cluster.node(1).admin().transferLeadership(transfer(2, "n2"));
 
     assertThat(cluster.shard(2).transfers).containsExactly("n2");

@@ -64,6 +64,9 @@ public final class FakeShard {
   /** Who can take over. */
   public volatile List<String> successors = List.of();
 
+  /** When not null, changes of members hang on it. */
+  public volatile @Nullable CompletableFuture<Void> staging;
+
   /** Who votes. */
   public volatile GroupMembers members = new GroupMembers(Set.of(), true);
 
@@ -247,6 +250,10 @@ public final class FakeShard {
     public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
       if (!expected.equals(members.voters())) {
         return CompletableFuture.failedFuture(new IllegalStateException("others than expected"));
+      }
+      if (staging != null) {
+        members = new GroupMembers(expected, false);
+        return staging;
       }
       members =
           new GroupMembers(voters.stream().map(PeerSpec::peerId).collect(Collectors.toSet()), true);

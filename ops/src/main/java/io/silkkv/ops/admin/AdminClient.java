@@ -12,6 +12,8 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.CancelChangeRequest;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
 import io.silkkv.v1.ChangeReplicasRequest;
 import io.silkkv.v1.EngineOptionStatus;
@@ -26,22 +28,28 @@ import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.SetDrainingRequest;
-import io.silkkv.v1.ShardLeader;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.TransferLeadershipRequest;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,9 +64,15 @@ public final class AdminClient implements AutoCloseable {
   private static final int ATTEMPTS = 20;
   private static final long RETRY_MILLIS = 250;
 
+  /** How long {@link #map} waits for further nodes once one has answered. */
+  private static final long OTHERS_MILLIS = 2_000;
+
   private final List<String> endpoints;
   private final Duration deadline;
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+  /** Version of the map with the last change that this client asked for. */
+  private final AtomicLong decided = new AtomicLong();
 
   /**
    * @param endpoints host:port of nodes; the first that answers is asked for the shard map
@@ -70,21 +84,16 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /**
-   * The shard map that the first answering end point knows, and the leaders. A node knows those of
-   * its own replicas for certain, so for what it does not know, the others are asked.
+   * The newest shard map and leaders that the nodes know; never a map from before a change that
+   * this client has made.
    *
-   * @throws OpsException when none answers
+   * @throws OpsException when no node answers, or none that knows of that change
    */
   public ClusterMap map() {
     List<String> failures = new ArrayList<>();
     for (String endpoint : endpoints) {
       try {
-        GetShardMapResponse answer = shardMap(endpoint);
-        ShardMap map = ShardMap.fromProto(answer.getMap());
-        Map<Long, String> leaders = new LinkedHashMap<>();
-        addLeaders(answer, leaders);
-        addLeadersOfOthers(map, endpoint, leaders);
-        return new ClusterMap(map, leaders);
+        return survey(endpoint, shardMap(endpoint));
       } catch (StatusRuntimeException e) {
         String why = text(e);
         failures.add(why.equals("not reachable") ? endpoint : endpoint + " (" + why + ")");
@@ -101,28 +110,47 @@ public final class AdminClient implements AutoCloseable {
     return stub(endpoint).getShardMap(GetShardMapRequest.getDefaultInstance());
   }
 
-  private static void addLeaders(GetShardMapResponse answer, Map<Long, String> leaders) {
-    for (ShardLeader leader : answer.getLeadersList()) {
-      if (!leader.getNodeId().isEmpty()) {
-        leaders.putIfAbsent(leader.getShardId(), leader.getNodeId());
+  /** One node's map may be behind, so the others are asked too, all at once. */
+  private ClusterMap survey(String endpoint, GetShardMapResponse first) {
+    long least = decided.get();
+    MapSurvey survey = new MapSurvey(first);
+    Set<String> asked = new HashSet<>(Set.of(endpoint));
+    // Holds one answer per address at most.
+    BlockingQueue<Future<GetShardMapResponse>> answers = new LinkedBlockingQueue<>();
+    for (int taken = 1; !survey.complete() || survey.newest().version() < least; taken++) {
+      List<String> addresses = new ArrayList<>(endpoints);
+      survey.newest().nodes().stream()
+          .filter(node -> !node.nodeId().equals(first.getNodeId()))
+          .forEach(node -> addresses.add(node.address()));
+      for (String address : addresses) {
+        if (asked.add(address)) {
+          askForMap(address, answers);
+        }
       }
-    }
-  }
-
-  private void addLeadersOfOthers(ShardMap map, String asked, Map<Long, String> leaders) {
-    Set<String> others = new LinkedHashSet<>(endpoints);
-    map.nodes().forEach(node -> others.add(node.address()));
-    others.remove(asked);
-    for (String other : others) {
-      if (map.all().stream().allMatch(shard -> leaders.containsKey(shard.shardId()))) {
-        return;
+      if (taken == asked.size()) {
+        break;
       }
       try {
-        addLeaders(shardMap(other), leaders);
-      } catch (StatusRuntimeException e) {
-        LOG.debug("{} does not say which shards it leads", other, e);
+        survey.add(answers.take().get());
+      } catch (ExecutionException e) {
+        LOG.debug("a node does not say what it knows", e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
       }
     }
+    if (survey.newest().version() < least) {
+      throw new OpsException(ExitCode.UNAVAILABLE, "no node that answers knows of the change yet");
+    }
+    return survey.result();
+  }
+
+  private void askForMap(String address, BlockingQueue<Future<GetShardMapResponse>> answers) {
+    var answer =
+        stub(address, AdminGrpc::newFutureStub)
+            .withDeadlineAfter(Math.min(OTHERS_MILLIS, deadline.toMillis()), TimeUnit.MILLISECONDS)
+            .getShardMap(GetShardMapRequest.getDefaultInstance());
+    answer.addListener(() -> answers.add(answer), Runnable::run);
   }
 
   /** A node's answer, or why there is none. */
@@ -222,6 +250,15 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /**
+   * Moves a shard's leadership from wherever it is; returns when it is there.
+   *
+   * @throws OpsException with what is wrong
+   */
+  public void moveLeader(long shardId, String targetNodeId) {
+    atLeader(shardId, address -> transferLeadership(address, shardId, targetNodeId));
+  }
+
+  /**
    * Adds a replica, removes one, or moves one; returns when that is decided.
    *
    * @param addNodeId the node that gets a replica; null for none
@@ -236,7 +273,13 @@ public final class AdminClient implements AutoCloseable {
             .setAddNodeId(addNodeId == null ? "" : addNodeId)
             .setRemoveNodeId(removeNodeId == null ? "" : removeNodeId)
             .build();
-    atMetaLeader(admin -> admin.changeReplicas(request));
+    decide(admin -> admin.changeReplicas(request).getShardMapVersion());
+  }
+
+  /** Withdraws the pending changes of a shard's replicas; returns when that is decided. */
+  public void cancelChange(long shardId) {
+    CancelChangeRequest request = CancelChangeRequest.newBuilder().setShardId(shardId).build();
+    decide(admin -> admin.cancelChange(request).getShardMapVersion());
   }
 
   /**
@@ -248,50 +291,74 @@ public final class AdminClient implements AutoCloseable {
   public void splitShard(long shardId, ByteString at) {
     SplitShardRequest request =
         SplitShardRequest.newBuilder().setShardId(shardId).setAt(at).build();
-    atMetaLeader(admin -> admin.splitShard(request));
+    decide(admin -> admin.splitShard(request).getShardMapVersion());
   }
 
   /** Marks a node to be emptied, or takes that back; returns when that is decided. */
   public void setDraining(String nodeId, boolean draining) {
     SetDrainingRequest request =
         SetDrainingRequest.newBuilder().setNodeId(nodeId).setDraining(draining).build();
-    atMetaLeader(admin -> admin.setDraining(request));
+    decide(admin -> admin.setDraining(request).getShardMapVersion());
   }
 
   /** Takes a node without replicas out of the cluster. */
   public void forgetNode(String nodeId) {
     ForgetNodeRequest request = ForgetNodeRequest.newBuilder().setNodeId(nodeId).build();
-    atMetaLeader(admin -> admin.forgetNode(request));
+    decide(admin -> admin.forgetNode(request).getShardMapVersion());
   }
 
-  /** The lead may move between the question who has it and the call. */
-  private void atMetaLeader(Function<AdminGrpc.AdminBlockingStub, MessageLite> call) {
-    for (int attempt = 1; ; attempt++) {
+  /** Makes a call that changes the map and returns its version. */
+  private void decide(ToLongFunction<AdminGrpc.AdminBlockingStub> call) {
+    atLeader(
+        ShardMap.META_SHARD_ID,
+        address -> decided.accumulateAndGet(call.applyAsLong(stub(address)), Math::max));
+  }
+
+  /** The lead may move, or the leader die, between the question who has it and the call. */
+  private void atLeader(long shardId, Consumer<String> call) {
+    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
       ClusterMap known = map();
-      String leader = known.leaders().get(ShardMap.META_SHARD_ID);
+      String leader = known.leaders().get(shardId);
+      if (known.shards().byId(shardId) == null) {
+        throw new OpsException(ExitCode.UNAVAILABLE, "shard " + shardId + " does not exist");
+      }
       try {
         if (leader != null) {
-          MessageLite unused = call.apply(stub(address(known.shards().node(leader))));
+          call.accept(address(known.shards().node(leader)));
           return;
         }
       } catch (StatusRuntimeException e) {
-        ErrorDetail detail = KvErrors.fromStatus(e);
-        if (detail.getReason() != Reason.NOT_LEADER || attempt == ATTEMPTS) {
-          throw new OpsException(
-              detail.getReason() == Reason.INVALID_ARGUMENT
-                  ? ExitCode.BAD_INPUT
-                  : ExitCode.UNAVAILABLE,
-              detail.getMessage(),
-              e);
+        Reason reason = KvErrors.fromStatus(e).getReason();
+        boolean election =
+            reason == Reason.NOT_LEADER
+                || reason == Reason.NO_LEADER
+                || e.getCause() instanceof ConnectException;
+        if (!election || attempt == ATTEMPTS) {
+          throw explain(e);
         }
-      }
-      if (attempt == ATTEMPTS) {
-        throw new OpsException(
-            ExitCode.UNAVAILABLE,
-            "the meta shard has no leader now, and only that one changes members; try again");
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
     }
+    throw new OpsException(
+        ExitCode.UNAVAILABLE,
+        (shardId == ShardMap.META_SHARD_ID ? "the meta shard" : "shard " + shardId)
+            + " has no leader now, so nothing is changed; see 'silkkv status'");
+  }
+
+  private static OpsException explain(StatusRuntimeException e) {
+    if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+      return new OpsException(
+          ExitCode.BAD_INPUT, "a node runs an older release; upgrade all nodes first", e);
+    }
+    ErrorDetail detail = KvErrors.fromStatus(e);
+    String outcome =
+        detail.getApplied() == Applied.MAYBE
+            ? "; the change may have been made, see 'silkkv shard list'"
+            : "";
+    return new OpsException(
+        detail.getReason() == Reason.INVALID_ARGUMENT ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE,
+        detail.getMessage() + outcome,
+        e);
   }
 
   /** Flushes the memtables of all replicas of a node; returns when they are durable. */

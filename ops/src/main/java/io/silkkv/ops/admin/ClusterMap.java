@@ -4,7 +4,7 @@ import io.silkkv.router.ShardMap;
 import java.util.Map;
 
 /**
- * A cluster as one node sees it.
+ * A cluster as its nodes see it.
  *
  * @param leaders node id by shard id; shards without a known leader are missing
  */

@@ -85,7 +85,7 @@ final class AdminFaults {
     scene.note(asked + " flushes");
   }
 
-  /** Replicas of shards go, come back and move, one change of a shard after the other. */
+  /** Replicas of shards go, come back and move, and some of these changes are withdrawn. */
   static void replicas(Scene scene) throws InterruptedException {
     long end = scene.until(3_000, 8_000);
     int decided = 0;
@@ -172,7 +172,7 @@ final class AdminFaults {
   }
 
   /** One change of some shard that is at rest; false when the cluster refuses or none is needed. */
-  private static boolean step(Scene scene, boolean onlyBack) {
+  private static boolean step(Scene scene, boolean onlyBack) throws InterruptedException {
     try {
       List<Shard> shards = new ArrayList<>(scene.crew().admin().map().shards().all());
       shards.removeIf(shard -> shard.changing() || (onlyBack && !misses(scene, shard)));
@@ -192,6 +192,11 @@ final class AdminFaults {
           .admin()
           .changeReplicas(
               shard.shardId(), adds || moves ? without.get(0) : null, adds ? null : with.get(0));
+      if (!onlyBack && scene.random().nextInt(3) == 0) {
+        // Races with the end of the change.
+        Scene.sleep(TimeUnit.MILLISECONDS.toNanos(scene.random().nextInt(800)));
+        scene.crew().admin().cancelChange(shard.shardId());
+      }
       return true;
     } catch (OpsException e) {
       // Nobody leads the meta shard now, or the map has changed meanwhile.

@@ -1,0 +1,103 @@
+package io.silkkv.node.member;
+
+
+import io.silkkv.router.Membership;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.DiskStatus;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** Leaders and voters of the groups; every node answers unless it is down. */
+public final class FakePeers implements Peers {
+  public final Map<Long, String> leaders = new HashMap<>();
+  final Map<Long, Set<String>> voters = new HashMap<>();
+  public final Set<String> down = new TreeSet<>();
+  final List<String> transfers = new ArrayList<>();
+  final Set<String> hinted = new TreeSet<>();
+  final Set<String> slow = new TreeSet<>();
+  public final Set<String> full = new TreeSet<>();
+  public final Set<String> old = new TreeSet<>();
+  long haltedAt;
+
+  /** Shards whose leader does not let go. */
+  final Set<Long> stuck = new TreeSet<>();
+
+  /** When not null, hand-overs end with it and not at once. */
+  @Nullable CompletableFuture<Void> slowHandOver;
+
+  @Override
+  public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
+    if (down.contains(node.nodeId())) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    NodeStatus.Builder status =
+        NodeStatus.newBuilder()
+            .setNodeId(node.nodeId())
+            .setReady(true)
+            .setPeerId(node.peerId())
+            .setSupportedFeatureLevel(old.contains(node.nodeId()) ? 0 : 1)
+            .setDisk(
+                DiskStatus.newBuilder()
+                    .setSlow(slow.contains(node.nodeId()))
+                    .setFull(full.contains(node.nodeId())));
+    leaders.forEach(
+        (shard, leader) ->
+            status.addReplicas(
+                ReplicaStatus.newBuilder()
+                    .setShardId(shard)
+                    .setRole(leader.equals(node.nodeId()) ? "LEADER" : "FOLLOWER")
+                    .setLeaderNodeId(leader)
+                    .setLeaderReady(true)
+                    .setHaltedAtMapVersion(haltedAt)
+                    .addAllVoters(voters.get(shard))
+                    .setVotersSettled(true)));
+    return CompletableFuture.completedFuture(Optional.of(status.build()));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> transferLeadership(
+      NodeInfo from, long shardId, String toNodeId) {
+    transfers.add(shardId + " " + leaders.get(shardId) + ">" + toNodeId);
+    if (stuck.contains(shardId)) {
+      return CompletableFuture.completedFuture(false);
+    }
+    if (slowHandOver != null) {
+      return slowHandOver.thenApply(done -> leaders.put(shardId, toNodeId) != null);
+    }
+    leaders.put(shardId, toNodeId);
+    return CompletableFuture.completedFuture(true);
+  }
+
+  @Override
+  public void hint(NodeInfo node) {
+    hinted.add(node.nodeId());
+  }
+
+  @Override
+  public CompletableFuture<Boolean> join(NodeInfo asked, NodeInfo joining) {
+    return CompletableFuture.completedFuture(false);
+  }
+
+  /** What the leaders of shards do. */
+  public void follow(ShardMap map) {
+    for (Shard shard : map.all()) {
+      voters.put(shard.shardId(), Membership.wanted(shard));
+      ReplicaRef leading = shard.replicaOn(leaders.get(shard.shardId()));
+      if (leading == null || leading.role() == ReplicaRef.Role.LEAVING) {
+        leaders.put(shard.shardId(), shard.staying().get(0).nodeId());
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.silkkv.ops.admin;
+
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.GetShardMapResponse;
+import io.silkkv.v1.ShardLeader;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Merges what nodes say of their cluster: the newest map, and each shard's leader of the highest
+ * term. Confined to one thread.
+ */
+final class MapSurvey {
+  private ShardMap newest;
+  private final Map<Long, ShardLeader> leaders = new HashMap<>();
+
+  /** What leaders said of themselves. */
+  private final Set<ShardLeader> confirmed = new HashSet<>();
+
+  MapSurvey(GetShardMapResponse first) {
+    newest = ShardMap.fromProto(first.getMap());
+    add(first);
+  }
+
+  /** Ignores a node of another cluster: an address of the map may mean something else from here. */
+  void add(GetShardMapResponse answer) {
+    ShardMap map = ShardMap.fromProto(answer.getMap());
+    if (!map.clusterId().equals(newest.clusterId())) {
+      return;
+    }
+    if (map.version() > newest.version()) {
+      newest = map;
+    }
+    for (ShardLeader leader : answer.getLeadersList()) {
+      leaders.merge(leader.getShardId(), leader, (a, b) -> a.getTerm() >= b.getTerm() ? a : b);
+      if (leader.getNodeId().equals(answer.getNodeId())) {
+        confirmed.add(leader);
+      }
+    }
+  }
+
+  ShardMap newest() {
+    return newest;
+  }
+
+  /** Whether the leaders of all shards have answered. That of the meta shard writes the map. */
+  boolean complete() {
+    return newest.all().stream()
+        .allMatch(shard -> confirmed.contains(leaders.get(shard.shardId())));
+  }
+
+  ClusterMap result() {
+    Map<Long, String> nodes = new HashMap<>();
+    leaders.forEach((shardId, leader) -> nodes.put(shardId, leader.getNodeId()));
+    nodes.values().removeIf(nodeId -> newest.findNode(nodeId) == null);
+    return new ClusterMap(newest, nodes);
+  }
+}

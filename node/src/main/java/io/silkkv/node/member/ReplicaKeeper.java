@@ -10,7 +10,6 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -30,6 +29,9 @@ public final class ReplicaKeeper {
   public interface Replicas {
     /** Opens a replica; does nothing when it is open. */
     void open(ShardSpec spec);
+
+    /** Tells Raft where peers are, before a log tells where they once were. */
+    void introduce(List<PeerSpec> peers);
 
     /** Whether this node has data of a shard, open or not. */
     boolean hasData(long shardId);
@@ -89,6 +91,9 @@ public final class ReplicaKeeper {
         continue;
       }
       if (open.replica(shard.shardId()) == null) {
+        if (own.role() == ReplicaRef.Role.LEARNER) {
+          replicas.introduce(voters(map, shard));
+        }
         boolean empty = wasSplitOff(shard) && !replicas.hasData(shard.shardId());
         if (!empty) {
           opening.accept(new ShardSpec(shard.shardId(), shard.groupId(), peers(map, shard, own)));
@@ -125,15 +130,14 @@ public final class ReplicaKeeper {
 
   /** Whoever is being added starts without members: the leader tells it who they are. */
   private static List<PeerSpec> peers(ShardMap map, Shard shard, ReplicaRef own) {
-    List<PeerSpec> peers = new ArrayList<>();
-    if (own.role() != ReplicaRef.Role.LEARNER) {
-      for (ReplicaRef replica : shard.replicas()) {
-        if (replica.role() != ReplicaRef.Role.LEARNER) {
-          peers.add(new PeerSpec(replica.peerId(), map.node(replica.nodeId()).raftAddress()));
-        }
-      }
-    }
-    return peers;
+    return own.role() == ReplicaRef.Role.LEARNER ? List.of() : voters(map, shard);
+  }
+
+  private static List<PeerSpec> voters(ShardMap map, Shard shard) {
+    return shard.replicas().stream()
+        .filter(replica -> replica.role() != ReplicaRef.Role.LEARNER)
+        .map(replica -> new PeerSpec(replica.peerId(), map.node(replica.nodeId()).raftAddress()))
+        .toList();
   }
 
   /** The next round tries again. */

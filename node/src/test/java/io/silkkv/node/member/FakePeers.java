@@ -1,6 +1,5 @@
 package io.silkkv.node.member;
 
-
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;

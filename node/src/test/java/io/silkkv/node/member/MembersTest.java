@@ -67,6 +67,11 @@ class MembersTest {
           }
 
           @Override
+          public void introduce(List<PeerSpec> peers) {
+            done.add("introduce " + peers.stream().map(PeerSpec::raftAddress).toList());
+          }
+
+          @Override
           public boolean hasData(long shardId) {
             return withData.contains(shardId);
           }
@@ -84,7 +89,12 @@ class MembersTest {
     ShardMap adding = Membership.add(map(), SHARD, "n4");
     keeper("n4", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
     keeper("n1", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
-    assertThat(done).containsExactly("open 2 []", "open 1 [n1, n2, n3]", "open 2 [n1, n2, n3]");
+    assertThat(done)
+        .containsExactly(
+            "introduce [h:11, h:21, h:31]",
+            "open 2 []",
+            "open 1 [n1, n2, n3]",
+            "open 2 [n1, n2, n3]");
   }
 
   @Test

@@ -76,7 +76,7 @@ class OperatorMistakesIT {
             "node.data-dir=" + dir.resolve("data" + machine),
             "io.policy=none",
             "raft.keep-log-entries=10",
-            "raft.transfer-rate=1MiB");
+            "raft.transfer-rate=256KiB/s");
     Path file = Files.writeString(dir.resolve("node.yaml"), yaml);
     running.put(
         machine,
@@ -212,7 +212,7 @@ class OperatorMistakesIT {
     try (KvClient client =
             KvClient.builder().endpoints(List.of(address(1, 0))).deadline(LIMIT).build();
         AdminClient admin = admin(1)) {
-      // A minute's worth of checkpoint.
+      // Minutes' worth of checkpoint.
       SplittableRandom random = new SplittableRandom(1);
       for (int i = 0; i < 256; i++) {
         byte[] value = new byte[256 << 10];

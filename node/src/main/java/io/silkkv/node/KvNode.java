@@ -40,6 +40,7 @@ import io.silkkv.node.storage.DiskWatch;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.log.LogDamagedException;
+import io.silkkv.router.Feature;
 import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -298,6 +299,16 @@ public final class KvNode implements AutoCloseable {
       map = ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(stored));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       throw directory.damagedShardMap(e);
+    }
+    if (map.featureLevel() > Feature.SUPPORTED_LEVEL) {
+      // This release would rewrite the map without the fields that it does not know.
+      throw new StartException(
+          StartException.BAD_INPUT,
+          "the cluster uses feature level "
+              + map.featureLevel()
+              + ", but this release supports "
+              + Feature.SUPPORTED_LEVEL
+              + "; use a newer SilkKV");
     }
     if (map.shards().size() != configured.shards().size()) {
       LOG.info(

@@ -51,7 +51,12 @@ public final class OpsMain {
 
   /** Runs one command and returns its exit code. */
   public static int run(Console console, String... args) {
-    CommandLine commands = commandLine(console);
+    // Scripts call kv in loops, and the models of the other commands cost CPU at every start.
+    CommandLine commands =
+        args.length > 0 && args[0].equals("kv")
+            ? configure(
+                new CommandLine(new OpsMain()).addSubcommand(new KvCommand(console)), console)
+            : commandLine(console);
     if (args.length == 0) {
       commands.usage(console.err());
       return ExitCode.BAD_INPUT;
@@ -80,6 +85,11 @@ public final class OpsMain {
     ServiceLoader.load(CommandSet.class).forEach(set -> set.addTo(commands, console));
     commands.addSubcommand(new CompletionCommand(commands));
     commands.addSubcommand(new HelpCommand(commands));
+    return configure(commands, console);
+  }
+
+  /** Settings reach only the subcommands that are there already. */
+  private static CommandLine configure(CommandLine commands, Console console) {
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     takeBytesAsTyped(commands);

@@ -140,7 +140,7 @@ public final class GroupChanger {
         .thenCompose(
             census ->
                 mayAct(replica, term, shard)
-                    ? step(replica, map, shard, newcomer(shard, census))
+                    ? step(replica, map, shard, newcomer(map, shard, census))
                     : done());
   }
 
@@ -150,10 +150,13 @@ public final class GroupChanger {
   }
 
   /** The newest that is ready to receive, because a repair may be queued behind a stuck change. */
-  private static @Nullable String newcomer(Shard shard, Census census) {
+  private static @Nullable String newcomer(ShardMap map, Shard shard, Census census) {
+    // A node with an older map may be about to delete the replica of an earlier, withdrawn add.
+    Set<String> informed = census.nodes(status -> status.getShardMapVersion() >= map.version());
     String newest = null;
     for (ReplicaRef each : shard.staying()) {
-      if (census.replica(each.nodeId(), shard.shardId()) != null) {
+      if (informed.contains(each.nodeId())
+          && census.replica(each.nodeId(), shard.shardId()) != null) {
         newest = each.peerId();
       }
     }

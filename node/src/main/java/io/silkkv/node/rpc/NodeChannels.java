@@ -5,6 +5,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.silkkv.node.admission.Connections;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
@@ -111,7 +112,7 @@ public final class NodeChannels implements AutoCloseable {
   private ManagedChannel open(String address) {
     return NettyChannelBuilder.forTarget("dns:///" + address)
         .usePlaintext()
-        .userAgent("silkkv-node")
+        .userAgent(Connections.NODE_AGENT)
         // The JVM's https.proxyHost is for the web, not for traffic inside a cluster.
         .proxyDetector(target -> null)
         .eventLoopGroup(threads.loops())

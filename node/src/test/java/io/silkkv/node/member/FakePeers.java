@@ -29,6 +29,7 @@ public final class FakePeers implements Peers {
   public final Set<String> full = new TreeSet<>();
   public final Set<String> old = new TreeSet<>();
   long haltedAt;
+  long mapVersion;
 
   /** Shards whose leader does not let go. */
   final Set<Long> stuck = new TreeSet<>();
@@ -45,6 +46,7 @@ public final class FakePeers implements Peers {
         NodeStatus.newBuilder()
             .setNodeId(node.nodeId())
             .setReady(true)
+            .setShardMapVersion(mapVersion)
             .setPeerId(node.peerId())
             .setSupportedFeatureLevel(old.contains(node.nodeId()) ? 0 : 1)
             .setDisk(
@@ -91,6 +93,7 @@ public final class FakePeers implements Peers {
 
   /** What the leaders of shards do. */
   public void follow(ShardMap map) {
+    mapVersion = map.version();
     for (Shard shard : map.all()) {
       voters.put(shard.shardId(), Membership.wanted(shard));
       ReplicaRef leading = shard.replicaOn(leaders.get(shard.shardId()));

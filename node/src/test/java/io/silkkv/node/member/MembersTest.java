@@ -315,4 +315,14 @@ class MembersTest {
     shard.barrier.complete(null);
     assertThat(maps.haltedAt(SHARD)).isEqualTo(maps.map().version());
   }
+
+  @Test
+  void aLearnerGetsNoVoteBeforeItsNodeKnowsTheMap() {
+    leadsWith("n2", "n3");
+    ShardMap adding = Membership.add(map(), SHARD, "n4");
+    GroupChanger changer = changer(adding, adding);
+    peers.mapVersion--;
+    changer.tick();
+    assertThat(shard.members.voters()).doesNotContain("n4");
+  }
 }

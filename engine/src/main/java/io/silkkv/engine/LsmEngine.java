@@ -322,6 +322,11 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public List<@Nullable VersionedValue> getAll(List<Slice> keys) {
+    return getAll(keys, length -> {});
+  }
+
+  @Override
   public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
     return state.getAll(keys, loaded);
   }

@@ -83,6 +83,7 @@ public final class KvNode implements AutoCloseable {
   private final MemberTasks members;
   private final Handover handover;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
+  private final CompletableFuture<Void> forgotten = new CompletableFuture<>();
 
   /**
    * Starts a node; returns before it has caught up, see {@link #ready}.
@@ -191,7 +192,7 @@ public final class KvNode implements AutoCloseable {
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
     logStart(self);
-    watchReadiness(state, catchUp);
+    watchReadiness(maps, catchUp);
   }
 
   private DataDirectory openDirectory(FileSystem files) throws IOException {
@@ -406,7 +407,7 @@ public final class KvNode implements AutoCloseable {
     }
   }
 
-  private void watchReadiness(NodeState state, CatchUp catchUp) {
+  private void watchReadiness(ShardMapHolder maps, CatchUp catchUp) {
     ScheduledExecutorService poll =
         Executors.newSingleThreadScheduledExecutor(
             task -> {
@@ -423,6 +424,9 @@ public final class KvNode implements AutoCloseable {
               if (state.ready() && ready.complete(null)) {
                 LOG.info("ready");
               }
+              if (maps.map().hasForgotten(directory.identity().peerId())) {
+                forgotten.complete(null);
+              }
             },
             0,
             READY_POLL_MILLIS,
@@ -432,6 +436,11 @@ public final class KvNode implements AutoCloseable {
   /** Completes when the node has caught up since its start. */
   public CompletableFuture<Void> ready() {
     return ready;
+  }
+
+  /** Completes when the node learns that it was taken out of its cluster: it will not be ready. */
+  CompletableFuture<Void> forgotten() {
+    return forgotten;
   }
 
   /** Stops cleanly: within {@code node.shutdown-millis} plus what closing takes. Idempotent. */

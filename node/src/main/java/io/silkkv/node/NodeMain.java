@@ -18,9 +18,9 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
  * The process: {@code --config FILE [--set key=value]...}. Prints one line on standard output when
- * the node is ready; logs to standard error. Exit codes: 0 clean stop, 2 bad configuration or a
- * data directory that is not this node's, 65 damaged data that only this node had, 70 fail-stop, 75
- * an address or the data directory is in use.
+ * the node is ready, and one when its cluster has forgotten it; logs to standard error. Exit codes:
+ * 0 clean stop, 2 bad configuration or a data directory that is not this node's, 65 damaged data
+ * that only this node had, 70 fail-stop, 75 an address or the data directory is in use.
  */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
@@ -44,6 +44,9 @@ public final class NodeMain {
       KvNode node = KvNode.start(config, faults, System::nanoTime);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, config), "silkkv-stop"));
       var unused = node.ready().thenRun(() -> System.out.println(readyLine(config)));
+      unused =
+          node.forgotten()
+              .thenRun(() -> System.out.println("forgotten node=" + config.self().id()));
     } catch (ConfigException e) {
       fail(StartException.BAD_INPUT, e.getMessage());
     } catch (StartException e) {

@@ -113,18 +113,19 @@ final class UpCommand implements Callable<Integer> {
     }
   }
 
-  private void printReady(LocalCluster cluster, long started) {
+  private void printReady(LocalCluster cluster, long started) throws IOException {
     for (NodeProcess node : cluster.nodes()) {
       console
           .out()
           .print(
               String.format(
                   Locale.ROOT,
-                  "  %s  %s  http://%s  pid %d%n",
+                  "  %s  %s  http://%s  pid %d%s%n",
                   node.id(),
                   cluster.spec().address(node.id()),
                   cluster.spec().httpAddress(node.id()),
-                  node.pid()));
+                  node.pid(),
+                  node.isForgotten() ? "  (taken out of the cluster)" : ""));
     }
     double seconds = (console.nanoClock().getAsLong() - started) / 1e9;
     console

@@ -179,7 +179,7 @@ public final class Setting<T> {
           Sizing::blockCache,
           "Heap for cached blocks. Indexes and filters come first: below 2 % of the data, a"
               + " cold get reads up to three blocks. `auto`: a quarter of the first GiB of heap,"
-              + " and half of the rest.");
+              + " and half of the rest; an eighth of a heap below 256MiB.");
   public static final Setting<Boolean> ENGINE_DIRECT_IO =
       of(
           "engine.direct-io",

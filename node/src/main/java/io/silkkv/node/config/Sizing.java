@@ -21,6 +21,9 @@ final class Sizing {
   /** Requests, the tails of logs and the GC need most of a small heap, but less of a large one. */
   static long blockCache(NodeConfig config) {
     long heap = config.capacity().heapBytes();
+    if (heap < 256 * MIB) {
+      return heap / 8;
+    }
     return Math.min(heap, GIB) / 4 + Math.max(0, heap - GIB) / 2;
   }
 

@@ -58,7 +58,7 @@ class NodeConfigLoaderTest {
   @ParameterizedTest
   @CsvSource({
     // heap, off-heap, CPUs: cache, memtable budget, memtable, readers
-    "128, 192, 1, 32, 54, 13, 4",
+    "128, 192, 1, 16, 54, 13, 4",
     "256, 704, 32, 64, 256, 64, 4",
     "4096, 1600, 2, 1792, 526, 64, 8",
     "65536, 16000, 32, 32512, 5350, 64, 64"

@@ -101,7 +101,7 @@ public final class NodeProcess {
   }
 
   /**
-   * Waits for the node's ready line.
+   * Waits for the node's ready line, unless it {@link #isForgotten}.
    *
    * @throws OpsException when the process ends first, with its exit code and last log lines, or
    *     when the time is over
@@ -109,7 +109,7 @@ public final class NodeProcess {
   public void awaitReady(Duration timeout) throws IOException, InterruptedException {
     Process started = current();
     long deadline = nanoClock.getAsLong() + timeout.toNanos();
-    while (!isReady()) {
+    while (!hasPrinted("ready ") && !isForgotten()) {
       if (started.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
         throw new OpsException(
             started.exitValue() < SIGNALLED && started.exitValue() > 0
@@ -132,9 +132,14 @@ public final class NodeProcess {
     }
   }
 
-  private boolean isReady() throws IOException {
+  /** Whether it was taken out of its cluster, and so will never be ready. */
+  public boolean isForgotten() throws IOException {
+    return hasPrinted("forgotten ");
+  }
+
+  private boolean hasPrinted(String start) throws IOException {
     return Files.exists(outFile())
-        && Files.readString(outFile()).lines().anyMatch(line -> line.startsWith("ready "));
+        && Files.readString(outFile()).lines().anyMatch(line -> line.startsWith(start));
   }
 
   /** Asks the process to end cleanly (SIGTERM); {@link #awaitExit} waits for it. */

@@ -45,10 +45,28 @@ final class RaftMeters {
           new Shown("log_worker", "flushTime", "log.flush", Shape.TIMER, "Writes with their sync"),
           new Shown(
               "log_worker",
-              "queueingDelay",
+              "enqueuedTime",
               "log.queueing",
               Shape.TIMER,
               "Time until the log's thread took an entry"),
+          new Shown(
+              "log_worker",
+              "queueingDelay",
+              "log.queue.full",
+              Shape.TIMER,
+              "Waits for room in the log's queue"),
+          new Shown(
+              "log_worker",
+              "startlogsegmentExecutionTime",
+              "log.segment.open",
+              Shape.TIMER,
+              "Creations of a segment, with its preallocation"),
+          new Shown(
+              "log_worker",
+              "finalizelogsegmentExecutionTime",
+              "log.segment.close",
+              Shape.TIMER,
+              "Closings of a segment, with its fsync"),
           new Shown(
               "log_worker",
               "appendEntryLatency",

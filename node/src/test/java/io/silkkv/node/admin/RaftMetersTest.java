@@ -9,6 +9,8 @@ import io.silkkv.raftsm.metrics.RaftMetrics.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RaftMetersTest {
   private final PrometheusMeterRegistry registry =
@@ -31,5 +33,19 @@ class RaftMetersTest {
     samples.clear();
     meters.refresh();
     assertThat(registry.scrape()).contains("silkkv_raft_log_sync_seconds_sum{shard=\"10\"} 0.0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "enqueuedTime, queueing",
+    "queueingDelay, queue_full",
+    "startlogsegmentExecutionTime, segment_open",
+    "finalizelogsegmentExecutionTime, segment_close"
+  })
+  void eachWaitOfTheLogHasItsTimer(String figure, String meter) {
+    samples.add(new Sample("log_worker", "n1@group-00000000000A", figure, Kind.TIMER_NANOS, 2e9));
+    meters.refresh();
+    assertThat(registry.scrape())
+        .contains("silkkv_raft_log_" + meter + "_seconds_sum{shard=\"10\"} 2.0");
   }
 }

@@ -12,10 +12,16 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The locked data directory of a node.
@@ -30,15 +36,26 @@ import org.jspecify.annotations.Nullable;
  *   raft/           Raft logs, one directory per shard
  *   raft-removed/   Raft logs of replicas that were removed
  *   shards/ID/      engine files of each shard
+ *   witness/        how far each log reached, so that a loss is noticed
  * </pre>
  *
  * <p>Opening is for one thread; reading and writing the shard map is thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   private static final String LOCK_FILE = "LOCK";
   private static final String IDENTITY_FILE = "IDENTITY";
   private static final String SHARD_MAP_FILE = "SHARD_MAP";
   private static final String VOLUME_FILE = "VOLUME";
+
+  private static final Set<String> REPLICA_DIRECTORIES =
+      Set.of("raft", "raft-removed", "shards", "witness");
+
+  /** What file systems, storage appliances and desktops put on a fresh volume. */
+  private static final Pattern OF_THE_VOLUME =
+      Pattern.compile(
+          "lost\\+found|\\..*|a?quota\\.(user|group)|@eaDir|[#~](recycle|snapshot)"
+              + "|\\$RECYCLE\\.BIN|System Volume Information|Thumbs\\.db|desktop\\.ini");
 
   private final FileSystem fileSystem;
   private final Path root;
@@ -171,9 +188,12 @@ public final class DataDirectory implements AutoCloseable {
                 + owner.clusterId()
                 + "; point node.data-dir at this node's own directory");
       }
+      if (hasServed(fileSystem, root)) {
+        checkServed(fileSystem, root, claim);
+      }
       return found;
     }
-    List<String> contents = fileSystem.list(root);
+    List<String> contents = contents(fileSystem, root);
     if (!Set.of(LOCK_FILE, IDENTITY_FILE + ".new").containsAll(contents)) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.FOREIGN,
@@ -183,7 +203,9 @@ public final class DataDirectory implements AutoCloseable {
               + contents.stream().filter(name -> !name.equals(LOCK_FILE)).toList()
               + ") and no "
               + IDENTITY_FILE
-              + "; point node.data-dir at an empty directory or at this node's own");
+              + "; point node.data-dir at an empty directory or at this node's own"
+              + ". If the file is lost, put it back, or move the directory away and start this"
+              + " node as a new peer (cluster.join=true)");
     }
     if (claim == Claim.REFUSE) {
       throw new DataDirectoryException(
@@ -203,6 +225,46 @@ public final class DataDirectory implements AutoCloseable {
     Identity claimed = new Identity(owner.clusterId(), owner.nodeId(), peerId);
     replace(fileSystem, root, IDENTITY_FILE, claimed.format().getBytes(StandardCharsets.UTF_8));
     return claimed;
+  }
+
+  /** Names in the directory, without the volume's own and without empty mount points. */
+  private static List<String> contents(FileSystem fileSystem, Path root) throws IOException {
+    Predicate<String> ofTheVolume = OF_THE_VOLUME.asMatchPredicate();
+    List<String> names = new ArrayList<>();
+    for (String name : fileSystem.list(root)) {
+      boolean empty =
+          REPLICA_DIRECTORIES.contains(name)
+              && fileSystem.list(root.resolve(name)).stream().allMatch(ofTheVolume);
+      if (!empty && !ofTheVolume.test(name)) {
+        names.add(name);
+      }
+    }
+    return names;
+  }
+
+  private static boolean hasServed(FileSystem fileSystem, Path root) throws IOException {
+    return new String(read(fileSystem, root.resolve(IDENTITY_FILE)), StandardCharsets.UTF_8)
+        .endsWith(Identity.SERVED);
+  }
+
+  /** With a shard map or a trace of its replicas, a node finds out by itself what it has lost. */
+  private static void checkServed(FileSystem fileSystem, Path root, Claim claim)
+      throws IOException {
+    List<String> contents = contents(fileSystem, root);
+    if (!contents.contains(SHARD_MAP_FILE) && Collections.disjoint(contents, REPLICA_DIRECTORIES)) {
+      throw new DataDirectoryException(
+          DataDirectoryException.Kind.WIPED,
+          "data directory "
+              + root
+              + " has lost its shard map and all its replicas. Restore it, or move it away and"
+              + " start this node as a new peer (cluster.join=true)");
+    }
+    if (claim == Claim.FOUND) {
+      LOG.warn(
+          "cluster.bootstrap is still true. Turn it off: if {} is ever lost, this node would"
+              + " vote as if it had never promised anything",
+          root);
+    }
   }
 
   /** Who owns it. */
@@ -233,6 +295,10 @@ public final class DataDirectory implements AutoCloseable {
   /** Durably replaces the stored shard map. */
   public synchronized void writeShardMap(byte[] map) throws IOException {
     replace(fileSystem, root, SHARD_MAP_FILE, map);
+    if (!hasServed(fileSystem, root)) {
+      String text = identity.format() + Identity.SERVED;
+      replace(fileSystem, root, IDENTITY_FILE, text.getBytes(StandardCharsets.UTF_8));
+    }
   }
 
   /**

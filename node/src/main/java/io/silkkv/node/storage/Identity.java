@@ -13,6 +13,7 @@ import java.util.UUID;
  * cluster UUID
  * node ID
  * peer ID
+ * served        once a shard map was stored: this file alone is then no first start
  * </pre>
  *
  * The number in the first line is the format version of the whole directory.
@@ -25,6 +26,8 @@ import java.util.UUID;
 public record Identity(UUID clusterId, String nodeId, String peerId) {
   private static final String MAGIC = "silkkv-data-directory";
   private static final int FORMAT_VERSION = 1;
+
+  static final String SERVED = "served\n";
 
   String format() {
     return MAGIC
@@ -79,7 +82,8 @@ public record Identity(UUID clusterId, String nodeId, String peerId) {
         file
             + " is damaged ("
             + detail
-            + "); restore it from another file of the same name, or restore the node's directory");
+            + "); put a copy of it back, or move the directory away and start this node as a new"
+            + " peer (cluster.join=true)");
   }
 
   /** Whether both are the same node of the same cluster, perhaps with another disk. */

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DataDirectoryTest {
   private static final UUID CLUSTER = new UUID(1, 2);
@@ -97,5 +99,44 @@ class DataDirectoryTest {
         .hasMessageContaining("use a newer SilkKV");
     Files.writeString(identity, good.replace("peer n1", "per"));
     assertThatThrownBy(() -> open(N1, Claim.FOUND)).hasMessageContaining("is damaged");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "lost+found",
+        ".snapshot",
+        ".DS_Store",
+        "aquota.user",
+        "System Volume Information",
+        "raft/lost+found",
+        "shards"
+      })
+  void aFreshVolumeCountsAsEmpty(String name) throws IOException {
+    Files.createDirectories(root.resolve(name));
+    assertThatThrownBy(() -> open(N1, Claim.REFUSE)).hasMessageContaining("is empty");
+    open(N1, Claim.FOUND).close();
+    open(N1, Claim.REFUSE).close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "IDENTITY",
+        "IDENTITY SHARD_MAP",
+        "SHARD_MAP shards/2",
+        "SHARD_MAP shards/2 shards"
+      })
+  void aDirectoryThatLostItsIdentityOrAllElseIsNoFirstStart(String lost) throws IOException {
+    try (DataDirectory directory = open(N1, Claim.FOUND)) {
+      Files.createDirectories(root.resolve("shards/2"));
+      directory.writeShardMap(new byte[] {1});
+    }
+    for (String name : lost.split(" ", -1)) {
+      Files.delete(root.resolve(name));
+    }
+    for (Claim claim : Claim.values()) {
+      assertThatThrownBy(() -> open(N1, claim)).hasMessageContaining("cluster.join=true");
+    }
   }
 }

@@ -8,18 +8,23 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.EngineOpener;
 import io.silkkv.raftsm.apply.ReplicaStore;
 import io.silkkv.raftsm.apply.StoreListener;
+import io.silkkv.raftsm.log.LogEnd;
 import io.silkkv.raftsm.log.LogPurger;
+import io.silkkv.raftsm.log.LogWatch;
 import io.silkkv.raftsm.log.Segment;
 import io.silkkv.raftsm.log.StoredMembers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -58,11 +63,14 @@ public final class KvStateMachine extends BaseStateMachine {
   private static final Duration INSTALL_LIMIT = Duration.ofSeconds(60);
 
   private final long shardId;
-  private final Path shardDir;
+  private final ReplicaFiles own;
   private final FileSystem files;
   private final ReplicaStore store;
   private final ReplicaListener listener;
   private final SnapshotRequests snapshots;
+
+  /** Set before the log is opened. */
+  private volatile @Nullable LogWatch watch;
 
   /** Set once the log is open. */
   private volatile @Nullable LogPurger purger;
@@ -71,7 +79,7 @@ public final class KvStateMachine extends BaseStateMachine {
   private final SnapshotPositions positions = new SnapshotPositions();
   private final ReplicaRepair repair;
   private final GroupMember member;
-  private final VoteBan ban;
+
   private final StoredMembers members;
 
   private final EntryApplier applier;
@@ -101,23 +109,21 @@ public final class KvStateMachine extends BaseStateMachine {
       LongAdder loggedBytes) {}
 
   /**
-   * @param shardDir the replica's own directory, without the Raft log
    * @param member this replica in its Raft group
    */
-  KvStateMachine(long shardId, Path shardDir, GroupMember member, Environment environment) {
+  KvStateMachine(long shardId, ReplicaFiles own, GroupMember member, Environment environment) {
     this.shardId = shardId;
-    this.shardDir = shardDir;
+    this.own = own;
     this.member = member;
     this.files = environment.files();
     this.listener = environment.listener();
     this.replayed = new ReplayedLog(environment.loggedBytes());
     this.news = new ReplicaNews(shardId, listener);
-    this.ban = new VoteBan(shardId, files, shardDir.resolve("vote-ban"), member, listener);
-    this.members = new StoredMembers(files);
+    this.members = own.members();
     this.store =
         new ReplicaStore(
             files,
-            shardDir,
+            own.directory(),
             environment.opener(),
             environment.options().sessions(),
             environment.options().unflushedLogBytes(),
@@ -223,11 +229,18 @@ public final class KvStateMachine extends BaseStateMachine {
             () -> {
               super.initialize(server, groupId, storage);
               Path log = storage.getStorageDir().getCurrentDir().toPath();
-              snapshots.reclaim(new LogReclaimer(files, log, shardDir.resolve("purged-log")));
+              snapshots.reclaim(
+                  new LogReclaimer(files, log, own.directory().resolve("purged-log")));
               members.in(log);
+              syncNames(log);
               LogPosition position = store.open();
               startAt(position);
-              new StartingLog(shardId, files, shardDir, ban, listener).prepare(storage, position);
+              new StartingLog(shardId, files, own, listener)
+                  .prepare(storage, position, givenVoters(server));
+              watch = new LogWatch(files, log, own.witness(), listener::fatal);
+              if (own.ban().inForce()) {
+                member.mayVote(false);
+              }
               long logStart = Segment.firstIndex(files, log);
               if (logStart > position.index() + 1) {
                 logBeginsAfter(position, logStart);
@@ -236,9 +249,43 @@ public final class KvStateMachine extends BaseStateMachine {
             IOException.class);
   }
 
+  /** Ratis syncs none of the directories that it creates. */
+  private void syncNames(Path log) throws IOException {
+    Path directory = log;
+    for (int level = 0; level < 3 && directory != null; level++) {
+      files.syncDirectory(directory);
+      directory = directory.getParent();
+    }
+  }
+
+  private Set<String> givenVoters(RaftServer server) {
+    try {
+      return server.getDivision(getGroupId()).getRaftConf().getCurrentPeers().stream()
+          .map(peer -> peer.getId().toString())
+          .collect(Collectors.toSet());
+    } catch (IOException gone) {
+      return Set.of();
+    }
+  }
+
+  @Override
+  public DataApi data() {
+    LogWatch started = watch;
+    return started == null ? DataApi.DEFAULT : started;
+  }
+
   /** This replica has applied all that a leader had committed after it started. */
   void caughtUp() {
-    ban.caughtUp(store.applied().index());
+    try {
+      if (own.ban().inForce()) {
+        own.ban().lift();
+        member.mayVote(true);
+        String index = Long.toString(store.applied().index());
+        listener.event(ReplicaEvent.of(ReplicaEvent.Kind.VOTES_AGAIN, shardId, "index", index));
+      }
+    } catch (IOException e) {
+      LOG.error("{}: still does not vote, its ban cannot be deleted", this, e);
+    }
   }
 
   /**
@@ -262,6 +309,7 @@ public final class KvStateMachine extends BaseStateMachine {
     LogPosition received = download.install();
     if (received != null) {
       positions.report(received);
+      Objects.requireNonNull(watch).installing(LogEnd.of(received));
     }
   }
 
@@ -301,32 +349,20 @@ public final class KvStateMachine extends BaseStateMachine {
     repair.close();
     download.close();
     getLifeCycle().checkStateAndClose(store::close);
+    try {
+      own.witness().close();
+    } catch (IOException e) {
+      LOG.warn("{}: cannot close its witness", this, e);
+    }
   }
 
-  /**
-   * To be called once the log is open. When a crash kept a received checkpoint from replacing the
-   * engine, and the start made up for it, the log still ends before the checkpoint. Ratis drops
-   * such a log, but not the file that it was writing, and then refuses every later entry as a gap.
-   */
+  /** To be called once the log is open: it tells the term that {@link #logBeginsAfter} lacked. */
   void logIsOpen(RaftLog log) {
     LogPosition position = positions.reported();
     TermIndex first = log.getTermIndex(log.getStartIndex());
     if (first != null && first.getIndex() == position.index() + 1 && repair.active()) {
       positions.correctTerm(position.index(), first.getTerm());
     }
-    TermIndex last = log.getLastEntryTermIndex();
-    if (last == null || last.getIndex() >= position.index()) {
-      return;
-    }
-    LOG.info("{}: the log ends at {}, the engine's files at {}", this, last, position);
-    CompletableFuture<Long> unused =
-        log.onSnapshotInstalled(position.index())
-            .whenComplete(
-                (purged, failure) -> {
-                  if (failure != null) {
-                    listener.fatal(this + " cannot drop its outdated log", failure);
-                  }
-                });
   }
 
   private void startAt(LogPosition position) {

@@ -60,8 +60,8 @@ final class RaftHost implements AutoCloseable {
   /** A replica that was removed may hear of it from the Raft library first. */
   private static final int UNEXPECTED_LOOKS = 30;
 
-  /** Elections that wait to begin again; beyond it they are found again later. */
-  private static final int QUEUED_ELECTIONS = 256;
+  /** Elections or reconnects that wait; beyond it they are found again later. */
+  private static final int QUEUED_TASKS = 256;
 
   private static final long ADD_TIMEOUT_SECONDS = 300;
 
@@ -71,6 +71,7 @@ final class RaftHost implements AutoCloseable {
   private final ReplicaListener listener;
   private final ScheduledExecutorService watcher;
   private final ThreadPoolExecutor elections;
+  private final ThreadPoolExecutor reconnects;
   private final DeadElections deadElections;
   private final AtomicLong callId = new AtomicLong();
   private final AtomicBoolean closing = new AtomicBoolean();
@@ -98,16 +99,17 @@ final class RaftHost implements AutoCloseable {
     this.transport = transport;
     this.listener = listener;
     this.watcher = Executors.newSingleThreadScheduledExecutor(thread("-raft-watcher"));
-    this.elections =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUED_ELECTIONS),
-            thread("-elections"));
-    elections.allowCoreThreadTimeOut(true);
+    this.elections = onDemand("-elections");
+    this.reconnects = onDemand("-reconnect");
     this.deadElections = new DeadElections(server, transport, elections);
+  }
+
+  private ThreadPoolExecutor onDemand(String name) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            1, 1, 30, TimeUnit.SECONDS, new LinkedBlockingQueue<>(QUEUED_TASKS), thread(name));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
   }
 
   private ThreadFactory thread(String name) {
@@ -339,6 +341,7 @@ final class RaftHost implements AutoCloseable {
         throw new IOException("the Raft server refused " + request, answer.getException());
       }
     } catch (ExecutionException e) {
+      throwIfLogDamaged(e);
       throw new IOException("the Raft server failed at " + request, e.getCause());
     } catch (TimeoutException e) {
       throw new IOException(
@@ -364,6 +367,9 @@ final class RaftHost implements AutoCloseable {
     // First and whatever happens to the rest, which is less important.
     guarded("looking at the Raft groups", this::lookAtGroups);
     guarded("the clock of the read gates", transport::tick);
+    if (reconnects.getActiveCount() == 0) {
+      guarded("looking for silent peers", () -> transport.reconnectSilentPeers(reconnects));
+    }
     if (!rehearsed) {
       guarded("the rehearsal of an election", this::rehearse);
     }
@@ -455,6 +461,7 @@ final class RaftHost implements AutoCloseable {
     closing.set(true);
     watcher.shutdownNow();
     elections.shutdownNow();
+    reconnects.shutdownNow();
   }
 
   @Override

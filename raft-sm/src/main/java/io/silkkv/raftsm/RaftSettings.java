@@ -47,6 +47,8 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *       are batches already</td></tr>
  *   <tr><td>raft.server.log.unsafe-flush.enabled, .async-flush.enabled</td><td>false</td>
  *       <td>false</td><td>both acknowledge before the disk does</td></tr>
+ *   <tr><td>raft.server.log.statemachine.data.sync</td><td>true</td><td>false</td>
+ *       <td>{@link io.silkkv.raftsm.log.LogWatch} runs after the fsync, not before</td></tr>
  *   <tr><td>raft.server.log.log-metadata.enabled</td><td>true</td><td>false</td>
  *       <td>halves entries and syncs</td></tr>
  *   <tr><td>raft.server.log.append-entries.compose.enabled</td><td>true</td><td>false</td>
@@ -55,7 +57,8 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.log.appender.wait-time.min</td><td>1ms</td><td>0</td>
  *       <td>it is added to every write</td></tr>
  *   <tr><td>raft.server.log.appender.retry.policy</td><td>1 ms, 1 s, 5 s</td>
- *       <td>1 ms, 100 ms, 1 s</td><td>a follower that comes back is noticed within a second</td></tr>
+ *       <td>1 ms, 100 ms, 1 s</td><td>a follower that comes back is noticed within a second, or within
+ *       about 15 s when its old connection stays silent</td></tr>
  *   <tr><td>raft.server.log.corruption.policy</td><td>EXCEPTION</td><td>WARN_AND_RETURN</td>
  *       <td>a torn tail is cut off instead of failing the start</td></tr>
  *   <tr><td>raft.server.log.appender.install.snapshot.enabled</td><td>true</td><td>false</td>
@@ -238,6 +241,7 @@ public record RaftSettings(
     to.put(RaftServerConfigKeys.Log.FORCE_SYNC_NUM_KEY, "128");
     to.put(RaftServerConfigKeys.Log.UNSAFE_FLUSH_ENABLED_KEY, "false");
     to.put(RaftServerConfigKeys.Log.ASYNC_FLUSH_ENABLED_KEY, "false");
+    to.put(RaftServerConfigKeys.Log.StateMachineData.SYNC_KEY, "false");
     to.put(RaftServerConfigKeys.Log.LOG_METADATA_ENABLED_KEY, "false");
     to.put(RaftServerConfigKeys.Log.APPEND_ENTRIES_COMPOSE_ENABLED_KEY, "false");
     to.put(RaftServerConfigKeys.Log.READ_LOCK_ENABLED_KEY, "true");

@@ -47,7 +47,9 @@ public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details)
     /** The replica has again all that it may have acknowledged before, and votes: {@code index}. */
     VOTES_AGAIN,
     /** The replica was taken out of this node and its files were deleted. */
-    REMOVED
+    REMOVED,
+    /** The replica starts without something that it had, and does not vote: {@code cause}. */
+    VOTE_BANNED
   }
 
   public ReplicaEvent {

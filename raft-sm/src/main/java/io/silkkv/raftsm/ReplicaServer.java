@@ -178,6 +178,7 @@ public final class ReplicaServer implements AutoCloseable {
 
   private void start() throws IOException {
     files.createDirectories(options.shardsDirectory());
+    new StartingGroups(files, options).prepareAll();
     checkpoints.removeStale();
     RaftHost started = RaftHost.start(options, transport, this::newMachine, listener);
     started.everyTick(checkpoints::tick);
@@ -193,7 +194,7 @@ public final class ReplicaServer implements AutoCloseable {
     KvStateMachine machine =
         new KvStateMachine(
             shardId,
-            options.shardDirectory(shardId),
+            ReplicaFiles.of(files, options, group.getUuid()),
             new RaftMember(group, transport, listener, nanoTime),
             new KvStateMachine.Environment(
                 files,
@@ -224,12 +225,27 @@ public final class ReplicaServer implements AutoCloseable {
    *
    * @throws UncheckedIOException when the replica cannot be started
    */
-  public synchronized ShardReplica open(ShardSpec spec) {
+  public ShardReplica open(ShardSpec spec) {
+    return open(spec, false);
+  }
+
+  /**
+   * As {@link #open(ShardSpec)}, for a shard of the map that this node stored before its start. A
+   * voter of which no file is left has lost them, and is no new one.
+   */
+  public ShardReplica reopen(ShardSpec spec) {
+    return open(spec, !spec.peers().isEmpty());
+  }
+
+  private synchronized ShardReplica open(ShardSpec spec, boolean expected) {
     ShardReplica known = replicas.get(spec.shardId());
     if (known != null) {
       return known;
     }
     try {
+      if (!machines.containsKey(spec.shardId())) {
+        new StartingGroups(files, options).prepare(spec, expected);
+      }
       var division = requireHost().open(spec);
       KvStateMachine machine = machines.get(spec.shardId());
       if (machine == null) {
@@ -275,6 +291,7 @@ public final class ReplicaServer implements AutoCloseable {
       machines.remove(shardId);
       checkpoints.forget(shardId);
       Directories.deleteShard(files, options.shardDirectory(shardId));
+      Directories.delete(files, options.witnessDirectory(groupId));
     } catch (IOException e) {
       throw new UncheckedIOException("shard " + shardId + " cannot be removed", e);
     }

@@ -2,13 +2,14 @@ package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.transfer.TransferOptions;
 import java.nio.file.Path;
+import java.util.UUID;
 
 /**
  * What a node's replicas need to know about the node.
  *
  * @param peerId this node's Raft peer id; belongs to the contents of its disk
- * @param dataDirectory the node's data directory; {@code raft}, {@code raft-removed} and {@code
- *     shards} are created in it
+ * @param dataDirectory the node's data directory; {@code raft}, {@code raft-removed}, {@code
+ *     witness} and {@code shards} are created in it
  * @param raftHost address or name to bind the Raft port to
  * @param raftPort the Raft port, 1 to 65535
  * @param raft how Raft runs
@@ -59,6 +60,15 @@ public record ReplicaServerOptions(
   /** What belongs to one shard, apart from its log. */
   Path shardDirectory(long shardId) {
     return shardsDirectory().resolve(Long.toString(shardId));
+  }
+
+  /** What a replica had, see {@link io.silkkv.raftsm.log.Witness}. */
+  Path witnessDirectory(UUID group) {
+    return witnessesDirectory().resolve(group.toString());
+  }
+
+  Path witnessesDirectory() {
+    return dataDirectory.resolve("witness");
   }
 
   /** The parent of all shard directories. */

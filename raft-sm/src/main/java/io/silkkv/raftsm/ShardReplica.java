@@ -233,7 +233,10 @@ public final class ShardReplica implements AutoCloseable {
    */
   public boolean fresherThan(Duration maxAge) {
     long nanos = maxAge.toNanos();
-    boolean known = gate.leaseHeld() || gate.ageNanos() <= nanos || reads.ageNanos() <= nanos;
+    boolean known =
+        gate.leaseHeld()
+            || gate.ageNanos() <= nanos
+            || gate.unlessSuspended(reads.ageNanos()) <= nanos;
     return known && !isSplitting();
   }
 

@@ -4,36 +4,39 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.log.LogCheck;
 import io.silkkv.raftsm.log.LogDamagedException;
+import io.silkkv.raftsm.log.LogEnd;
 import io.silkkv.raftsm.log.LogShelf;
+import io.silkkv.raftsm.log.Segment;
 import io.silkkv.raftsm.log.StoredMembers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Set;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The Raft log of a replica that starts: all of it is read before Ratis opens it, and what is
- * damaged is set aside. What that takes away from this replica it gets again from the others, and
- * does not vote before ({@link VoteBan}). Where there are no others, the start is refused.
+ * damaged is set aside. Its end is compared with the witness, its beginning with the engine. What
+ * that takes away from this replica it gets again from the others, and does not vote before ({@link
+ * VoteBan}). Where there are no others, the start is refused.
  */
 final class StartingLog {
   private static final Logger LOG = LoggerFactory.getLogger(StartingLog.class);
 
   private final long shardId;
   private final FileSystem files;
-  private final Path shardDir;
-  private final VoteBan ban;
+  private final ReplicaFiles own;
   private final ReplicaListener listener;
 
-  StartingLog(
-      long shardId, FileSystem files, Path shardDir, VoteBan ban, ReplicaListener listener) {
+  StartingLog(long shardId, FileSystem files, ReplicaFiles own, ReplicaListener listener) {
     this.shardId = shardId;
     this.files = files;
-    this.shardDir = shardDir;
-    this.ban = ban;
+    this.own = own;
     this.listener = listener;
   }
 
@@ -41,31 +44,95 @@ final class StartingLog {
    * Makes a log fit for Ratis.
    *
    * @param flushed up to where the engine is durable
+   * @param givenVoters whom the group starts with when the disk names nobody; may be empty
    * @throws LogDamagedException when entries are lost that no other replica can have, or the
    *     members of the group
    */
-  void prepare(RaftStorage storage, LogPosition flushed) throws IOException {
+  void prepare(RaftStorage storage, LogPosition flushed, Set<String> givenVoters)
+      throws IOException {
     Path log = storage.getStorageDir().getCurrentDir().toPath();
-    LogCheck check = LogCheck.of(files, log, flushed.index());
+    LogEnd witnessed = own.witness().read();
+
+    LogCheck check =
+        LogCheck.of(
+            files, log, flushed.index(), witnessed == null ? Long.MAX_VALUE : witnessed.index());
     LOG.info("shard {}: read {} bytes of its log: {}", shardId, check.bytes(), check.state());
-    if (check.state() == LogCheck.State.DAMAGED) {
-      beforeTheLoss(log, check);
+    LogEnd had = witnessed == null ? LogEnd.NONE : witnessed;
+    Set<String> voters = check.voters().isEmpty() ? givenVoters : check.voters();
+    String loss = loss(log, check, flushed, had, voters);
+    if (loss != null) {
+      own.ban().lost(loss, voters);
     }
     StoredMembers.prepare(files, log, check);
-    LogShelf shelf = new LogShelf(files, log, shardDir.resolve("damaged-log"));
-    shelf.take(check);
-    if (files.exists(acceptance())) {
-      // It was meant for what is damaged now, not for what may be damaged some day.
-      files.delete(acceptance());
-      files.syncDirectory(ban.directory());
+    new LogShelf(files, log, own.directory().resolve("damaged-log")).take(check);
+    // Entries behind a gap that nobody can fill are never applied.
+    boolean givenUp =
+        own.ban().lossAccepted()
+            && own.ban().isAlone(voters)
+            && Segment.firstIndex(files, log) > flushed.index() + 1;
+    LogEnd held = givenUp ? LogEnd.of(flushed) : end(check, flushed);
+    if (givenUp || check.lastIndex() < flushed.index()) {
+      // Ratis would vote by the end of such a log, and refuse the next entry as a gap.
+      Segment.deleteAll(files, log);
     }
     if (check.state() != LogCheck.State.WHOLE) {
       LOG.warn("shard {}: its log was mended: {}", shardId, check);
       tell(check);
     }
     neverBehindTheLog(
-        storage.getMetadataFile(), Math.max(check.term(), Math.max(0, flushed.term())));
-    ban.enforce();
+        storage.getMetadataFile(), Math.max(check.term(), Math.max(held.term(), had.term())));
+    own.witness().open(held);
+    // A group without members is started once more, with them.
+    if (own.ban().lossAccepted() && !voters.isEmpty()) {
+
+      own.ban().lift();
+    }
+    if (loss != null && own.ban().inForce()) {
+      listener.event(ReplicaEvent.of(ReplicaEvent.Kind.VOTE_BANNED, shardId, "cause", loss));
+    }
+  }
+
+  private static LogEnd end(LogCheck check, LogPosition flushed) {
+    return check.lastIndex() > flushed.index()
+        ? new LogEnd(check.term(), check.lastIndex())
+        : LogEnd.of(flushed);
+  }
+
+  /** What the replica has lost; null when nothing. */
+  private @Nullable String loss(
+      Path log, LogCheck check, LogPosition flushed, LogEnd had, Set<String> voters)
+      throws IOException {
+    if (check.state() == LogCheck.State.DAMAGED) {
+      return String.format(
+          Locale.ROOT,
+          "its Raft log is damaged after entry %d: %s at offset %d: %s",
+          check.lastIndex(),
+          log.resolve(check.file()),
+          check.offset(),
+          check.reason());
+    }
+    LogEnd held = end(check, flushed);
+    if (flushed.index() < had.index() && held.lacks(had)) {
+      return String.format(
+          Locale.ROOT,
+          "files in %s or %s are missing or old: they end with %s, but had %s",
+          log,
+          own.directory(),
+          held,
+          had);
+    }
+    long first = Segment.firstIndex(files, log);
+    // One of two keeps its vote: no leader could repair it otherwise, and its log's end is true.
+    if (first > flushed.index() + 1 && voters.size() != 2) {
+      return String.format(
+          Locale.ROOT,
+          "entries %d to %d are neither in its engine in %s nor in its Raft log %s",
+          flushed.index() + 1,
+          first - 1,
+          own.directory(),
+          log);
+    }
+    return own.ban().inForce() ? "it has not got back what it lost of " + log : null;
   }
 
   /**
@@ -82,24 +149,6 @@ final class StartingLog {
     }
   }
 
-  private void beforeTheLoss(Path log, LogCheck check) throws IOException {
-    if (check.alone()) {
-      if (!files.exists(acceptance())) {
-        files.createDirectories(ban.directory());
-        throw LogDamagedException.entries(shardId, log, check, acceptance());
-      }
-      LOG.error("shard {}: entries are given up, as {} says: {}", shardId, acceptance(), check);
-      return;
-    }
-    ban.begin("unreadable: " + check);
-    LOG.error(
-        "shard {}: its log is damaged ({}). It will not vote until it has caught up with a leader."
-            + " When the other replicas are gone for good, delete {} and start again",
-        shardId,
-        check,
-        ban.file());
-  }
-
   private void tell(LogCheck check) {
     listener.event(
         ReplicaEvent.of(
@@ -111,9 +160,5 @@ final class StartingLog {
             check.toString(),
             "aside",
             Integer.toString(check.obsolete().size() + check.lost().size())));
-  }
-
-  private Path acceptance() {
-    return ban.directory().resolve("accept-loss");
   }
 }

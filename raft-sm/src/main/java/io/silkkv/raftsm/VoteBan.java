@@ -3,105 +3,101 @@ package io.silkkv.raftsm;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
+import io.silkkv.raftsm.log.LogDamagedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Remembers on disk that a replica lost entries that it may have acknowledged: it neither votes nor
  * stands for election until it has caught up with a leader. Two replicas that acknowledged an entry
- * and one of them that forgot it could otherwise elect a leader without it. A person may delete the
- * file, when the replicas that know better are gone for good.
+ * and one of them that forgot it could otherwise elect a leader without it.
  *
- * <p>{@link #begin} and {@link #enforce} do not overlap with the word that the replica has caught
- * up: they come before the group is there.
+ * <pre>
+ * vote-ban/log-damaged   the ban, with its reason as a line of text
+ * vote-ban/accept-loss   made by a person: the next start goes on with what is left
+ * </pre>
+ *
+ * <p>Has no state but the files. A ban begins before the group runs and ends while it does.
  */
 final class VoteBan {
   private static final Logger LOG = LoggerFactory.getLogger(VoteBan.class);
-  private static final String NAME = "log-damaged";
 
   private final long shardId;
+  private final String peerId;
   private final FileSystem files;
   private final Path directory;
-  private final GroupMember member;
-  private final ReplicaListener listener;
+  private final Path file;
+  private final Path acceptance;
 
-  /**
-   * @param directory of this file alone
-   */
-  VoteBan(
-      long shardId,
-      FileSystem files,
-      Path directory,
-      GroupMember member,
-      ReplicaListener listener) {
+  VoteBan(long shardId, String peerId, FileSystem files, Path shardDir) {
     this.shardId = shardId;
+    this.peerId = peerId;
     this.files = files;
-    this.directory = directory;
-    this.member = member;
-    this.listener = listener;
+    this.directory = shardDir.resolve("vote-ban");
+    this.file = directory.resolve("log-damaged");
+    this.acceptance = directory.resolve("accept-loss");
   }
 
-  /** What was forbidden in an earlier life of this replica still is. */
-  void enforce() throws IOException {
-    if (files.exists(file())) {
-      member.mayVote(false);
-    }
+  boolean isAlone(Set<String> voters) {
+    return voters.equals(Set.of(peerId));
+  }
+
+  boolean inForce() throws IOException {
+    return files.exists(file);
+  }
+
+  boolean lossAccepted() throws IOException {
+    return files.exists(acceptance);
   }
 
   /**
-   * The replica has applied all that a leader had committed after it started.
+   * Something is lost. The ban is durable when this returns, which must be before the traces of the
+   * loss are removed.
    *
-   * @param index up to where
+   * @param voters empty when they are not known
+   * @throws LogDamagedException when there is no other replica to get it from
    */
-  void caughtUp(long index) {
-    try {
-      if (files.exists(file())) {
-        files.delete(file());
-        files.syncDirectory(directory);
-        member.mayVote(true);
-        tell(ReplicaEvent.Kind.VOTES_AGAIN, "index", Long.toString(index));
-      }
-    } catch (IOException e) {
-      LOG.error("shard {}: still does not vote, {} cannot be deleted", shardId, file(), e);
-    }
-  }
-
-  private void tell(ReplicaEvent.Kind kind, String... details) {
-    listener.event(ReplicaEvent.of(kind, shardId, details));
-  }
-
-  /** Durable when this returns, which must be before anything of the log is removed. */
-  void begin(String why) throws IOException {
-    if (files.exists(file())) {
+  void lost(String what, Set<String> voters) throws IOException {
+    if (lossAccepted()) {
+      LOG.error("shard {}: {}. That is given up, as {} says", shardId, what, acceptance);
       return;
     }
     files.createDirectories(directory);
-    Path parent = directory.getParent();
-    if (parent != null) {
-      files.syncDirectory(parent);
+    if (isAlone(voters)) {
+      throw LogDamagedException.entries(shardId, what, acceptance);
     }
-    Path draft = directory.resolve(NAME + ".new");
-    if (files.exists(draft)) {
-      files.delete(draft);
+    if (!inForce()) {
+      write(what);
     }
-    try (WritableFile file = files.create(draft, IoClass.LOG)) {
-      file.write(ByteBuffer.wrap((why + "\n").getBytes(StandardCharsets.UTF_8)));
-      file.sync();
-    }
-    files.rename(draft, file());
     files.syncDirectory(directory);
+    LOG.error(
+        "shard {}: {}. It will not vote until it has caught up with a leader. If the other"
+            + " replicas can never elect one, create the empty file {} and start again",
+        shardId,
+        what,
+        acceptance);
   }
 
-  Path directory() {
-    return directory;
+  private void write(String why) throws IOException {
+    try (WritableFile out = files.create(file, IoClass.LOG)) {
+      out.write(ByteBuffer.wrap((why + "\n").getBytes(StandardCharsets.UTF_8)));
+      out.sync();
+    }
   }
 
-  /** While it exists, the replica does not vote. */
-  Path file() {
-    return directory.resolve(NAME);
+  /** Ends the ban, and with it an acceptance: that was not meant for what may be lost some day. */
+  void lift() throws IOException {
+    for (Path mark : List.of(file, acceptance)) {
+      if (files.exists(mark)) {
+        files.delete(mark);
+        files.syncDirectory(directory);
+      }
+    }
   }
 }

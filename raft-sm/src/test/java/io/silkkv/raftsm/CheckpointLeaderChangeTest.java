@@ -78,7 +78,7 @@ class CheckpointLeaderChangeTest {
             group ->
                 new KvStateMachine(
                     2,
-                    directory.resolve("shards/2"),
+                    ReplicaFiles.of(files, options, GROUP),
                     Members.ALONE,
                     new KvStateMachine.Environment(
                         files,

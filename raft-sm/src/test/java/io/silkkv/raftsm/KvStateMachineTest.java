@@ -15,6 +15,8 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.log.LogFiles;
+import io.silkkv.raftsm.log.StoredMembers;
+import io.silkkv.raftsm.log.Witness;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -51,6 +53,7 @@ import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class KvStateMachineTest {
   private static final RaftGroupId GROUP = RaftGroupId.valueOf(new UUID(1, 7));
@@ -98,12 +101,19 @@ class KvStateMachineTest {
                     default -> throw new IOException("no group here");
                   });
 
+  @TempDir Path witness;
+
   @BeforeEach
   void start() throws IOException {
+    Path shard = Path.of("/data/shards/7");
     machine =
         new KvStateMachine(
             7,
-            Path.of("/data/shards/7"),
+            new ReplicaFiles(
+                shard,
+                new Witness(disk, witness, "n1"),
+                new StoredMembers(disk, witness),
+                new VoteBan(7, "n1", disk, shard)),
             Members.ALONE,
             new KvStateMachine.Environment(
                 disk,

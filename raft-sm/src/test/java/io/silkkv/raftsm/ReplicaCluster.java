@@ -58,6 +58,9 @@ final class ReplicaCluster implements AutoCloseable {
   /** What received checkpoints may fill of the disk of each node. */
   private final AtomicLong room = new AtomicLong(Long.MAX_VALUE);
 
+  /** How far the nano clock of the replica servers is ahead. */
+  private final AtomicLong skipped = new AtomicLong();
+
   private int expectedShards = 1;
 
   /** The files of a node that is started from now on. */
@@ -127,11 +130,26 @@ final class ReplicaCluster implements AutoCloseable {
     expectedShards = count;
   }
 
+  void skip(Duration time) {
+    skipped.addAndGet(time.toNanos());
+  }
+
   void room(long bytes) {
     room.set(bytes);
   }
 
   void start(String name) throws IOException {
+    startServer(name);
+    shards.forEach(shard -> open(name, shard, names));
+  }
+
+  /** As a node does that has stored the shard map. */
+  void restart(String name) throws IOException {
+    startServer(name);
+    shards.forEach(shard -> server(name).reopen(spec(shard, names)));
+  }
+
+  private void startServer(String name) throws IOException {
     EngineResources resources =
         EngineResources.create(
             disk.apply(new LocalFileSystem(new IoCounters())),
@@ -155,7 +173,7 @@ final class ReplicaCluster implements AutoCloseable {
             new Listener(name),
             peer -> channels.get(peer),
             room::get,
-            System::nanoTime);
+            () -> System.nanoTime() + skipped.get());
     Server grpc =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(server.transferService())
@@ -169,19 +187,20 @@ final class ReplicaCluster implements AutoCloseable {
       old.shutdownNow();
     }
     nodes.put(name, new Node(resources, server, grpc));
-    shards.forEach(shard -> open(name, shard, names));
   }
 
   /** Opens a replica of a shard, with these members. */
   void open(String name, long shard, List<String> members) {
-    server(name)
-        .open(
-            new ShardSpec(
-                shard,
-                new UUID(0x51, shard),
-                members.stream()
-                    .map(peer -> new PeerSpec(peer, "127.0.0.1:" + raftPorts.get(peer)))
-                    .toList()));
+    server(name).open(spec(shard, members));
+  }
+
+  private ShardSpec spec(long shard, List<String> members) {
+    return new ShardSpec(
+        shard,
+        new UUID(0x51, shard),
+        members.stream()
+            .map(peer -> new PeerSpec(peer, "127.0.0.1:" + raftPorts.get(peer)))
+            .toList());
   }
 
   void stop(String name) {

@@ -101,6 +101,11 @@ public final class ReplicaStore implements AutoCloseable {
     return new CheckpointSwap(files, directory).exists();
   }
 
+  /** Whether a replica was ever opened in a directory. */
+  public static boolean wasOpened(FileSystem files, Path directory) throws IOException {
+    return files.exists(new CheckpointSwap(files, directory).engine());
+  }
+
   /**
    * Finishes a swap that a crash interrupted and opens the engine. One that is too damaged to be
    * opened is set aside and an empty one takes its place; the listener is told.

@@ -52,7 +52,7 @@ public record LogCheck(
   public enum State {
     /** All of it can be read. */
     WHOLE,
-    /** The last entry is incomplete, as after a power cut. */
+    /** The last write is incomplete, as after a power cut. */
     TORN,
     /** Entries cannot be read, and the engine has them all. */
     FLUSHED,
@@ -75,12 +75,18 @@ public record LogCheck(
    * @throws IOException when a file cannot be opened or the directory cannot be read
    */
   public static LogCheck of(FileSystem files, Path directory, long flushed) throws IOException {
-    return new Walk(files, directory, flushed).run();
+    return of(files, directory, flushed, Long.MAX_VALUE);
   }
 
-  /** Whether the group has no other voter that could know what is lost here. */
-  public boolean alone() {
-    return voters.size() == 1;
+  /**
+   * Reads all files of a log that has a {@link Witness}. Pages reach the disk in any order, so a
+   * power cut may leave a hole before whole entries. Behind the last fsync that is a torn end too.
+   *
+   * @param synced the last entry that is known to have been durable in the log
+   */
+  public static LogCheck of(FileSystem files, Path directory, long flushed, long synced)
+      throws IOException {
+    return new Walk(files, directory, flushed, synced).run();
   }
 
   @Override
@@ -101,6 +107,7 @@ public record LogCheck(
     private final FileSystem files;
     private final Path directory;
     private final long flushed;
+    private final long synced;
     private final List<Segment> all;
 
     /** The first file that stays. */
@@ -119,10 +126,11 @@ public record LogCheck(
     private long offset;
     private String reason = "";
 
-    Walk(FileSystem files, Path directory, long flushed) throws IOException {
+    Walk(FileSystem files, Path directory, long flushed, long synced) throws IOException {
       this.files = files;
       this.directory = directory;
       this.flushed = flushed;
+      this.synced = synced;
       this.all = Segment.in(files, directory);
       LogEntryProto stored = StoredMembers.read(files, directory);
       this.voters = stored == null ? Set.of() : StoredMembers.voters(stored);
@@ -168,7 +176,8 @@ public record LogCheck(
                   : new Prefix(segment, found.end(), found.last());
           expected = found.last() + 1;
           term = found.term();
-          fault(State.DAMAGED, segment, found.end(), wrong);
+          boolean torn = newest && found.hole() && found.last() >= Math.max(synced, flushed);
+          fault(torn ? State.TORN : State.DAMAGED, segment, found.end(), wrong);
           return cut(i, prefix);
         }
       }

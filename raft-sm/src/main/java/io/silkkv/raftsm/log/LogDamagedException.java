@@ -17,24 +17,28 @@ public final class LogDamagedException extends IOException {
   /**
    * Entries of a replica that has no others: they cannot be had from anywhere.
    *
-   * @param log directory of the file
+   * @param what is lost, with its path
    * @param accept a file by which a person accepts the loss
    */
-  public static LogDamagedException entries(long shardId, Path log, LogCheck check, Path accept) {
+  public static LogDamagedException entries(long shardId, String what, Path accept) {
     return new LogDamagedException(
         "shard "
             + shardId
-            + " has no other replica, and its Raft log is damaged: "
-            + log.resolve(check.file())
-            + " at offset "
-            + check.offset()
-            + ": "
-            + check.reason()
-            + ". Put a sound copy of that file in its place; or give up all entries after "
-            + check.lastIndex()
-            + " that are not in the engine's files yet: create the empty file "
+            + " has no other replica, and "
+            + what
+            + ". Mount the volume or put a sound copy back. Or go on without what is lost:"
+            + " create the empty file "
             + accept
             + " and start again");
+  }
+
+  /** Files that another peer wrote. This one would vote in its own name with the other's log. */
+  static LogDamagedException foreign(Path file) {
+    return new LogDamagedException(
+        file
+            + " belongs to another peer than the one in IDENTITY. Put this node's own files"
+            + " back, or move the whole data directory away and start this node as a new peer"
+            + " (cluster.join=true)");
   }
 
   /**

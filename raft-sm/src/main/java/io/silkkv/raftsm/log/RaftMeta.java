@@ -44,10 +44,8 @@ final class RaftMeta {
    * @throws LogDamagedException when the file cannot be used
    */
   static @Nullable Vote read(FileSystem files, Path group) throws IOException {
-    Path current = group.resolve(CURRENT);
     Path meta = file(group);
-    if (!files.exists(current)
-        || files.list(current).stream().allMatch(name -> name.endsWith(".tmp"))) {
+    if (new LogDirectory(files, group).isBlank()) {
       return null;
     }
     if (!files.exists(meta)) {

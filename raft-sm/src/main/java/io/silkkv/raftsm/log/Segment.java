@@ -65,4 +65,23 @@ public record Segment(String name, long first, long last) {
     List<Segment> all = in(files, directory);
     return all.isEmpty() ? 0 : all.get(0).first();
   }
+
+  /** The file that is being written; null when there is none. */
+  static @Nullable Path open(FileSystem files, Path directory) throws IOException {
+    Path newest = null;
+    for (Segment segment : in(files, directory)) {
+      if (segment.isOpen()) {
+        newest = directory.resolve(segment.name());
+      }
+    }
+    return newest;
+  }
+
+  /** Deletes all files of a log, the oldest first, so that a crash leaves no gap. */
+  public static void deleteAll(FileSystem files, Path directory) throws IOException {
+    for (Segment segment : in(files, directory)) {
+      files.delete(directory.resolve(segment.name()));
+    }
+    files.syncDirectory(directory);
+  }
 }

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.log;
 
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -28,6 +29,7 @@ final class SegmentScan {
 
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
   private static final int CHECKSUM_BYTES = 4;
+  private static final int SECTOR_BYTES = 512;
   private static final int MAX_LENGTH_BYTES = 5;
 
   /** The length of an entry, its term and its index, with their tags. */
@@ -46,6 +48,7 @@ final class SegmentScan {
   private long last;
   private long term;
   private long at;
+  private boolean hole;
   private final List<LogEntryProto> configurations = new ArrayList<>();
 
   /**
@@ -57,6 +60,7 @@ final class SegmentScan {
    * @param end where the sound part ends, in bytes
    * @param wrong what is wrong at the end of the sound part; null when nothing is
    * @param damaged whether that is damage, and not the end of what was being written in a crash
+   * @param hole whether the damage may be a sector that was never written, before some that were
    * @param configurations the entries of the file that say who the members are, in their order
    */
   record Found(
@@ -65,6 +69,7 @@ final class SegmentScan {
       long end,
       @Nullable String wrong,
       boolean damaged,
+      boolean hole,
       long bytes,
       List<LogEntryProto> configurations) {}
 
@@ -96,8 +101,21 @@ final class SegmentScan {
     }
   }
 
+  /** The term of the first entry of a file that was just written. */
+  static long firstTerm(FileSystem files, Path segment) throws IOException {
+    try (ReadableFile file = files.open(segment)) {
+      ByteBuffer front =
+          ByteBuffer.allocate((int) Math.min(file.size(), HEADER.length + MAX_FRONT_BYTES));
+      file.read(0, front, IoClass.LOG);
+      CodedInputStream in = CodedInputStream.newInstance(front.flip());
+      in.skipRawBytes(HEADER.length);
+      in.readUInt32();
+      return in.readTag() == TERM_TAG ? in.readUInt64() : 0;
+    }
+  }
+
   private Found found(@Nullable String wrong, boolean damaged) {
-    return new Found(last, term, at, wrong, damaged, window.size(), configurations);
+    return new Found(last, term, at, wrong, damaged, hole, window.size(), configurations);
   }
 
   private Found read() throws IOException {
@@ -111,7 +129,19 @@ final class SegmentScan {
     if (wrong == null || !segment.isOpen()) {
       return found(wrong, wrong != null);
     }
-    return found(wrong, anyAfter());
+    long next = nextSound();
+    hole = blankSectorBefore(next);
+    return found(wrong, next >= 0);
+  }
+
+  /** Whether a sector between the sound part and a position still has its preallocated zeros. */
+  private boolean blankSectorBefore(long limit) throws IOException {
+    for (long end = (at / SECTOR_BYTES + 1) * SECTOR_BYTES; end <= limit; end += SECTOR_BYTES) {
+      if (zerosFrom(Math.max(at, end - SECTOR_BYTES)) >= end) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private @Nullable String header() throws IOException {
@@ -164,17 +194,17 @@ final class SegmentScan {
     return zero;
   }
 
-  /** Whether a sound entry of a later index begins anywhere behind the sound part. */
-  private boolean anyAfter() throws IOException {
+  /** Where a sound entry of a later index begins behind the sound part; -1 when none does. */
+  private long nextSound() throws IOException {
     for (long next = at; next < window.size(); next++) {
       if (window.at(next) != 0 && looksLikeLater(next)) {
         Entry entry = entry(next);
         if (entry != null && entry.index() > last) {
-          return true;
+          return next;
         }
       }
     }
-    return false;
+    return -1;
   }
 
   /** Cheap, because it is asked for each byte: an entry begins with its term and its index. */

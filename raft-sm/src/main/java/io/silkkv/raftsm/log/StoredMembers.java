@@ -7,6 +7,7 @@ import io.silkkv.engine.io.WritableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Executor;
@@ -30,13 +31,21 @@ import org.slf4j.LoggerFactory;
  * at a start, a file that is damaged, missing or older than a flushed entry is written again from
  * the log ({@link #prepare}).
  *
+ * <p>A second copy lies with the {@link Witness}: a leader does not send the members again to a
+ * replica whose engine is past their entry.
+ *
  * <p>Thread-safe.
  */
 public final class StoredMembers {
   private static final Logger LOG = LoggerFactory.getLogger(StoredMembers.class);
   private static final String NAME = "raft-meta.conf";
 
+  /** By term first: members that came with a checkpoint may never have been committed. */
+  private static final Comparator<LogEntryProto> AGE =
+      Comparator.comparingLong(LogEntryProto::getTerm).thenComparingLong(LogEntryProto::getIndex);
+
   private final FileSystem files;
+  private final Path copy;
 
   /** The directory of the log; null before Ratis tells it, and nothing is applied before that. */
   private volatile @Nullable Path directory;
@@ -50,7 +59,11 @@ public final class StoredMembers {
   /** Whether the last attempt failed, so that the next need not be logged. */
   private volatile boolean failed;
 
-  public StoredMembers(FileSystem files) {
+  /**
+   * @param copy directory of the second copy
+   */
+  public StoredMembers(FileSystem files, Path copy) {
+    this.copy = copy;
     this.files = files;
   }
 
@@ -97,6 +110,7 @@ public final class StoredMembers {
       } else {
         files.syncDirectory(log);
       }
+      update(copy, entry);
       failed = false;
       // Should Ratis have written meanwhile, it says so afterwards.
       return wanted.compareAndSet(entry, null);
@@ -129,6 +143,36 @@ public final class StoredMembers {
       }
       files.delete(file(directory));
       files.syncDirectory(directory);
+    }
+  }
+
+  /** Makes both copies the newer one of them, before Ratis reads its own. */
+  public void reconcile(Path log) throws IOException {
+    update(log, read(files, copy));
+    update(copy, read(files, log));
+  }
+
+  /** Lost entries are given up. The members stay, as if given before the first entry. */
+  public void backdate(Path log) throws IOException {
+    LogEntryProto entry = read(files, log);
+    if (entry != null) {
+      LogEntryProto earlier = entry.toBuilder().setIndex(-1).build();
+      write(files, copy, earlier);
+      write(files, log, earlier);
+    }
+  }
+
+  /** Who votes according to the second copy; empty when there is none. */
+  public Set<String> witnessedVoters() throws IOException {
+    LogEntryProto entry = read(files, copy);
+    return entry == null ? Set.of() : voters(entry);
+  }
+
+  private void update(Path target, @Nullable LogEntryProto entry) throws IOException {
+    LogEntryProto there = read(files, target);
+    if (entry != null && (there == null || AGE.compare(there, entry) < 0)) {
+      files.createDirectories(target);
+      write(files, target, entry);
     }
   }
 

@@ -14,7 +14,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
-import java.util.regex.Pattern;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.jspecify.annotations.Nullable;
@@ -55,10 +54,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Votes {
   private static final Logger LOG = LoggerFactory.getLogger(Votes.class);
-
-  /** Ratis passes over what has another name. */
-  private static final Pattern GROUP =
-      Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
 
   private final FileSystem files;
   private final Path raftDirectory;
@@ -157,12 +152,8 @@ public final class Votes {
    * @throws IOException when a lost {@code raft-meta} cannot be written again yet
    */
   public void prepareAll() throws IOException {
-    if (files.exists(raftDirectory)) {
-      for (String group : files.list(raftDirectory)) {
-        if (GROUP.matcher(group).matches()) {
-          prepare(UUID.fromString(group));
-        }
-      }
+    for (UUID group : LogDirectory.groups(files, raftDirectory)) {
+      prepare(group);
     }
   }
 
@@ -224,6 +215,9 @@ public final class Votes {
     Vote newest = null;
     if (files.exists(directory)) {
       for (String name : files.list(directory)) {
+        if (name.startsWith(".")) {
+          continue; // Left by a file browser or a copy tool.
+        }
         Vote vote = parse(name);
         if (vote == null || (newest != null && conflict(vote, newest))) {
           throw LogDamagedException.vote(

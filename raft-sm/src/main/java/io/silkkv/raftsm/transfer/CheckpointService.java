@@ -97,7 +97,8 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     }
     for (String shard : files.list(environment.shardsDirectory())) {
       Path checkpoints = environment.shardsDirectory().resolve(shard).resolve(CHECKPOINTS);
-      if (files.exists(checkpoints)) {
+      // Others, such as lost+found, are not ours and may be unreadable.
+      if (shard.matches("\\d+") && files.exists(checkpoints)) {
         for (String id : files.list(checkpoints)) {
           LOG.info("removing checkpoint {} of shard {}: left by an earlier process", id, shard);
           Directories.delete(files, checkpoints.resolve(id));

@@ -9,7 +9,7 @@ public final class Directories {
   private Directories() {}
 
   /** Removes a directory of files; does nothing when it does not exist. */
-  static void delete(FileSystem files, Path directory) throws IOException {
+  public static void delete(FileSystem files, Path directory) throws IOException {
     if (!files.exists(directory)) {
       return;
     }

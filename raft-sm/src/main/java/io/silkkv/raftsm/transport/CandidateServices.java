@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.transport;
 
-import io.silkkv.raftsm.log.Votes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
@@ -22,16 +21,16 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /**
- * The library's gRPC services, where a candidate's vote for itself is recorded ({@link Votes})
- * before it asks others for theirs. All else is passed on. Thread-safe.
+ * The library's gRPC services, where a candidate's vote for itself is recorded before it asks
+ * others for theirs. A replica that may not vote asks nobody. All else is passed on. Thread-safe.
  */
 final class CandidateServices implements GrpcServices {
   private final GrpcServicesImpl grpc;
-  private final Votes votes;
+  private final RaftTransport transport;
 
-  CandidateServices(GrpcServicesImpl grpc, Votes votes) {
+  CandidateServices(GrpcServicesImpl grpc, RaftTransport transport) {
     this.grpc = grpc;
-    this.votes = votes;
+    this.transport = transport;
   }
 
   /** The library's own services of a server that was built with {@link SilkGrpcFactory}. */
@@ -41,8 +40,16 @@ final class CandidateServices implements GrpcServices {
 
   @Override
   public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    votes.cast(request);
-    return grpc.requestVote(request);
+    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+    if (!request.getPreVote() && transport.votesForbidden(group)) {
+      throw new IOException("this replica lost a part of its log and stands for no election");
+    }
+    transport.votes().cast(request);
+    RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+    transport.silentPeers().asked(voter, transport.nanoTime().getAsLong());
+    RequestVoteReplyProto reply = grpc.requestVote(request);
+    transport.silentPeers().answered(voter);
+    return reply;
   }
 
   @Override

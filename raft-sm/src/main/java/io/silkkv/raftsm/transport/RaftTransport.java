@@ -1,15 +1,21 @@
 package io.silkkv.raftsm.transport;
 
+import io.silkkv.raftsm.log.LogWatch;
 import io.silkkv.raftsm.log.Votes;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +34,7 @@ public final class RaftTransport {
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter = new ReplicationMeter();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
+  private final SilentPeers silentPeers = new SilentPeers();
   private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
   private volatile @Nullable RaftServer server;
@@ -73,7 +80,11 @@ public final class RaftTransport {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
-            builder.addStreamTracerFactory(MeteringTracer.factory(meter)).intercept(guard));
+            ConnectionLimit.forThisProcess()
+                .guard(builder)
+                .addStreamTracerFactory(MeteringTracer.factory(meter))
+                .intercept(new AckGuard(this::durableIndex))
+                .intercept(guard));
     return parameters;
   }
 
@@ -90,7 +101,13 @@ public final class RaftTransport {
   public ReadGate gate(RaftGroupId group) {
     return gates.computeIfAbsent(
         group,
-        id -> new ReadGate(new DivisionView(() -> division(id)), lease, confirmTimeout, nanoTime));
+        id ->
+            new ReadGate(
+                new DivisionView(() -> division(id)),
+                lease,
+                confirmTimeout,
+                nanoTime,
+                InstantSource.system()));
   }
 
   /**
@@ -107,6 +124,18 @@ public final class RaftTransport {
     long term = found == null ? -1 : found.getInfo().getCurrentTerm();
     // Asked after the term: it only grows, and a leader loses the lead when it does.
     return found != null && found.getInfo().isLeader() ? term : -1;
+  }
+
+  private OptionalLong durableIndex(RaftGroupId group) {
+    RaftServer.Division found = division(group);
+    if (found == null || found.getInfo().getLifeCycleState().isClosingOrClosed()) {
+      return OptionalLong.empty();
+    }
+    // Ratis' own index is too high while a truncation is queued.
+    return OptionalLong.of(
+        found.getStateMachine().data() instanceof LogWatch watch
+            ? watch.durableIndex()
+            : found.getRaftLog().getFlushIndex());
   }
 
   private boolean refusesAll(RaftGroupId group) {
@@ -142,6 +171,23 @@ public final class RaftTransport {
   /** Lets all gates give up calls that have waited too long. Call every 100 ms or so. */
   public void tick() {
     gates.values().forEach(ReadGate::tick);
+  }
+
+  /**
+   * Replaces the connections to peers that answer nothing; that blocks the executor for seconds.
+   */
+  public void reconnectSilentPeers(Executor executor) {
+    silentPeers.drain(nanoTime.getAsLong(), peer -> executor.execute(() -> reconnect(peer)));
+  }
+
+  private void reconnect(RaftPeerId peer) {
+    Objects.requireNonNull(server)
+        .getServerRpc()
+        .handleException(peer, new IOException(peer + " is silent"), true);
+  }
+
+  SilentPeers silentPeers() {
+    return silentPeers;
   }
 
   /** Bytes moved by replication. */

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.transport;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>{@link #leaseHeld()}: the majority accepted requests that are younger than the lease.
  *       {@link VoteGuard} makes voters wait longer than that before they elect another leader.
- *       Costs a volatile read.
+ *       Costs a look at both clocks.
  *   <li>{@link #confirm()}: the majority accepted requests that are younger than the call. Needs no
  *       promise about time. Calls that arrive together share one heartbeat round.
  * </ul>
@@ -62,6 +63,7 @@ public final class ReadGate {
 
   private final GroupView view;
   private final LongSupplier nanoTime;
+  private final Suspends suspends;
   private final long leaseNanos;
   private final long timeoutNanos;
 
@@ -87,11 +89,13 @@ public final class ReadGate {
    *     must be shorter than the shortest election timeout by more than clocks drift apart
    * @param timeout how long {@link #confirm()} waits for a majority
    */
-  ReadGate(GroupView view, Duration lease, Duration timeout, LongSupplier nanoTime) {
+  ReadGate(
+      GroupView view, Duration lease, Duration timeout, LongSupplier nanoTime, InstantSource wall) {
     this.view = view;
     this.leaseNanos = lease.toNanos();
     this.timeoutNanos = timeout.toNanos();
     this.nanoTime = nanoTime;
+    this.suspends = new Suspends(wall, nanoTime);
     this.suspendedUntil = nanoTime.getAsLong();
   }
 
@@ -103,7 +107,7 @@ public final class ReadGate {
     if (!view.leaderReady() || now - suspendedUntil < 0) {
       return false;
     }
-    if (p != null && now - p.quorumAt < leaseNanos) {
+    if (p != null && now - p.quorumAt < leaseNanos && suspends.noneBetween(p.quorumAt, now)) {
       return p.term == view.term();
     }
     return alone();
@@ -122,7 +126,13 @@ public final class ReadGate {
     if (p == null || p.term != view.term()) {
       return alone() ? 0 : Long.MAX_VALUE;
     }
-    return nanoTime.getAsLong() - p.quorumAt;
+    return unlessSuspended(nanoTime.getAsLong() - p.quorumAt);
+  }
+
+  /** An age by the nano clock; {@link Long#MAX_VALUE} when the machine was suspended within it. */
+  public long unlessSuspended(long ageNanos) {
+    long now = nanoTime.getAsLong();
+    return suspends.noneBetween(now - ageNanos, now) ? ageNanos : Long.MAX_VALUE;
   }
 
   /**

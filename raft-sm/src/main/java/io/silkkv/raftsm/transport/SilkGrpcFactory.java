@@ -23,8 +23,7 @@ final class SilkGrpcFactory extends GrpcFactory {
 
   @Override
   public GrpcServices newRaftServerRpc(RaftServer server) {
-    return new CandidateServices(
-        (GrpcServicesImpl) super.newRaftServerRpc(server), transport.votes());
+    return new CandidateServices((GrpcServicesImpl) super.newRaftServerRpc(server), transport);
   }
 
   @Override

@@ -25,6 +25,7 @@ final class SilkLogAppender extends GrpcLogAppender {
 
   private final ReplicationMeter meter;
   private final FollowerAcks acks;
+  private final SilentPeers silentPeers;
   private final LongSupplier nanoTime;
   private final AwaitForSignal signal = new KeptSignal(this);
 
@@ -39,6 +40,7 @@ final class SilkLogAppender extends GrpcLogAppender {
       RaftTransport transport) {
     super(server, state, follower);
     this.acks = acks;
+    this.silentPeers = transport.silentPeers();
     this.meter = transport.meter();
     this.nanoTime = transport.nanoTime();
   }
@@ -54,7 +56,13 @@ final class SilkLogAppender extends GrpcLogAppender {
     ReadGate gate = transport.gate(server.getMemberId().getGroupId());
     FollowerAcks acks =
         new FollowerAcks(follower.getId().toString(), server.getInfo().getCurrentTerm());
-    LeaderState reporting = new AckReportingLeaderState(state, reply -> gate.onReply(acks, reply));
+    LeaderState reporting =
+        new AckReportingLeaderState(
+            state,
+            reply -> {
+              transport.silentPeers().answered(follower.getId());
+              gate.onReply(acks, reply);
+            });
     SilkLogAppender appender = new SilkLogAppender(server, reporting, follower, acks, transport);
     resumeKnownFollower(server, follower);
     gate.register(acks, appender::triggerHeartbeat, appender::tellCommitted);
@@ -104,6 +112,7 @@ final class SilkLogAppender extends GrpcLogAppender {
     nothingToSend = request == null;
     if (request != null) {
       acks.sending(callId, createdAt);
+      silentPeers.asked(getFollowerId(), createdAt);
       meter.appendSent(request.getSerializedSize());
     }
     return request;

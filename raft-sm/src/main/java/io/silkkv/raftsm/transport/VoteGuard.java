@@ -266,7 +266,11 @@ final class VoteGuard implements ServerInterceptor {
 
   private void note(RaftRpcRequestProto request, long term) {
     String leader = request.getRequestorId().toStringUtf8();
-    heard.put(group(request), new Heard(leader, term, nanoTime.getAsLong()));
+    // Ratis rejects a deposed leader, who must not erase the promise to its successor.
+    heard.merge(
+        group(request),
+        new Heard(leader, term, nanoTime.getAsLong()),
+        (last, next) -> next.term < last.term ? last : next);
   }
 
   private static RaftGroupId group(RaftRpcRequestProto request) {

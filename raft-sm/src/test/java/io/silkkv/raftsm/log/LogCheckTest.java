@@ -246,13 +246,36 @@ class LogCheckTest {
   @Test
   void theVotersAreThoseOfTheNewestConfiguration() throws IOException {
     log.usual();
-    assertThat(check(-1).alone()).isFalse();
+    assertThat(check(-1).voters()).isEmpty();
     log.storedConfiguration("n1");
-    assertThat(check(-1).alone()).isTrue();
+    assertThat(check(-1).voters()).containsExactly("n1");
     log.delete("log_inprogress_130");
     log.configuration(130, "n1", "n2", "n3");
     assertThat(check(-1).voters()).containsExactlyInAnyOrder("n1", "n2", "n3");
-    assertThat(check(-1).alone()).isFalse();
+  }
+
+  @Test
+  void sectorsOfTheLastWriteMayReachTheDiskInAnyOrder() throws IOException {
+    int synced = Math.toIntExact(log.open(0, 39).get(10));
+    byte[] whole = read("log_inprogress_0");
+    for (int round = 0; round < 200; round++) {
+      byte[] left = whole.clone();
+      for (int at = synced / 512 * 512; at < left.length; at += 512) {
+        if (seeded.random().nextInt(4) == 0) {
+          Arrays.fill(left, Math.max(at, synced), Math.min(at + 512, left.length), (byte) 0);
+        }
+      }
+      log.delete("log_inprogress_0");
+      log.put(LogFiles.LOG.resolve("log_inprogress_0"), left);
+      LogCheck found = LogCheck.of(disk, LogFiles.LOG, -1, 9);
+      assertThat(found.state()).isIn(State.WHOLE, State.TORN);
+      assertThat(found.lastIndex()).isGreaterThanOrEqualTo(9);
+      if (!found.lost().isEmpty()) {
+        assertThat(LogCheck.of(disk, LogFiles.LOG, -1, 39).state())
+            .as("the same hole in entries that were synced")
+            .isEqualTo(State.DAMAGED);
+      }
+    }
   }
 
   private byte[] read(String name) throws IOException {

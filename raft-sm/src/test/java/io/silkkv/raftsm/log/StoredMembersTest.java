@@ -97,7 +97,7 @@ class StoredMembersTest {
   @Test
   void aFileThatRatisWroteIsSyncedAndOneThatItSpoiledIsWritten() throws IOException {
     FaultInjectingFileSystem full = new FaultInjectingFileSystem(disk);
-    StoredMembers members = new StoredMembers(full);
+    StoredMembers members = new StoredMembers(full, Path.of("/data/witness/group"));
     members.in(LogFiles.LOG);
     assertThat(members.durable()).isTrue();
     LogEntryProto entry = LogFiles.configurationEntry(9, "n1", "n2");
@@ -105,8 +105,8 @@ class StoredMembersTest {
     members.changed(3, 9, entry.getConfigurationEntry());
     long before = full.count(Operation.SYNC_DIRECTORY);
     assertThat(members.durable()).isTrue();
-    assertThat(full.count(Operation.SYNC_DIRECTORY)).isEqualTo(before + 1);
-    assertThat(full.count(Operation.CREATE)).isZero();
+    assertThat(full.count(Operation.SYNC_DIRECTORY)).isEqualTo(before + 2);
+    assertThat(full.count(Operation.CREATE)).as("the second copy only").isOne();
 
     LogEntryProto next = LogFiles.configurationEntry(12, "n1", "n3");
     stored(NOTHING);

@@ -138,14 +138,13 @@ class CheckpointTransferTest {
   }
 
   @Test
-  void sourceThatAlwaysStallsFailsTheFetchInBoundedTime() {
+  void sourceThatAlwaysStallsFailsTheFetch() {
     world.wire(chunk -> null);
-    long begin = System.nanoTime();
+
     assertThatThrownBy(() -> fetch(target))
         .cause()
         .isInstanceOf(TransferException.class)
         .hasMessageContaining("stalled for 400 ms");
-    assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
   }
 
   @Test

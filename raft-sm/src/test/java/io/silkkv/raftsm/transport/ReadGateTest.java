@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.raftsm.transport.ReadGate.Outcome;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -67,7 +68,8 @@ class ReadGateTest {
   /** Close to the overflow on purpose: only differences of nano times mean anything. */
   private long now = Long.MAX_VALUE - Duration.ofMillis(700).toNanos();
 
-  private final ReadGate gate = new ReadGate(group, LEASE, TIMEOUT, () -> now);
+  private Instant wall = Instant.EPOCH;
+  private final ReadGate gate = new ReadGate(group, LEASE, TIMEOUT, () -> now, () -> wall);
   private final Map<String, FollowerAcks> followers = new HashMap<>();
   private final AtomicInteger triggers = new AtomicInteger();
   private final AtomicInteger told = new AtomicInteger();
@@ -85,6 +87,7 @@ class ReadGateTest {
 
   private void pass(long millis) {
     now += Duration.ofMillis(millis).toNanos();
+    wall = wall.plusMillis(millis);
   }
 
   private long send(String peer) {
@@ -363,5 +366,22 @@ class ReadGateTest {
     group.ready = true;
     group.term = 6;
     assertThat(gate.ageNanos()).as("nothing is known of the new term").isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void aSuspendOfTheMachineEndsTheLeaseUntilANewRound() {
+    roundTrip("b");
+    long early = send("b");
+    pass(1);
+    assertThat(gate.leaseHeld()).isTrue();
+
+    wall = wall.plusSeconds(60);
+
+    assertThat(gate.leaseHeld()).isFalse();
+    reply("b", early, AppendResult.SUCCESS);
+    assertThat(gate.leaseHeld()).isFalse();
+    assertThat(gate.ageNanos()).isEqualTo(Long.MAX_VALUE);
+    roundTrip("b");
+    assertThat(gate.leaseHeld()).isTrue();
   }
 }

@@ -124,6 +124,10 @@ class VoteGuardTest {
 
   /** The service answers each request, so it has been heard when this returns. */
   private void append(String leader) throws Exception {
+    append(leader, 5);
+  }
+
+  private void append(String leader, long leaderTerm) throws Exception {
     CountDownLatch answered = new CountDownLatch(1);
     StreamObserver<AppendEntriesRequestProto> requests =
         RaftServerProtocolServiceGrpc.newStub(channel)
@@ -142,7 +146,7 @@ class VoteGuardTest {
                 });
     requests.onNext(
         AppendEntriesRequestProto.newBuilder()
-            .setLeaderTerm(5)
+            .setLeaderTerm(leaderTerm)
             .setServerRequest(request(leader))
             .build());
     assertThat(answered.await(10, TimeUnit.SECONDS)).isTrue();
@@ -314,5 +318,13 @@ class VoteGuardTest {
         .isInstanceOfSatisfying(
             StatusRuntimeException.class,
             e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
+  }
+
+  @Test
+  void aDeposedLeaderDoesNotEraseThePromiseToItsSuccessor() throws Exception {
+    append("successor", 6);
+    append("deposed", 5);
+    assertThatThrownBy(() -> vote("deposed", false))
+        .hasMessageContaining("heard from leader successor");
   }
 }

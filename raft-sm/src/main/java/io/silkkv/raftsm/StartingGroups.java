@@ -1,0 +1,84 @@
+package io.silkkv.raftsm;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.apply.ReplicaStore;
+import io.silkkv.raftsm.log.LogDirectory;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * Looks at the directories of groups before Ratis does, which would take a lost one for a new one
+ * and format it. What is in them is left to {@link StartingLog}.
+ */
+final class StartingGroups {
+  private final FileSystem files;
+  private final ReplicaServerOptions options;
+
+  StartingGroups(FileSystem files, ReplicaServerOptions options) {
+    this.files = files;
+    this.options = options;
+  }
+
+  /** For all groups that have a log or a witness. */
+  void prepareAll() throws IOException {
+    Set<UUID> groups = new TreeSet<>(LogDirectory.groups(files, options.raftDirectory()));
+    groups.addAll(LogDirectory.groups(files, options.witnessesDirectory()));
+    for (UUID group : groups) {
+      ReplicaFiles own = ReplicaFiles.of(files, options, group);
+      LogDirectory log = log(group);
+      if (log.isBlank()) {
+        // Not formatted until it is opened: it may be what an interrupted removal left.
+        if (hasRun(own)) {
+          lost(own, log, List.of());
+        }
+      } else {
+        log.makeDurable();
+        restoreMembers(own, log);
+      }
+    }
+  }
+
+  /**
+   * For a group that is about to be added.
+   *
+   * @param expected whether the caller knows that it has run here
+   */
+  void prepare(ShardSpec spec, boolean expected) throws IOException {
+    ReplicaFiles own = ReplicaFiles.of(files, options, spec.groupId());
+    LogDirectory log = log(spec.groupId());
+    // What a split has laid down is expected too, and waits for its first start.
+    boolean vanished = expected && !ReplicaStore.hasData(files, own.directory());
+    if (log.isBlank() && (vanished || hasRun(own))) {
+      lost(own, log, spec.peers());
+      log.format();
+      restoreMembers(own, log);
+    }
+  }
+
+  private LogDirectory log(UUID group) {
+    return new LogDirectory(files, options.raftDirectory().resolve(group.toString()));
+  }
+
+  /** Engine and witness are opened after the log's directory is durable. */
+  private boolean hasRun(ReplicaFiles own) throws IOException {
+    return files.exists(own.witness().directory())
+        || ReplicaStore.wasOpened(files, own.directory());
+  }
+
+  private static void lost(ReplicaFiles own, LogDirectory log, List<PeerSpec> peers)
+      throws IOException {
+    Set<String> voters = new TreeSet<>(own.members().witnessedVoters());
+    peers.forEach(peer -> voters.add(peer.peerId()));
+    own.ban().lost("its Raft log " + log.path() + " is missing or empty", voters);
+  }
+
+  private static void restoreMembers(ReplicaFiles own, LogDirectory log) throws IOException {
+    own.members().reconcile(log.path());
+    if (own.ban().lossAccepted()) {
+      own.members().backdate(log.path());
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.silkkv.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.io.ForwardingFileSystem;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.ProtoUtils;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real replicas whose connections are replaced. */
+@Timeout(180)
+class RaftConnectionsTest {
+  private static final long SHARD = 2;
+  @TempDir Path directory;
+  private ReplicaCluster cluster;
+
+  @BeforeEach
+  void create() throws IOException {
+    cluster =
+        new ReplicaCluster(directory, HostCluster.fast(), EngineOptions.DEFAULTS, List.of(SHARD));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void aPeerIsReachedAgainThoughItsOldConnectionsStaySilent() throws Exception {
+    List<Socket> silent = new CopyOnWriteArrayList<>();
+    CompletableFuture<Void> accepting;
+    try (ServerSocket vanished =
+        new ServerSocket(cluster.raftPort("n3"), 16, InetAddress.getLoopbackAddress())) {
+      accepting = CompletableFuture.runAsync(() -> acceptUntilClosed(vanished, silent));
+      cluster.start("n1");
+      cluster.start("n2");
+      cluster.put(SHARD, "key", new byte[1]);
+    }
+    accepting.get();
+    assertThat(silent).isNotEmpty();
+    cluster.start("n3");
+
+    cluster.skip(Duration.ofSeconds(10));
+
+    cluster.awaitAllApplied(SHARD);
+    assertThat(cluster.get("n3", SHARD, "key")).hasSize(1);
+    for (Socket socket : silent) {
+      socket.close();
+    }
+  }
+
+  private static void acceptUntilClosed(ServerSocket server, List<Socket> accepted) {
+    try {
+      while (true) {
+        accepted.add(server.accept());
+      }
+    } catch (IOException closed) {
+      assertThat(server.isClosed()).isTrue();
+    }
+  }
+
+  @Test
+  void aRequestRepeatedOnANewStreamIsNotAcknowledgedBeforeItIsDurable() throws Exception {
+    CompletableFuture<Void> syncing = new CompletableFuture<>();
+    CompletableFuture<Void> synced = new CompletableFuture<>();
+    cluster.disk(
+        real ->
+            new ForwardingFileSystem(real) {
+              @Override
+              public void syncDirectory(Path path) throws IOException {
+                if (exists(path.resolve("log_inprogress_0"))) {
+                  syncing.complete(null);
+                  synced.join();
+                }
+                super.syncDirectory(path);
+              }
+            });
+    cluster.start("n1");
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress("127.0.0.1", cluster.raftPort("n1")).usePlaintext().build();
+    try {
+      CompletableFuture<AppendEntriesReplyProto> first = append(channel);
+      syncing.get();
+
+      assertThat(append(channel).get().getMatchIndex()).isNegative();
+
+      synced.complete(null);
+      assertThat(first.get().getMatchIndex()).isZero();
+      assertThat(append(channel).get().getMatchIndex()).isZero();
+    } finally {
+      synced.complete(null);
+      channel.shutdownNow();
+    }
+  }
+
+  /** Sends entry 0 on a stream of its own. */
+  private static CompletableFuture<AppendEntriesReplyProto> append(ManagedChannel channel) {
+    CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
+    var replies =
+        new StreamObserver<AppendEntriesReplyProto>() {
+          @Override
+          public void onNext(AppendEntriesReplyProto value) {
+            reply.complete(value);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            reply.completeExceptionally(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        };
+    var header =
+        RaftRpcRequestProto.newBuilder()
+            .setRequestorId(ByteString.copyFromUtf8("n2"))
+            .setReplyId(ByteString.copyFromUtf8("n1"))
+            .setRaftGroupId(
+                ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(new UUID(0x51, SHARD))));
+    var entry =
+        LogEntryProto.newBuilder()
+            .setTerm(5)
+            .setStateMachineLogEntry(StateMachineLogEntryProto.getDefaultInstance());
+    RaftServerProtocolServiceGrpc.newStub(channel)
+        .appendEntries(replies)
+        .onNext(
+            AppendEntriesRequestProto.newBuilder()
+                .setServerRequest(header)
+                .setLeaderTerm(5)
+                .setLeaderCommit(-1)
+                .addEntries(entry)
+                .build());
+    return reply;
+  }
+}

@@ -68,9 +68,16 @@ public final class Nemeses {
     add("flushes", "memtables are flushed all the time", AdminFaults::flushes, c -> true);
     add("replicas", "replicas come, go and move", AdminFaults::replicas, c -> true);
     add("splits", "shards are split", AdminFaults::splits, c -> true);
+    add(
+        "greedy-client",
+        "a client asks for all that the limits allow, and reads slowly",
+        GreedyClient::strike,
+        c -> true);
     add("clock", "a node's clock jumps", ProcessFaults::clock, Nemeses::hasClocks);
     add("corrupt-table", "a bit of a table file is flipped", DataFaults::table, Nemeses::hasData);
     add("corrupt-log", "a bit of a log file is flipped", DataFaults::log, Nemeses::hasData);
+    add("lost-files", "a node loses logs or tables", LossFaults::lost, Nemeses::hasData);
+    add("old-files", "logs or tables of a node are rolled back", LossFaults::old, Nemeses::hasData);
     add("dead-disk", "a node's disk fails for good", DiskFaults::dead, Nemeses::hasDisks);
     add("full-disk", "a node's disk is full", DiskFaults::full, Nemeses::hasDisks);
     add("slow-cpu", "a node has little processor time", LimitFaults::cpu, Nemeses::hasLimits);

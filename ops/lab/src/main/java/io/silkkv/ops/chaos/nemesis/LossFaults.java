@@ -1,0 +1,143 @@
+package io.silkkv.ops.chaos.nemesis;
+
+import io.silkkv.ops.base.LiveFiles;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.router.ReplicaRef;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A node loses files while it is the only one of a running majority that had the newest writes. If
+ * it voted, that majority would elect a leader without them. Nothing is put back: the node has to
+ * get it all from the others.
+ */
+final class LossFaults {
+  private static final List<List<String>> PARTS =
+      List.of(List.of("raft"), List.of("shards"), List.of("raft", "shards"));
+
+  private LossFaults() {}
+
+  /** Done to the data directory of a stopped node. */
+  private interface Loss {
+    void strike(Path data) throws IOException;
+  }
+
+  /** Directories, or the open segments of all logs, are deleted. */
+  static void lost(Scene scene) throws IOException, InterruptedException {
+    scene.with(scene.nodes(), () -> lose(scene, scene.victim(), data -> delete(scene, data)));
+  }
+
+  private static void delete(Scene scene, Path data) throws IOException {
+    if (scene.random().nextInt(3) == 0) {
+      scene.note("its open segments deleted");
+      for (Path file : LiveFiles.sizes(data.resolve("raft")).keySet()) {
+        if (file.getFileName().toString().startsWith("log_inprogress")) {
+          Files.delete(file);
+        }
+      }
+      return;
+    }
+    for (String part : parts(scene)) {
+      scene.note(part + "/ deleted");
+      LocalCluster.deleteTree(data.resolve(part));
+    }
+  }
+
+  /** Directories come back from an older copy. */
+  static void old(Scene scene) throws IOException, InterruptedException {
+    scene.with(scene.nodes(), () -> restore(scene, scene.victim(), parts(scene)));
+  }
+
+  private static void restore(Scene scene, String victim, List<String> parts)
+      throws IOException, InterruptedException {
+    // Not on the node's own disk, which may be small.
+    Path backup = Files.createTempDirectory("silkkv-old-files");
+    try {
+      scene.cluster().kill(victim);
+      for (String part : parts) {
+        copy(scene.cluster().data(victim).orElseThrow().resolve(part), backup.resolve(part));
+      }
+      scene.revive(List.of(victim));
+      lose(
+          scene,
+          victim,
+          data -> {
+            for (String part : parts) {
+              scene.note(part + "/ restored from an older copy");
+              LocalCluster.deleteTree(data.resolve(part));
+              copy(backup.resolve(part), data.resolve(part));
+            }
+          });
+    } finally {
+      LocalCluster.deleteTree(backup);
+    }
+  }
+
+  private static List<String> parts(Scene scene) {
+    return PARTS.get(scene.random().nextInt(PARTS.size()));
+  }
+
+  private static void lose(Scene scene, String victim, Loss loss)
+      throws IOException, InterruptedException {
+    List<String> behind =
+        scene.shuffled().stream()
+            .filter(node -> !node.equals(victim))
+            .limit(scene.minority())
+            .toList();
+    if (!isRedundant(scene)) {
+      scene.note("passed over: a shard may have fewer than three voters");
+      return;
+    }
+    try {
+      for (String node : behind) {
+        scene.cluster().kill(node);
+      }
+      scene.hold(4_000, 7_000);
+      if (scene.random().nextBoolean()) {
+        DataFaults.flush(scene, victim);
+      }
+      for (String node : scene.nodes()) {
+        if (scene.cluster().isAlive(node)) {
+          scene.cluster().kill(node);
+        }
+      }
+      scene.note(behind + " fell behind, all killed; " + victim + " starts with them");
+      loss.strike(scene.cluster().data(victim).orElseThrow());
+      scene.crew().begin(victim);
+      for (String node : behind) {
+        scene.crew().begin(node);
+      }
+      scene.hold(10_000, 15_000);
+    } finally {
+      scene.revive(scene.nodes());
+    }
+  }
+
+  /** With fewer voters the others elect nobody, and a person has to decide. */
+  private static boolean isRedundant(Scene scene) {
+    try {
+      return scene.crew().admin().map().shards().all().stream()
+          .allMatch(
+              shard ->
+                  shard.replicas().stream()
+                          .filter(replica -> replica.role() == ReplicaRef.Role.VOTER)
+                          .count()
+                      >= 3);
+    } catch (OpsException nobodyAnswers) {
+      return false;
+    }
+  }
+
+  private static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> all = Files.walk(from)) {
+      for (Path path : all.toList()) {
+        Files.copy(path, to.resolve(from.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+  }
+}

@@ -118,6 +118,9 @@ public final class KvNode implements AutoCloseable {
     } catch (StartException e) {
       throw e;
     } catch (IOException | RuntimeException e) {
+      if (e.getCause() instanceof LogDamagedException lost) {
+        throw new StartException(StartException.DAMAGED, String.valueOf(lost.getMessage()), lost);
+      }
       // Also what the Raft library throws: a process that does not start must end.
       throw new StartException(
           FaultHandler.EXIT_CODE,
@@ -160,7 +163,7 @@ public final class KvNode implements AutoCloseable {
     ReplicaKeeper keeper =
         new ReplicaKeeper(peerId, maps, replicas, new ServerReplicas(server), this::refreshMap);
     listener.ask(keeper::mayEnd);
-    keeper.openAll(maps.map(), server::open);
+    keeper.openAll(maps.map(), maps.confirmed() ? server::reopen : server::open);
     CatchUp catchUp =
         new CatchUp(replicas, new PeerCommits(channels), shardId -> votes(maps, peerId, shardId));
     Peers peers = new AdminPeers(channels);

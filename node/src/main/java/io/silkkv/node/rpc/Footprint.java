@@ -27,14 +27,17 @@ final class Footprint {
     return ITEM_BYTES + ofBytes(length);
   }
 
-  /** Of a call while it waits. A write is there twice: as a request, and encoded for the log. */
+  /**
+   * Of a call while it waits. A write has its bytes in the request, the command and the log entry,
+   * and its items in the first two.
+   */
   static long of(StreamCall call) {
     long bytes = call.getSerializedSize();
     if (!call.hasWrite()) {
       return CALL_BYTES + bytes + (long) call.getBatchGet().getKeysCount() * ITEM_BYTES;
     }
     long items = (long) call.getWrite().getMutationsCount() + call.getWrite().getConditionsCount();
-    return CALL_BYTES + 2 * Math.max(ofBytes(bytes), bytes + items * ITEM_BYTES);
+    return CALL_BYTES + Math.max(3 * ofBytes(bytes), 2 * (bytes + items * ITEM_BYTES));
   }
 
   static long of(StreamReply reply) {

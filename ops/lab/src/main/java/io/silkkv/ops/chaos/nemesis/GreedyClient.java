@@ -23,6 +23,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -54,6 +56,7 @@ final class GreedyClient implements AutoCloseable {
   private final Random random;
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<Semaphore> openCalls = new ArrayList<>();
+  private final Set<ClientCall<?, ?>> calls = ConcurrentHashMap.newKeySet();
   private final Mutation put;
   private final LongAdder answered = new LongAdder();
   private final LongAdder failed = new LongAdder();
@@ -190,6 +193,7 @@ final class GreedyClient implements AutoCloseable {
       return;
     }
     ClientCall<Q, R> call = channels.get(connection).newCall(method, CallOptions.DEFAULT);
+    calls.add(call);
     call.start(
         new ClientCall.Listener<>() {
           @Override
@@ -200,6 +204,7 @@ final class GreedyClient implements AutoCloseable {
           @Override
           public void onClose(Status status, Metadata trailers) {
             failed.add(status.isOk() ? 0 : 1);
+            calls.remove(call);
             open.release();
           }
         },
@@ -213,6 +218,12 @@ final class GreedyClient implements AutoCloseable {
 
   @Override
   public void close() {
+    // gRPC frees the replies of a call only when they are asked for, even after its end.
+    calls.forEach(
+        call -> {
+          call.cancel("the strike is over", null);
+          call.request(Integer.MAX_VALUE);
+        });
     channels.forEach(ManagedChannel::shutdownNow);
   }
 }

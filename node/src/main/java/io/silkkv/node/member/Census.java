@@ -109,9 +109,9 @@ public final class Census {
     if (2 * down.size() < wanted.size()) {
       return "";
     }
-    return "it would have no quorum, because of its replicas "
+    return "it would have no quorum: of the remaining replicas "
         + wanted.stream().map(ReplicaRef::nodeId).toList()
-        + " those on "
+        + ", "
         + down
         + " are down, cut off or damaged; bring them back or replace them first";
   }

@@ -11,7 +11,9 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +26,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
+
+  /** Half a minute of calls of {@link #mayEnd}, for a node that starts to read the map. */
+  static final int LOOKS_WITHOUT_MAP = 300;
 
   /** What can be done to the replicas of this node. */
   public interface Replicas {
@@ -45,6 +50,9 @@ public final class ReplicaKeeper {
   private final ReplicaDirectory open;
   private final Replicas replicas;
   private final Runnable refreshMap;
+
+  /** Such calls so far, by shard. */
+  private final Map<Long, Integer> looks = new ConcurrentHashMap<>();
 
   /**
    * @param peerId this node's Raft peer id
@@ -157,6 +165,8 @@ public final class ReplicaKeeper {
     if (!expected) {
       refreshMap.run();
     }
-    return expected;
+    // A node that was removed while it was down hears so from Raft first.
+    return expected
+        || (!maps.readSinceStart() && looks.merge(shardId, 1, Integer::sum) <= LOOKS_WITHOUT_MAP);
   }
 }

@@ -116,6 +116,7 @@ class MembersTest {
   void theEndOfAReplicaIsExpectedOnceTheMapSaysSo() {
     ShardMapHolder maps = new ShardMapHolder(map(), true);
     ReplicaKeeper keeper = keeper("n3", maps, new FakeReplicas());
+    maps.update(map());
     assertThat(keeper.mayEnd(SHARD)).isFalse();
     assertThat(done).containsExactly("refresh");
     maps.update(Membership.remove(map(), SHARD, "n3"));
@@ -324,5 +325,14 @@ class MembersTest {
     peers.mapVersion--;
     changer.tick();
     assertThat(shard.members.voters()).doesNotContain("n4");
+  }
+
+  @Test
+  void aNodeThatWasAwayGetsTimeToReadWhyItsReplicaEnded() {
+    ReplicaKeeper keeper = keeper("n3", new ShardMapHolder(map(), true), new FakeReplicas());
+    for (int i = 0; i < ReplicaKeeper.LOOKS_WITHOUT_MAP; i++) {
+      assertThat(keeper.mayEnd(SHARD)).isTrue();
+    }
+    assertThat(keeper.mayEnd(SHARD)).isFalse();
   }
 }

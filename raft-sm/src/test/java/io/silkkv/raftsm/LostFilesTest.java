@@ -23,6 +23,7 @@ import org.apache.ratis.util.FileUtils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
@@ -89,6 +90,25 @@ class LostFilesTest {
     assertThat(cluster.fatals()).isEmpty();
   }
 
+  /** One row for each way to notice a loss: stopping Ratis takes a second. */
+  @Test
+  void oneOfThreeNoticesALossWithoutTheOthers() throws Exception {
+    live("n1", "n2", "n3");
+    cluster.names().forEach(cluster::stop);
+    for (String row :
+        List.of(
+            "recent OPEN",
+            "old shards",
+            "missing raft witness",
+            "missing raft shards",
+            "missing raft shards witness",
+            "missing witness")) {
+      harm(row);
+      assertThat(startsBanned()).as(row).isEqualTo(LOSSES.contains(row));
+    }
+  }
+
+  @Tag("long")
   @TestFactory
   Stream<DynamicTest> oneOfThreeIsRepairedAndVotesOnlyIfItLostNothing() throws Exception {
     live("n1", "n2", "n3");
@@ -111,6 +131,7 @@ class LostFilesTest {
     assertThat(startsBanned()).as("banned after its repair").isFalse();
   }
 
+  @Tag("long")
   @Test
   void anOnlyReplicaRefusesToStartUntilItsFilesAreBackOrGivenUp() throws Exception {
     live("n1");
@@ -142,6 +163,7 @@ class LostFilesTest {
     }
   }
 
+  @Tag("long")
   @Test
   void aFirstStartThatIsKilledAtAnyStepIsNoLoss() throws IOException {
     create("n1", "n2", "n3");

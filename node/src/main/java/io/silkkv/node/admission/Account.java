@@ -2,12 +2,14 @@ package io.silkkv.node.admission;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What one connection holds of a {@link MemoryPool}. Thread-safe; the lock is a leaf. */
 public final class Account {
   private final MemoryPool pool;
   private final Runnable onOverdraft;
   private final AtomicInteger waitingCalls = new AtomicInteger();
+  private final AtomicLong wastedBytes = new AtomicLong();
 
   @GuardedBy("this")
   private long held;
@@ -31,6 +33,11 @@ public final class Account {
   /** Calls of the connection that wait for a log entry, a file or another node. */
   public AtomicInteger waitingCalls() {
     return waitingCalls;
+  }
+
+  /** Values that were read for it and dropped for overload, in this turn of its event loop. */
+  public AtomicLong wastedBytes() {
+    return wastedBytes;
   }
 
   /** An empty reservation. */

@@ -26,6 +26,7 @@ public final class MemoryPool {
 
   private final String setting;
   private final long limit;
+  private final ErrorDetail overloaded;
   private final AtomicLong used = new AtomicLong();
   private final AtomicLong refused = new AtomicLong();
 
@@ -41,6 +42,11 @@ public final class MemoryPool {
   public MemoryPool(String setting, long limit) {
     this.setting = setting;
     this.limit = limit;
+    this.overloaded =
+        KvErrors.overloaded(
+            "this connection has used its share of "
+                + this
+                + "; send less at a time and read replies");
   }
 
   public long limit() {
@@ -63,8 +69,7 @@ public final class MemoryPool {
 
   /** The answer to a call whose reservation was refused. */
   public ErrorDetail overloaded() {
-    return KvErrors.overloaded(
-        "this connection has used its share of " + this + "; send less at a time and read replies");
+    return overloaded;
   }
 
   long shortages() {

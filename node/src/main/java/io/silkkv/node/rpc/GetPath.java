@@ -34,6 +34,8 @@ final class GetPath {
   /** A batch get of more keys would hold up the event loop. */
   private static final int SHORT_KEYS = 4096;
 
+  private static final long WASTED_BYTES = 4 << 20;
+
   private final Limits limits;
   private final ShardLocator locator;
   private final ReadSites reads;
@@ -72,6 +74,7 @@ final class GetPath {
   }
 
   private void get(PendingCall call, ReadSite site, ByteString key) {
+    refuseIfFutile(call);
     Replica replica = site.replica();
     StorageEngine engine = replica.engine();
     GetResponse inMemory = options.separation() ? probe(engine, key) : null;
@@ -91,6 +94,16 @@ final class GetPath {
           RequestClass.LONG_READ,
           bytes,
           () -> answer(call, site, key, inMemory));
+    }
+  }
+
+  /**
+   * A value's size is known only when it is read. A burst of gets whose values are all dropped
+   * would keep the event loop copying, so after the first few the rest is refused unread.
+   */
+  private static void refuseIfFutile(PendingCall call) {
+    if (call.account().wastedBytes().get() >= WASTED_BYTES) {
+      throw new CallRefusedException(call.account().pool().overloaded());
     }
   }
 
@@ -159,6 +172,7 @@ final class GetPath {
   }
 
   private void batchGet(PendingCall call, ReadSite site, BatchRead batch) {
+    refuseIfFutile(call);
     if (!options.separation()) {
       readRest(call, site, batch);
       return;

@@ -1,6 +1,8 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.admission.Account;
+import io.silkkv.router.Limits;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -52,17 +54,25 @@ final class ReplyMemory {
       reply = answer.setError(account.pool().overloaded()).build();
       memory.add(Footprint.of(reply));
     }
+    long read = call.valueBytes();
+    if (read >= Limits.ALONE_BYTES && reply.getError().getReason() == Reason.OVERLOADED) {
+      account.wastedBytes().addAndGet(read);
+      afterThisTurn(() -> account.wastedBytes().addAndGet(-read));
+    }
     counters.count(call, answer);
     return new Reserved(reply, memory);
   }
 
   /** gRPC has encoded the replies. Its task that hands them to the connection runs before ours. */
   void sent(List<Reserved> replies) {
-    Runnable free = () -> replies.forEach(reply -> reply.memory().close());
+    afterThisTurn(() -> replies.forEach(reply -> reply.memory().close()));
+  }
+
+  private void afterThisTurn(Runnable task) {
     try {
-      loop.execute(free);
+      loop.execute(task);
     } catch (RejectedExecutionException stopping) {
-      free.run();
+      task.run();
     }
   }
 }

@@ -33,12 +33,6 @@ final class StreamSession
     implements StreamObserver<StreamRequest>, Outbox.Transport<ReplyMemory.Reserved> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSession.class);
 
-  /**
-   * A value's size is known only when it is read. Once this much was read for calls of a message
-   * that were refused then, its other gets are refused unread, or they would keep the loop busy.
-   */
-  private static final long WASTED_BYTES = 8 << 20;
-
   private final RequestPath path;
   private final CallClock clock;
   private final PinnedViews views;
@@ -108,13 +102,8 @@ final class StreamSession
     boolean held = outbox.hold();
     try {
       long now = clock.nanoTime().getAsLong();
-      long wasted = 0;
       for (int i = 0; i < message.getCallsCount() && !inbound.isEvicted(); i++) {
-        Call call = new Call(message.getCalls(i), now);
-        boolean futile =
-            wasted >= WASTED_BYTES && (call.call().hasGet() || call.call().hasBatchGet());
-        accept(call, futile ? memory.account().pool().overloaded() : refusal);
-        wasted += call.failed ? call.valueBytes() : 0;
+        accept(new Call(message.getCalls(i), now), refusal);
       }
     } finally {
       outbox.letGo(held);
@@ -222,8 +211,6 @@ final class StreamSession
 
   /** One call of this stream. */
   private final class Call extends PendingCall {
-    private volatile boolean failed;
-
     Call(StreamCall message, long now) {
       super(
           message,
@@ -247,9 +234,6 @@ final class StreamSession
                 "the client has not taken "
                     + outboundBytes
                     + " bytes of replies, the limit of a stream; read them first"));
-      }
-      if (reply.hasError()) {
-        failed = true;
       }
       outbox.add(memory.reserve(this, reply.setCallId(call().getCallId())));
     }

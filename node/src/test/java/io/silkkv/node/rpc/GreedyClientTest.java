@@ -147,6 +147,16 @@ class GreedyClientTest {
   }
 
   @Test
+  void aBurstOfLargeGetsIsRefusedWithoutReadingEachValue() throws Exception {
+    TestStream stream = node.stream();
+
+    stream.send(Collections.nCopies(1000, getCall(1, "big")));
+
+    assertThat(stream.next(1000)).anyMatch(StreamReply::hasGet);
+    assertThat(connections.calls().refused()).isLessThan(10);
+  }
+
+  @Test
   void stalledReadersAreEvictedWhenOthersNeedTheirMemory() throws Exception {
     List<ManagedChannel> stalled = Stream.generate(() -> connect("test")).limit(16).toList();
     TestStream other = node.stream();

@@ -7,8 +7,10 @@ import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Link;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.StreamRequest;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -48,6 +50,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Whether it has neither a client's place nor shown that it comes from a node. */
   private boolean spare;
 
+  /** Whether the latest call of a spare connection is an operator's, which may take long. */
+  private boolean operator;
+
   private int idleRounds;
 
   Connection(Connections all, Channel channel) {
@@ -56,7 +61,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     this.calls = new Account(all.calls(), this::overdraft);
     this.receive = new Account(all.receive(), this::evict);
     this.outbound = new OutboundFrames(calls);
-    this.spare = !all.seat(channel);
+    this.spare = !all.seat(channel, Link.SHORT);
   }
 
   Account calls() {
@@ -88,22 +93,34 @@ final class Connection extends ChannelInboundHandlerAdapter {
     context.fireChannelRead(bytes);
   }
 
-  /** Why a call with these headers may not use the connection, which then ends; null if it may. */
-  @Nullable ErrorDetail checkPlace(Http2Headers headers) {
+  /** Learns from the headers of a call who has connected. */
+  void identify(Http2Headers headers) {
+    if (spare) {
+      idleRounds = 0;
+      operator = !startsWith(headers.path(), KV_PATH);
+      spare =
+          !startsWith(headers.get(USER_AGENT), Connections.NODE_AGENT)
+              && !all.seat(channel, Link.SHORT);
+    }
+  }
+
+  /** Why a {@code Kv} request may not use the connection; null if it may. */
+  @Nullable ErrorDetail checkPlace(Object request) {
+    spare = spare && !all.seat(channel, linkOf(request));
     if (!spare) {
       return null;
     }
-    idleRounds = 0;
-    spare = !startsWith(headers.get(USER_AGENT), Connections.NODE_AGENT) && !all.seat(channel);
-    if (!spare || !startsWith(headers.path(), KV_PATH)) {
-      return null;
-    }
-    channel.eventLoop().execute(this::turnAway);
     return KvErrors.overloaded(
         "this node has "
             + all.limits().connections()
             + " connections, its limit (clients.max-connections); close clients that are not in"
             + " use, or share one between threads");
+  }
+
+  private static Link linkOf(Object request) {
+    return request instanceof StreamRequest message && message.getCallsCount() > 0
+        ? Link.of(message.getCalls(0))
+        : Link.SHORT;
   }
 
   private static boolean startsWith(@Nullable CharSequence text, String prefix) {
@@ -119,9 +136,14 @@ final class Connection extends ChannelInboundHandlerAdapter {
     boolean crowdsReceive = receive.crowdsOthers();
     if (((unread || unfinished) && (crowdsCalls || crowdsReceive)) || (hoards && crowdsReceive)) {
       evict();
-    } else if (spare && openCalls == 0 && ++idleRounds >= SPARE_ROUNDS) {
+    } else if (spare && (openCalls == 0 || !operator) && ++idleRounds >= SPARE_ROUNDS) {
       turnAway();
     }
+  }
+
+  /** Closes the connection behind what was written to it. */
+  void turnAwaySoon() {
+    channel.eventLoop().execute(this::turnAway);
   }
 
   private void turnAway() {

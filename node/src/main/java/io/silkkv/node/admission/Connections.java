@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.silkkv.router.Link;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -17,7 +18,9 @@ import java.util.concurrent.atomic.LongAdder;
  *
  * <p>Other nodes and operators use the same port, and only a call tells who has connected. So some
  * spare connections are accepted beyond the limit. A client's {@code Kv} call on one is answered
- * OVERLOADED, and the connection is closed. Beyond the spare ones, a socket is closed at once.
+ * OVERLOADED, and the connection is closed. A client opens its connection for {@link Link#BULK}
+ * late, so half of the spare ones may stay as such. Beyond the spare ones, a socket is closed at
+ * once.
  *
  * <p>Thread-safe.
  */
@@ -30,6 +33,7 @@ public final class Connections {
   private final MemoryPool receive;
   private final Semaphore sockets;
   private final Semaphore clients;
+  private final Semaphore lateBulk;
   private final LongAdder refused = new LongAdder();
   private final LongAdder evicted = new LongAdder();
 
@@ -38,6 +42,7 @@ public final class Connections {
     this.calls = new MemoryPool("clients.call-bytes", limits.callBytes());
     this.receive = new MemoryPool("clients.receive-bytes", limits.receiveBytes());
     this.sockets = new Semaphore(limits.connections() + limits.spareConnections());
+    this.lateBulk = new Semaphore(limits.spareConnections() / 2);
     this.clients = new Semaphore(limits.connections());
   }
 
@@ -87,11 +92,15 @@ public final class Connections {
   }
 
   /** Gives an open connection a client's place until it closes; false when none is free. */
-  boolean seat(Channel channel) {
-    if (!clients.tryAcquire()) {
+  boolean seat(Channel channel, Link link) {
+    return take(clients, channel) || (link == Link.BULK && take(lateBulk, channel));
+  }
+
+  private static boolean take(Semaphore places, Channel channel) {
+    if (!places.tryAcquire()) {
       return false;
     }
-    var unused = channel.closeFuture().addListener(closed -> clients.release());
+    var unused = channel.closeFuture().addListener(closed -> places.release());
     return true;
   }
 
@@ -108,13 +117,12 @@ public final class Connections {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       Channel channel = (Channel) accepted;
-      if (!sockets.tryAcquire()) {
+      if (!take(sockets, channel)) {
         countRefused();
         // It has no event loop yet, which close() needs.
         channel.unsafe().closeForcibly();
         return;
       }
-      var unused = channel.closeFuture().addListener(closed -> sockets.release());
       channel.pipeline().addLast(new Connection(Connections.this, channel));
       context.fireChannelRead(channel);
     }

@@ -12,6 +12,7 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.StreamRequest;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -67,11 +68,13 @@ final class GuardedMethod<Q, R> implements ServerCallHandler<Q, R> {
       extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Q> {
     private final InboundCall inbound = InboundCall.current();
     private final ServerCall<Q, R> call;
+    private final boolean kv;
     private boolean refused;
 
     Requests(ServerCall<Q, R> call, ServerCall.Listener<Q> service) {
       super(service);
       this.call = call;
+      this.kv = KvGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
     }
 
     @Override
@@ -83,11 +86,20 @@ final class GuardedMethod<Q, R> implements ServerCallHandler<Q, R> {
       if (refused) {
         return;
       }
-      ErrorDetail refusal = inbound.refusal();
-      if (refusal == null || request instanceof StreamRequest) {
+      // Kv is served on the connection's event loop.
+      ErrorDetail noPlace = kv ? inbound.connection().checkPlace(request) : null;
+      ErrorDetail noMemory = inbound.refusal();
+      if (noPlace != null) {
+        refuse(noPlace);
+        inbound.connection().turnAwaySoon();
+      } else if (noMemory == null || request instanceof StreamRequest) {
         super.onMessage(request);
-        return;
+      } else {
+        refuse(noMemory);
       }
+    }
+
+    private void refuse(ErrorDetail refusal) {
       refused = true;
       StatusRuntimeException error = KvErrors.toStatus(refusal);
       call.close(error.getStatus(), error.getTrailers());

@@ -99,6 +99,10 @@ public final class InboundCall {
     return refusal;
   }
 
+  Connection connection() {
+    return connection;
+  }
+
   Context context() {
     return Context.current().withValue(CURRENT, this);
   }

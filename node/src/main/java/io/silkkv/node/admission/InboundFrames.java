@@ -83,9 +83,9 @@ final class InboundFrames extends Http2FrameListenerDecorator {
     }
     InboundCall call = new InboundCall(connection);
     calls.put(id, call);
-    ErrorDetail refusal = connection.checkPlace(headers);
-    if (refusal != null || !call.open()) {
-      refuse(context, id, refusal != null ? refusal : call.overloaded());
+    connection.identify(headers);
+    if (!call.open()) {
+      refuse(context, id, call.overloaded());
       return;
     }
     Context opening = call.context();

@@ -225,7 +225,7 @@ class GreedyClientTest {
   }
 
   @Test
-  void beyondTheLimitOnlyNodesAndOperatorsConnect() throws Exception {
+  void beyondTheLimitOnlyNodesOperatorsAndBulkLinksConnect() throws Exception {
     assertThat(node.kv().get(get("a")).getFound()).isTrue();
     List<ErrorDetail> refusals = new ArrayList<>();
     for (int i = 0; i < TestCluster.CLIENTS.connections(); i++) {
@@ -242,6 +242,8 @@ class GreedyClientTest {
     assertThat(node.kv().get(get("a")).getFound()).isTrue();
     assertThat(KvGrpc.newBlockingStub(connect(Connections.NODE_AGENT)).get(get("a")).getFound())
         .isTrue();
+    TestStream bulk = new TestStream(KvGrpc.newStub(connect("test")));
+    assertThat(bulk.call(Requests.writeCall(1, "b", LARGEST)).getWrite().getApplied()).isTrue();
     AdminGrpc.newBlockingStub(connect("test")).getShardMap(GetShardMapRequest.getDefaultInstance());
 
     closeClients();

@@ -57,6 +57,7 @@ final class NodeStream {
   /** Whether the last message was one of small calls. */
   private boolean smallSent;
 
+  private String lastEnd = "";
   private int failures;
   private long retryAtNanos;
 
@@ -98,6 +99,11 @@ final class NodeStream {
   /** Whether a call has a chance here now: connected, or not known to be unreachable. */
   boolean isUsable() {
     return connection != null || nanoTime.getAsLong() - retryAtNanos >= 0;
+  }
+
+  /** Whether the node has answered on the present connection. */
+  boolean isEstablished() {
+    return connection != null && connection.heard;
   }
 
   /** Calls without an answer. */
@@ -247,7 +253,8 @@ final class NodeStream {
     largeBytes = 0;
     pending.clear();
     pendingLarge.clear();
-    String text = "the connection to " + address + " ended: " + reason(status);
+    lastEnd = reason(status);
+    String text = "the connection to " + address + " ended: " + lastEnd;
     ErrorDetail maybe = KvErrors.detail(Reason.UNAVAILABLE, Applied.MAYBE, text);
     ErrorDetail never = KvErrors.detail(Reason.UNAVAILABLE, Applied.NEVER, text);
     lost.forEach(attempt -> replies.failed(attempt, maybe));
@@ -257,7 +264,8 @@ final class NodeStream {
   }
 
   private ErrorDetail unreachable() {
-    return KvErrors.refused(Reason.UNAVAILABLE, "node at " + address + " is not reachable now");
+    return KvErrors.refused(
+        Reason.UNAVAILABLE, "node at " + address + " is not reachable now: " + lastEnd);
   }
 
   private static String reason(Status status) {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** The streams by node address, one for each link. Confined to the I/O thread. */
 final class NodeStreams {
@@ -19,7 +20,20 @@ final class NodeStreams {
 
   /** The stream to an address; made, but not connected, when it is asked for first. */
   NodeStream at(String address, Link link) {
-    return (link == Link.SHORT ? small : bulk).computeIfAbsent(address, opener);
+    NodeStream stream = (link == Link.SHORT ? small : bulk).computeIfAbsent(address, opener);
+    NodeStream other = stream.isUsable() ? null : established(address);
+    return other == null ? stream : other;
+  }
+
+  /** A node at its limit of connections refuses a client's second one, and serves the first. */
+  private @Nullable NodeStream established(String address) {
+    for (Map<String, NodeStream> streams : all) {
+      NodeStream stream = streams.get(address);
+      if (stream != null && stream.isEstablished()) {
+        return stream;
+      }
+    }
+    return null;
   }
 
   /** Whether a call has a chance there now. */
@@ -27,7 +41,7 @@ final class NodeStreams {
     for (Map<String, NodeStream> streams : all) {
       NodeStream stream = streams.get(address);
       if (stream != null && !stream.isUsable()) {
-        return false;
+        return established(address) != null;
       }
     }
     return true;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The example of compose, as the README tells it. It publishes the ports of compose.yaml. */
+/** The example of compose, as the manual tells it. It publishes the ports of compose.yaml. */
 @Tag("containers")
 @Tag("long")
 class ComposeIT {
@@ -67,7 +67,7 @@ class ComposeIT {
     return output;
   }
 
-  /** Commands of the README's first console block, and what it says that they print. */
+  /** Commands of the manual's first console block, and what it says that they print. */
   private static List<String> consoleBlock() throws IOException {
     String readme = Files.readString(Path.of("../docs/containers.md"));
     int start = readme.indexOf("```console\n") + "```console\n".length();

@@ -26,6 +26,11 @@ final class JavaApi {
           """,
           Pattern.COMMENTS);
 
+  /** Public only because a record shows its component and its interfaces. */
+  private static final Pattern INTERNAL =
+      Pattern.compile(
+          "^engine\\.EngineOptions: (is engine\\.compaction|.*Map<engine\\.EngineOption)");
+
   private JavaApi() {}
 
   static Stream<String> facts() {
@@ -61,7 +66,8 @@ final class JavaApi {
     return facts.stream()
         .map(fact -> type.getName() + ": " + fact.replace(type.getName() + ".", ""))
         .map(fact -> fact.replaceAll("\\b(public|final|abstract|default|synchronized) ", ""))
-        .map(fact -> fact.replaceAll("io\\.silkkv\\.|java\\.lang\\.", ""));
+        .map(fact -> fact.replaceAll("io\\.silkkv\\.|java\\.lang\\.", ""))
+        .filter(fact -> !INTERNAL.matcher(fact).find());
   }
 
   private static List<String> abstractMethods(Class<?> type) {

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A disk that cannot sync: the node must end itself, because what it said to be durable may not be,
  * and nothing that was acknowledged may be lost.
  */
+@Tag("long")
 class FsyncFaultIT {
   private static final Duration LONGEST = Duration.ofSeconds(30);
 

@@ -56,6 +56,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -163,10 +164,10 @@ public final class KvNode implements AutoCloseable {
     ReplicaKeeper keeper =
         new ReplicaKeeper(peerId, maps, replicas, new ServerReplicas(server), this::refreshMap);
     listener.ask(keeper::mayEnd);
-    keeper.openAll(maps.map(), maps.confirmed() ? server::reopen : server::open);
+    Peers peers = new AdminPeers(channels);
+    openReplicas(keeper, maps, peers);
     CatchUp catchUp =
         new CatchUp(replicas, new PeerCommits(channels), shardId -> votes(maps, peerId, shardId));
-    Peers peers = new AdminPeers(channels);
     DiskRoom room = new DiskRoom(self.id(), disk::figures, peers, maps, replicas, nanoTime);
     state = new NodeState(faults, maps, catchUp, replicas, room);
     services =
@@ -342,6 +343,19 @@ public final class KvNode implements AutoCloseable {
                 peerId -> channels.channelOfPeer(peerId, Link.BULK),
                 room,
                 nanoTime));
+  }
+
+  private void openReplicas(ReplicaKeeper keeper, ShardMapHolder maps, Peers peers) {
+    LongPredicate started = StartedShards.of(directory.identity().peerId(), maps, peers);
+    keeper.openAll(
+        maps.map(),
+        spec -> {
+          if (started.test(spec.shardId())) {
+            server.reopen(spec);
+          } else {
+            server.open(spec);
+          }
+        });
   }
 
   private void follow(ShardMapHolder maps, NodeListener listener) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
@@ -14,8 +15,6 @@ import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.router.Feature;
 import io.silkkv.v1.ShardMap;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,31 +27,24 @@ class KvNodeTest {
   @TempDir private Path dir;
   private final FaultHandler faults = new FaultHandler(code -> {});
 
-  private static ServerSocket freePort() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-  }
-
   private NodeConfig configure(String id) throws IOException {
-    try (ServerSocket client = freePort();
-        ServerSocket raft = freePort();
-        ServerSocket http = freePort()) {
-      String text =
-          """
-          cluster:
-            id: 6f1c2a4e-0000-4000-8000-000000000001
-            bootstrap: true
-            nodes:
-              - {id: %s, address: "127.0.0.1:%d", raft-address: "127.0.0.1:%d", http-address: "127.0.0.1:%d"}
-          engine: {memtable-budget-bytes: 8MiB, block-cache-bytes: 1MiB}
-          io: {policy: none}
-          """
-              .formatted(id, client.getLocalPort(), raft.getLocalPort(), http.getLocalPort());
-      return NodeConfigLoader.load(
-          Files.writeString(dir.resolve(id + ".yaml"), text),
-          Map.of(),
-          List.of("node.id=" + id, "node.data-dir=" + dir.resolve(id)),
-          Capacity.SMALL);
-    }
+    int port = TestPorts.inARow(3);
+    String text =
+        """
+        cluster:
+          id: 6f1c2a4e-0000-4000-8000-000000000001
+          bootstrap: true
+          nodes:
+            - {id: %s, address: "127.0.0.1:%d", raft-address: "127.0.0.1:%d", http-address: "127.0.0.1:%d"}
+        engine: {memtable-budget-bytes: 8MiB, block-cache-bytes: 1MiB}
+        io: {policy: none}
+        """
+            .formatted(id, port, port + 1, port + 2);
+    return NodeConfigLoader.load(
+        Files.writeString(dir.resolve(id + ".yaml"), text),
+        Map.of(),
+        List.of("node.id=" + id, "node.data-dir=" + dir.resolve(id)),
+        Capacity.SMALL);
   }
 
   private KvNode start(NodeConfig config) {

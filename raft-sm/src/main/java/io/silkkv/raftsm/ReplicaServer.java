@@ -230,8 +230,8 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   /**
-   * As {@link #open(ShardSpec)}, for a shard of the map that this node stored before its start. A
-   * voter of which no file is left has lost them, and is no new one.
+   * As {@link #open(ShardSpec)}, for a shard that may have run here before this start. A voter of
+   * which no file is left has lost them, and is no new one.
    */
   public ShardReplica reopen(ShardSpec spec) {
     return open(spec, !spec.peers().isEmpty());

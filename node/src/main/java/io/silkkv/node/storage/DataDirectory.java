@@ -261,7 +261,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     if (claim == Claim.FOUND) {
       LOG.warn(
-          "cluster.bootstrap is still true. Turn it off: if {} is ever lost, this node would"
+          "cluster.bootstrap is still true. Turn it off: if {} is ever lost, this node could"
               + " vote as if it had never promised anything",
           root);
     }

@@ -47,6 +47,9 @@ final class CatchUp {
 
   /** Asks the leaders that are known and were not asked yet. Call it now and then. */
   void look() {
+    synchronized (targets) {
+      targets.keySet().removeIf(shardId -> replicas.replica(shardId) == null);
+    }
     for (Replica replica : replicas.replicas()) {
       ReplicaState state = replica.state();
       String leader = state.leaderPeerId();

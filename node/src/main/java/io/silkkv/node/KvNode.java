@@ -39,6 +39,7 @@ import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.node.storage.DiskWatch;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.raftsm.ShardSpec;
 import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Link;
@@ -345,17 +346,15 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
   }
 
-  private void openReplicas(ReplicaKeeper keeper, ShardMapHolder maps, Peers peers) {
+  private void openReplicas(ReplicaKeeper keeper, ShardMapHolder maps, Peers peers)
+      throws IOException {
     LongPredicate started = StartedShards.of(directory.identity().peerId(), maps, peers);
-    keeper.openAll(
-        maps.map(),
-        spec -> {
-          if (started.test(spec.shardId())) {
-            server.reopen(spec);
-          } else {
-            server.open(spec);
-          }
-        });
+    for (ShardSpec spec : keeper.expected(maps.map())) {
+      if (started.test(spec.shardId())) {
+        server.expect(spec);
+      }
+    }
+    keeper.openAll(maps.map(), server::open);
   }
 
   private void follow(ShardMapHolder maps, NodeListener listener) {

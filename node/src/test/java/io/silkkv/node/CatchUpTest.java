@@ -13,11 +13,9 @@ class CatchUpTest {
   private boolean counts = true;
   private final FakeShard shard = new FakeShard(2);
   private OptionalLong committedAtLeader = OptionalLong.empty();
+  private final FakeReplicas replicas = new FakeReplicas().add(shard.on("n1"));
   private final CatchUp catchUp =
-      new CatchUp(
-          new FakeReplicas().add(shard.on("n1")),
-          (shardId, leader) -> committedAtLeader,
-          shardId -> counts);
+      new CatchUp(replicas, (shardId, leader) -> committedAtLeader, shardId -> counts);
 
   private Health.Check checkAfterALook() {
     catchUp.look();
@@ -49,6 +47,18 @@ class CatchUpTest {
     shard.leader = null;
     committedAtLeader = OptionalLong.of(100);
     assertThat(checkAfterALook().passed()).isTrue();
+  }
+
+  @Test
+  void aReplicaThatIsAddedAgainCatchesUpAgain() {
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterALook().passed()).isTrue();
+    replicas.remove(shard.on("n1").shardId());
+    catchUp.look();
+    replicas.add(shard.on("n1"));
+    committedAtLeader = OptionalLong.of(100);
+    assertThat(checkAfterALook().passed()).isFalse();
   }
 
   @Test

@@ -225,26 +225,14 @@ public final class ReplicaServer implements AutoCloseable {
    *
    * @throws UncheckedIOException when the replica cannot be started
    */
-  public ShardReplica open(ShardSpec spec) {
-    return open(spec, false);
-  }
-
-  /**
-   * As {@link #open(ShardSpec)}, for a shard that may have run here before this start. A voter of
-   * which no file is left has lost them, and is no new one.
-   */
-  public ShardReplica reopen(ShardSpec spec) {
-    return open(spec, !spec.peers().isEmpty());
-  }
-
-  private synchronized ShardReplica open(ShardSpec spec, boolean expected) {
+  public synchronized ShardReplica open(ShardSpec spec) {
     ShardReplica known = replicas.get(spec.shardId());
     if (known != null) {
       return known;
     }
     try {
       if (!machines.containsKey(spec.shardId())) {
-        new StartingGroups(files, options).prepare(spec, expected);
+        new StartingGroups(files, options).prepare(spec);
       }
       var division = requireHost().open(spec);
       KvStateMachine machine = machines.get(spec.shardId());
@@ -292,10 +280,21 @@ public final class ReplicaServer implements AutoCloseable {
       checkpoints.forget(shardId);
       Directories.deleteShard(files, options.shardDirectory(shardId));
       Directories.delete(files, options.witnessDirectory(groupId));
+      if (files.exists(options.witnessesDirectory())) {
+        files.syncDirectory(options.witnessesDirectory());
+      }
     } catch (IOException e) {
       throw new UncheckedIOException("shard " + shardId + " cannot be removed", e);
     }
     listener.event(ReplicaEvent.of(ReplicaEvent.Kind.REMOVED, shardId));
+  }
+
+  /**
+   * Says, before it is opened, that a voter may have run here. If no file of it is left, it has
+   * lost them, and is no new one.
+   */
+  public synchronized void expect(ShardSpec spec) throws IOException {
+    new StartingGroups(files, options).expect(spec);
   }
 
   /**

@@ -41,17 +41,20 @@ final class StartingGroups {
     }
   }
 
-  /**
-   * For a group that is about to be added.
-   *
-   * @param expected whether the caller knows that it has run here
-   */
-  void prepare(ShardSpec spec, boolean expected) throws IOException {
+  /** For a voter that may have run here. What a split has laid down waits for its first start. */
+  void expect(ShardSpec spec) throws IOException {
     ReplicaFiles own = ReplicaFiles.of(files, options, spec.groupId());
     LogDirectory log = log(spec.groupId());
-    // What a split has laid down is expected too, and waits for its first start.
-    boolean vanished = expected && !ReplicaStore.hasData(files, own.directory());
-    if (log.isBlank() && (vanished || hasRun(own))) {
+    if (log.isBlank() && !ReplicaStore.hasData(files, own.directory())) {
+      lost(own, log, spec.peers());
+    }
+  }
+
+  /** For a group that is about to be added. */
+  void prepare(ShardSpec spec) throws IOException {
+    ReplicaFiles own = ReplicaFiles.of(files, options, spec.groupId());
+    LogDirectory log = log(spec.groupId());
+    if (log.isBlank() && (own.ban().inForce() || hasRun(own))) {
       lost(own, log, spec.peers());
       log.format();
       restoreMembers(own, log);

@@ -146,7 +146,10 @@ final class ReplicaCluster implements AutoCloseable {
   /** As a node does that has stored the shard map. */
   void restart(String name) throws IOException {
     startServer(name);
-    shards.forEach(shard -> server(name).reopen(spec(shard, names)));
+    for (long shard : shards) {
+      server(name).expect(spec(shard, names));
+      open(name, shard, names);
+    }
   }
 
   private void startServer(String name) throws IOException {

@@ -120,6 +120,19 @@ public final class ReplicaKeeper {
     }
   }
 
+  /**
+   * This node's voters that must have files here. One that comes from a split may lack them because
+   * the node missed the split, but then the node has data of some other shard.
+   */
+  public List<ShardSpec> expected(ShardMap map) {
+    boolean blank = map.all().stream().noneMatch(shard -> replicas.hasData(shard.shardId()));
+    return map.all().stream()
+        .filter(shard -> blank || shard.start().isEmpty() || !wasSplitOff(shard))
+        .map(shard -> new ShardSpec(shard.shardId(), shard.groupId(), voters(map, shard)))
+        .filter(spec -> spec.peers().stream().anyMatch(peer -> peer.peerId().equals(peerId)))
+        .toList();
+  }
+
   /** Whether a shard may have begun with data of another one. */
   private static boolean wasSplitOff(Shard shard) {
     return shard.epoch().rangeVersion() > ShardEpoch.FIRST.rangeVersion();

@@ -109,6 +109,7 @@ public record LogCheck(
     private final long flushed;
     private final long synced;
     private final List<Segment> all;
+    private final @Nullable LogEntryProto stored;
 
     /** The first file that stays. */
     private int front;
@@ -132,7 +133,7 @@ public record LogCheck(
       this.flushed = flushed;
       this.synced = synced;
       this.all = Segment.in(files, directory);
-      LogEntryProto stored = StoredMembers.read(files, directory);
+      this.stored = StoredMembers.read(files, directory);
       this.voters = stored == null ? Set.of() : StoredMembers.voters(stored);
       this.tellsMembers = all.isEmpty() ? flushed < 0 : all.get(0).first() == 0;
     }
@@ -176,7 +177,9 @@ public record LogCheck(
                   : new Prefix(segment, found.end(), found.last());
           expected = found.last() + 1;
           term = found.term();
-          boolean torn = newest && found.hole() && found.last() >= Math.max(synced, flushed);
+          // Ratis truncates a closed segment before it renames it.
+          boolean unfinished = found.hole() || found.end() == found.bytes();
+          boolean torn = newest && unfinished && found.last() >= Math.max(synced, flushed);
           fault(torn ? State.TORN : State.DAMAGED, segment, found.end(), wrong);
           return cut(i, prefix);
         }
@@ -185,7 +188,9 @@ public record LogCheck(
     }
 
     private void members(LogEntryProto configuration) {
-      voters = StoredMembers.voters(configuration);
+      if (stored == null || StoredMembers.AGE.compare(stored, configuration) <= 0) {
+        voters = StoredMembers.voters(configuration);
+      }
       tellsMembers = true;
       if (configuration.getIndex() <= flushed) {
         flushedMembers = configuration;

@@ -10,15 +10,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Where damaged log files go, so that Ratis finds a whole log and a person can still look at them:
  * a directory with files {@code <n>-<name>}, where {@code n} counts the times that this happened.
  * Those of the last two times are kept.
  *
- * <p>A crash leaves a log of which the next check says the same, or that ends earlier. Not
- * thread-safe; used before the log is open.
+ * <p>A crash leaves a log that the next check mends to the same end. Not thread-safe; used before
+ * the log is open.
  */
 public final class LogShelf {
   private static final int KEPT_TIMES = 2;
@@ -56,18 +55,28 @@ public final class LogShelf {
     // The newest first: what a crash leaves has its damage at the same place.
     List<Segment> lost = new ArrayList<>(check.lost());
     Collections.reverse(lost);
-    Path kept = check.prefix() == null ? null : copy(check.prefix());
+    LogCheck.Prefix prefix = check.prefix();
     for (Segment segment : lost) {
-      move(segment, time);
+      if (prefix != null && prefix.segment().equals(segment)) {
+        shorten(prefix, time);
+      } else {
+        move(segment, time);
+      }
     }
-    putBack(check.prefix(), kept);
     files.syncDirectory(shelf);
     files.syncDirectory(log);
   }
 
-  private void putBack(LogCheck.@Nullable Prefix prefix, @Nullable Path kept) throws IOException {
-    if (prefix != null && kept != null) {
-      files.rename(kept, log.resolve(Segment.closedName(prefix.segment().first(), prefix.last())));
+  /** The sound entries are in the log at every step: they may be acknowledged. */
+  private void shorten(LogCheck.Prefix prefix, long time) throws IOException {
+    Segment segment = prefix.segment();
+    Path file = log.resolve(segment.name());
+    files.link(file, shelf.resolve(time + "-" + segment.name()));
+    files.rename(copy(prefix), file);
+    files.syncDirectory(log);
+    Path closed = log.resolve(Segment.closedName(segment.first(), prefix.last()));
+    if (!closed.equals(file)) {
+      files.rename(file, closed);
     }
   }
 

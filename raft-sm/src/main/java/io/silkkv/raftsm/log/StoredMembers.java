@@ -41,7 +41,7 @@ public final class StoredMembers {
   private static final String NAME = "raft-meta.conf";
 
   /** By term first: members that came with a checkpoint may never have been committed. */
-  private static final Comparator<LogEntryProto> AGE =
+  static final Comparator<LogEntryProto> AGE =
       Comparator.comparingLong(LogEntryProto::getTerm).thenComparingLong(LogEntryProto::getIndex);
 
   private final FileSystem files;

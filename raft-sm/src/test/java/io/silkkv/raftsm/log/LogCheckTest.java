@@ -278,6 +278,22 @@ class LogCheckTest {
     }
   }
 
+  @Test
+  void aTruncationThatEndedBeforeItsRenameIsTorn() throws IOException {
+    log.truncate("log_100-109", log.closed(100, 109).get(5));
+    assertThat(LogCheck.of(disk, LogFiles.LOG, -1, 104).state()).isEqualTo(State.TORN);
+    assertThat(LogCheck.of(disk, LogFiles.LOG, -1, 105).state()).isEqualTo(State.DAMAGED);
+  }
+
+  @Test
+  void storedMembersCountWhenTheLogHasOnlyOlderOnes() throws IOException {
+    log.configuration(0, "n1");
+    log.put(
+        LogFiles.LOG.resolve("raft-meta.conf"),
+        LogFiles.configurationEntry(50, "n1", "n2").toByteArray());
+    assertThat(check(-1).voters()).containsExactlyInAnyOrder("n1", "n2");
+  }
+
   private byte[] read(String name) throws IOException {
     try (var file = disk.open(LogFiles.LOG.resolve(name))) {
       byte[] bytes = new byte[(int) file.size()];

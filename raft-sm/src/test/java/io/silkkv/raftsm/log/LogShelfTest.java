@@ -59,7 +59,7 @@ class LogShelfTest {
   }
 
   @Test
-  void aCrashAtAnyMomentLeavesALogThatIsMendedTheSameOrEndsEarlier() throws IOException {
+  void aCrashAtAnyMomentLeavesALogThatIsMendedTheSame() throws IOException {
     log.flip("log_110-119", log.size("log_110-119") / 2);
     long last = LogCheck.of(disk, LogFiles.LOG, 105).lastIndex();
     for (int step = 1; ; step++) {
@@ -79,7 +79,7 @@ class LogShelfTest {
         mend(after, 105);
         LogCheck found = LogCheck.of(after, LogFiles.LOG, 105);
         assertThat(found.state()).as("step %d", step).isEqualTo(State.WHOLE);
-        assertThat(found.lastIndex()).isLessThanOrEqualTo(last);
+        assertThat(found.lastIndex()).isEqualTo(last);
         assertThat(LogFiles.names(after)).isNotEmpty();
       }
     }

@@ -1,0 +1,53 @@
+package io.silkkv.ops.it;
+
+import static io.silkkv.ops.it.TestCluster.DATA_SHARD;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.router.Shard;
+import io.silkkv.v1.Event;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node has no trace of its replicas left, and must not vote before it has caught up. */
+class WipedNodeIT {
+  @Test
+  void theOtherNodesOrItsShardMapTellItWhatItHad(@TempDir Path dir) throws Exception {
+    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, wish, "cluster.bootstrap=true")) {
+      cluster.client().put("key", "acknowledged");
+      loseAndRecover(cluster, "n3", "");
+
+      cluster.admin().splitShard(DATA_SHARD, ByteString.copyFromUtf8("k"));
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(() -> cluster.admin().map().shards().shards().size() == 2);
+      long version = cluster.admin().map().shards().version();
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(() -> cluster.status("n2").getShardMapVersion() >= version);
+      loseAndRecover(cluster, "n2", "raft", "shards", "witness");
+    }
+  }
+
+  private static void loseAndRecover(TestCluster cluster, String node, String... lost)
+      throws Exception {
+    cluster.embedded().stop(node);
+    for (String name : lost) {
+      LocalCluster.deleteTree(cluster.local().directory().dataDirectory(node).resolve(name));
+    }
+    cluster.embedded().start(List.of(node));
+
+    for (Shard shard : cluster.admin().map().shards().shards()) {
+      cluster.lead(node, shard.shardId());
+      assertThat(cluster.admin().events(cluster.local().spec().address(node)))
+          .filteredOn(event -> event.getShardId() == shard.shardId())
+          .extracting(Event::getKind)
+          .containsSubsequence("vote_banned", "votes_again");
+    }
+    assertThat(cluster.client().get("key").orElseThrow().valueText()).isEqualTo("acknowledged");
+  }
+}

@@ -32,6 +32,10 @@ public final class NodeConfig {
     return (T) Objects.requireNonNull(values.get(setting)).apply(this);
   }
 
+  boolean isAuto(Setting<?> setting) {
+    return setting.isAuto(values.get(setting));
+  }
+
   /** What the settings were sized for. */
   public Capacity capacity() {
     return capacity;

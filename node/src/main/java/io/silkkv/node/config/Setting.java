@@ -171,7 +171,8 @@ public final class Setting<T> {
           Sizing::memtableBudget,
           "Off-heap memory for all memtables. At 80 % the oldest is flushed; at 100 %"
               + " leaders refuse writes with OVERLOADED. `auto`: half of what clients and"
-              + " buffers leave of the off-heap limit, about a third of it.");
+              + " buffers leave of the off-heap limit, about a third of it, and at least"
+              + " engine.memtable-bytes.");
   public static final Setting<Long> ENGINE_BLOCK_CACHE_BYTES =
       auto(
           "engine.block-cache-bytes",
@@ -481,6 +482,11 @@ public final class Setting<T> {
       throw new IllegalArgumentException(
           key + (raw.equals("") ? " must be given: " + meaning : ": " + e.getMessage()), e);
     }
+  }
+
+  /** Whether a result of {@link #read} is derived from other settings. */
+  boolean isAuto(@Nullable Function<NodeConfig, ?> value) {
+    return auto != null && auto.equals(value);
   }
 
   /** One row of the table in the manual. */

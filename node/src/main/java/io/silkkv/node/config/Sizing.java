@@ -41,7 +41,10 @@ final class Sizing {
             + config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES)
             + TRANSPORT_BYTES
             + direct / 16;
-    return Math.max(EngineResources.MIN_MEMTABLE_BUDGET_BYTES, (direct - others) / 2);
+    long budget = Math.max(EngineResources.MIN_MEMTABLE_BUDGET_BYTES, (direct - others) / 2);
+    return config.isAuto(Setting.ENGINE_MEMTABLE_BYTES)
+        ? budget
+        : Math.max(budget, config.get(Setting.ENGINE_MEMTABLE_BYTES));
   }
 
   /** Level sizes are tuned to 64 MiB, so a larger budget serves more shards instead. */
@@ -84,7 +87,7 @@ final class Sizing {
             - TRANSPORT_BYTES
             - offHeap.take(config, Setting.ENGINE_DIRECT_IO_BUFFER_BYTES, direct / 4);
     // A given budget need not allow for the peaks of memtables and of clients at once.
-    offHeap.take(config, Setting.ENGINE_MEMTABLE_BUDGET_BYTES, Math.min(rest / 2, rest - clients));
+    offHeap.take(config, sourceOfBudget(config), Math.min(rest / 2, rest - clients));
 
     long files = config.capacity().openFiles();
     if (config.get(Setting.CLIENTS_MAX_CONNECTIONS) > files / 2) {
@@ -94,6 +97,15 @@ final class Sizing {
               + files
               + " open files. Lower it, or raise the limit (ulimit -n, LimitNOFILE)");
     }
+  }
+
+  /** The setting to lower when the memtable budget is too large. */
+  private static Setting<Long> sourceOfBudget(NodeConfig config) {
+    Setting<Long> budget = Setting.ENGINE_MEMTABLE_BUDGET_BYTES;
+    Setting<Long> memtable = Setting.ENGINE_MEMTABLE_BYTES;
+    return config.isAuto(budget) && config.get(budget).equals(config.get(memtable))
+        ? memtable
+        : budget;
   }
 
   private record Pool(String name, long bytes, String flag, List<String> violations) {

@@ -44,6 +44,18 @@ class NodeConfigLoaderTest {
     return NodeConfigLoader.load(file, Map.of(), List.of(overrides), Capacity.SMALL);
   }
 
+  @ParameterizedTest
+  @CsvSource({"16, 54", "64, 64", "76, 76"})
+  void theAutoBudgetHoldsAGivenMemtable(long memtable, long budget) {
+    NodeConfig config =
+        NodeConfigLoader.load(
+            file,
+            Map.of(),
+            List.of("engine.memtable-bytes=" + memtable + "MiB"),
+            new Capacity(128 << 20, 192 << 20, 1, 4096));
+    assertThat(config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES) >> 20).isEqualTo(budget);
+  }
+
   @Test
   void readsTheFileAndFillsInDefaults() {
     NodeConfig config = load();
@@ -85,6 +97,7 @@ class NodeConfigLoaderTest {
     "engine.block-cache-bytes, heap of 256MiB",
     "clients.call-bytes, heap of 256MiB",
     "clients.receive-bytes, off-heap limit of 704MiB",
+    "engine.memtable-bytes, off-heap limit of 704MiB",
     "engine.memtable-budget-bytes, off-heap limit of 704MiB",
     "engine.direct-io-buffer-bytes, off-heap limit of 704MiB"
   })

@@ -34,6 +34,9 @@ final class MapSurvey {
       newest = map;
     }
     for (ShardLeader leader : answer.getLeadersList()) {
+      if (leader.getNodeId().isEmpty()) {
+        continue;
+      }
       leaders.merge(leader.getShardId(), leader, (a, b) -> a.getTerm() >= b.getTerm() ? a : b);
       if (leader.getNodeId().equals(answer.getNodeId())) {
         confirmed.add(leader);

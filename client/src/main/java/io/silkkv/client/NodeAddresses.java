@@ -3,49 +3,55 @@ package io.silkkv.client;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where this client reaches each node. The shard map has the addresses at which nodes reach each
  * other, which may mean nothing here: on the other side of a published port, a tunnel or a
  * container network. So an endpoint that the application named, and that a node answered at, is
  * that node's address. A load balancer is the node that it leads to at the time; any node takes any
- * call.
+ * call. Nodes are told apart by peer id, because a node id passes to a successor.
  *
  * <p>Confined to the I/O thread.
  */
 final class NodeAddresses {
   private final List<String> endpoints;
-  private final Map<String, String> endpointByNode = new HashMap<>();
-  private final Set<String> answered = new HashSet<>();
+  private final Map<String, String> endpointByPeer = new HashMap<>();
+  private final Map<String, String> peerByEndpoint = new HashMap<>();
 
   NodeAddresses(List<Endpoint> endpoints) {
     this.endpoints = endpoints.stream().map(Endpoint::toString).toList();
   }
 
   String of(NodeInfo node) {
-    return endpointByNode.getOrDefault(node.nodeId(), node.address());
+    return endpointByPeer.getOrDefault(node.peerId(), node.address());
   }
 
   /** Whether a node of the cluster once answered there. */
   boolean isKnown(String address) {
-    return answered.contains(address);
+    return peerByEndpoint.containsKey(address);
   }
 
   /**
    * A node of the cluster answered. The first of several endpoints of one node stays its address.
+   *
+   * @param node as its own map has it; null when it is no member
    */
-  void answered(String address, String nodeId) {
-    if (nodeId.isEmpty() || !endpoints.contains(address)) {
+  void answered(String address, @Nullable NodeInfo node) {
+    if (!endpoints.contains(address)) {
       return;
     }
-    answered.add(address);
-    if (!address.equals(endpointByNode.get(nodeId))) {
-      endpointByNode.values().remove(address);
-      endpointByNode.putIfAbsent(nodeId, address);
+    if (node == null) {
+      peerByEndpoint.remove(address);
+      endpointByPeer.values().remove(address);
+      return;
+    }
+    peerByEndpoint.put(address, node.peerId());
+    if (!address.equals(endpointByPeer.get(node.peerId()))) {
+      endpointByPeer.values().remove(address);
+      endpointByPeer.putIfAbsent(node.peerId(), address);
     }
   }
 
@@ -54,7 +60,10 @@ final class NodeAddresses {
    */
   List<String> unknown(ShardMap map) {
     return endpoints.stream()
-        .filter(endpoint -> !answered.contains(endpoint))
+        .filter(
+            endpoint ->
+                map.nodes().stream()
+                    .noneMatch(n -> n.peerId().equals(peerByEndpoint.get(endpoint))))
         .filter(endpoint -> map.nodes().stream().noneMatch(n -> n.address().equals(endpoint)))
         .toList();
   }

@@ -342,8 +342,10 @@ final class RouteCache {
         leaders.put(report.getShardId(), new Leader(report.getNodeId(), report.getTerm()));
       }
     }
-    if (received != null || addresses.isKnown(address)) {
-      addresses.answered(address, response.getNodeId());
+    if (received != null) {
+      addresses.answered(address, received.findNode(response.getNodeId()));
+    } else if (known != null && addresses.isKnown(address)) {
+      addresses.answered(address, known.findNode(response.getNodeId()));
     }
     failedRefreshes = 0;
     identify(known == null);
@@ -386,7 +388,8 @@ final class RouteCache {
       ShardMap known = map;
       if (known != null
           && UuidBytes.of(known.clusterId()).equals(response.getMap().getClusterId())) {
-        addresses.answered(address, response.getNodeId());
+        addresses.answered(
+            address, ShardMap.fromProto(response.getMap()).findNode(response.getNodeId()));
       }
     }
 

@@ -76,6 +76,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
 
   private final String nodeId;
+  private final String peerId;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
   private final StatusReport status;
@@ -92,6 +93,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       MembershipCalls membership,
       Runnable refreshMap) {
     this.nodeId = identity.nodeId();
+    this.peerId = identity.peerId();
     this.events = identity.events();
     this.engine = identity.engine();
     this.membership = membership;
@@ -108,7 +110,11 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       return;
     }
     ShardMap map = maps.map();
-    GetShardMapResponse.Builder response = GetShardMapResponse.newBuilder().setNodeId(nodeId);
+    GetShardMapResponse.Builder response = GetShardMapResponse.newBuilder();
+    // The id of a node that was forgotten or replaced may be its successor's by now.
+    if (map.nodes().stream().anyMatch(node -> node.peerId().equals(peerId))) {
+      response.setNodeId(nodeId);
+    }
     if (map.version() != request.getKnownVersion()) {
       response.setMap(map.toProto());
     }

@@ -8,6 +8,8 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
 import io.silkkv.v1.ChangeEngineOptionsResponse;
 import io.silkkv.v1.ErrorDetail;
@@ -20,6 +22,7 @@ import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReplicaStatus;
 import io.silkkv.v1.ShardLeader;
 import io.silkkv.v1.TransferLeadershipRequest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -38,6 +41,26 @@ class AdminServiceTest {
   @AfterEach
   void stop() {
     cluster.close();
+  }
+
+  @Test
+  void aNodeDoesNotPoseAsItsSuccessor() throws Exception {
+    ShardMap map = cluster.map;
+    List<NodeInfo> nodes = new ArrayList<>(map.nodes());
+    nodes.add(
+        new NodeInfo(
+            "n3",
+            map.node("n1").address().replace("127.0.0.1", "localhost"),
+            "",
+            "",
+            "n3-next",
+            false));
+    try (TestCluster.Node old = cluster.new Node("n3", map, TestCluster.options())) {
+      old.maps.update(new ShardMap(3, map.clusterId(), map.meta(), map.shards(), nodes));
+
+      assertThat(old.admin().getShardMap(GetShardMapRequest.getDefaultInstance()).getNodeId())
+          .isEmpty();
+    }
   }
 
   @Test

@@ -176,7 +176,7 @@ public final class AdminClient implements AutoCloseable {
   private String address(NodeInfo node) {
     if (!endpoints.contains(node.address())) {
       for (String endpoint : endpoints) {
-        if (nodeAt(endpoint).equals(node.nodeId())) {
+        if (peerAt(endpoint).equals(node.peerId())) {
           return endpoint;
         }
       }
@@ -184,10 +184,10 @@ public final class AdminClient implements AutoCloseable {
     return node.address();
   }
 
-  /** Node id, or empty when none answers. */
-  private String nodeAt(String endpoint) {
+  /** Peer id, which no successor inherits; empty when none answers. */
+  private String peerAt(String endpoint) {
     try {
-      return status(endpoint).getNodeId();
+      return status(endpoint).getPeerId();
     } catch (StatusRuntimeException e) {
       return "";
     }

@@ -11,8 +11,10 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.ShardLeader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -34,6 +36,13 @@ class AdminClientTest {
   /** A node that answers what a test gives it. */
   private static final class FakeAdmin extends AdminGrpc.AdminImplBase {
     private volatile GetShardMapResponse answer = GetShardMapResponse.getDefaultInstance();
+    private volatile NodeStatus status = NodeStatus.getDefaultInstance();
+
+    @Override
+    public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<NodeStatus> response) {
+      response.onNext(status);
+      response.onCompleted();
+    }
 
     @Override
     public void getShardMap(
@@ -85,6 +94,16 @@ class AdminClientTest {
         (shard, leader) ->
             answer.addLeaders(ShardLeader.newBuilder().setShardId(shard).setNodeId(leader)));
     nodes.get(node - 1).answer = answer.build();
+  }
+
+  @Test
+  void aForgottenNodeIsNotTakenForItsSuccessor() {
+    NodeStatus.Builder status = NodeStatus.newBuilder().setNodeId("n2");
+    nodes.get(0).status = status.setPeerId("n2-forgotten").build();
+    nodes.get(1).status = status.setPeerId("n2").build();
+    try (AdminClient admin = new AdminClient(List.of(address(1)), DEADLINE)) {
+      assertThat(admin.statuses(map).get(map.node("n2")).status()).isEqualTo(nodes.get(1).status);
+    }
   }
 
   @Test

@@ -23,6 +23,7 @@ final class LineRecords implements RecordSource {
   private final InputStream in;
   private final Parser parser;
   private final boolean keepCr;
+  private final boolean stripMarks;
   private final char lineEnd;
   private final ByteArrayOutputStream line = new ByteArrayOutputStream(1 << 12);
   private final byte[] buffer = new byte[1 << 16];
@@ -33,9 +34,14 @@ final class LineRecords implements RecordSource {
   private int end;
   private long number;
 
-  LineRecords(Lookahead text, Dialect dialect, Parser parser) throws IOException {
+  /**
+   * @param stripMarks false where a byte order mark at the start of a line may be part of a key
+   */
+  LineRecords(Lookahead text, Dialect dialect, boolean stripMarks, Parser parser)
+      throws IOException {
     this.in = text;
     this.parser = parser;
+    this.stripMarks = stripMarks;
     this.keepCr = dialect.keepCr();
     this.number = dialect.skipLines();
     boolean onlyCr =
@@ -51,7 +57,10 @@ final class LineRecords implements RecordSource {
       if (line.size() > LoadReader.LINE_BYTES_MAX) {
         throw new UnreadableLineException("longer than " + LoadReader.LINE_BYTES_MAX + " bytes");
       }
-      byte[] bytes = Signature.withoutByteOrderMark(withoutCr(line.toByteArray()));
+      byte[] bytes = withoutCr(line.toByteArray());
+      if (stripMarks) {
+        bytes = Signature.withoutByteOrderMark(bytes);
+      }
       KeyValue record = isBlank(bytes) ? null : parser.parse(bytes);
       if (record != null) {
         return record;

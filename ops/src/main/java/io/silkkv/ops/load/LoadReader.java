@@ -67,12 +67,14 @@ public final class LoadReader implements Closeable {
   private RecordSource source(LoadFormat format) throws IOException {
     return switch (format) {
       case AUTO -> source(LoadFormat.ofContent(text));
-      case TSV -> new LineRecords(text, dialect, new TsvLines(dialect, this::note));
+      case TSV ->
+          new LineRecords(
+              text, dialect, text.hadByteOrderMark(), new TsvLines(dialect, this::note));
       case CSV -> new CsvRecords(text, dialect, this::note);
       case JSONL ->
           JsonDocument.beginsWith(text.firstLine())
               ? new JsonDocument(text, dialect, this::note)
-              : new LineRecords(text, dialect, JsonRecord::ofLine);
+              : new LineRecords(text, dialect, /* stripMarks= */ true, JsonRecord::ofLine);
     };
   }
 

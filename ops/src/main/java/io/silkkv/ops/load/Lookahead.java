@@ -12,6 +12,8 @@ final class Lookahead extends BufferedInputStream {
   /** The most that is looked at to detect how a file is written. */
   static final int SAMPLE_BYTES = 64 << 10;
 
+  private boolean hadByteOrderMark;
+
   Lookahead(InputStream in) {
     super(in, SAMPLE_BYTES);
   }
@@ -25,6 +27,17 @@ final class Lookahead extends BufferedInputStream {
 
   Signature signature() throws IOException {
     return Signature.of(peek(Signature.BYTES_MAX));
+  }
+
+  void skipByteOrderMark() throws IOException {
+    hadByteOrderMark = signature() == Signature.UTF8;
+    if (hadByteOrderMark) {
+      skipNBytes(Signature.UTF8.length());
+    }
+  }
+
+  boolean hadByteOrderMark() {
+    return hadByteOrderMark;
   }
 
   /** One character per byte. */

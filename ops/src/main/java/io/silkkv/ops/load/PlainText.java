@@ -41,9 +41,7 @@ final class PlainText {
     if (!charset.equals(UTF_8)) {
       text = new Lookahead(new ToUtf8(text, charset));
     }
-    if (text.signature() == Signature.UTF8) {
-      text.readNBytes(Signature.UTF8.length());
-    }
+    text.skipByteOrderMark();
     if (TAR.matcher(text.firstLine()).lookingAt()) {
       throw new IOException("it is a tar archive; unpack it, or pipe it in with tar -xOf");
     }

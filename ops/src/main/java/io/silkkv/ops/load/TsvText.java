@@ -50,8 +50,11 @@ public final class TsvText {
 
   /** As {@link #write}, and so that the line is not taken for the start of gzip or UTF-16. */
   public static void writeKey(OutputStream out, byte[] key) throws IOException {
-    if (Signature.of(key) == Signature.NONE && PlainText.unmarkedUtf16(key) == null) {
-      write(out, key);
+    ByteArrayOutputStream escaped = new ByteArrayOutputStream(key.length);
+    write(escaped, key);
+    byte[] text = escaped.toByteArray();
+    if (Signature.of(text) == Signature.NONE && PlainText.unmarkedUtf16(text) == null) {
+      out.write(text);
     } else {
       out.write(("\\x" + HexFormat.of().toHexDigits(key[0])).getBytes(ISO_8859_1));
       write(out, Arrays.copyOfRange(key, 1, key.length));

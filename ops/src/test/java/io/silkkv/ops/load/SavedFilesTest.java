@@ -31,12 +31,12 @@ class SavedFilesTest {
   private static final List<String> SAME_RECORDS =
       List.of(
           "p/1\tgrün 🌲\np/2\t",
-          "\np/1\tgrün 🌲\n  \n\t\t\n\uFEFFp/2\t\n\u001a",
+          "\np/1\tgrün 🌲\n  \n\t\t\np/2\t\n\u001a",
           "p/1,grün 🌲\np/2,\n",
           "\"p/1\";\"grün 🌲\";;\n;;;\n\np/2;;;\n\u001a",
           "sep=|\np/1|grün 🌲\np/2|\n",
           "Value,note, KEY\ngrün 🌲,\"a;\nb\",p/1\n,,p/2",
-          FIRST + "\n\n" + SECOND + "\n",
+          FIRST + "\n\n\uFEFF" + SECOND + "\n",
           "[" + FIRST + "," + SECOND + "]",
           "[\n\t" + FIRST + "\n]\n[]\n[" + SECOND + "]\n",
           (FIRST + SECOND).replace("{", "{\n"),
@@ -107,6 +107,23 @@ class SavedFilesTest {
       }
     }
     assertThat(notes).isEmpty();
+  }
+
+  @Test
+  void aByteOrderMarkOnALaterLineIsDataUnlessTheFileBeganWithOne() throws IOException {
+    String text = "a\t1\n\357\273\277a\t2\n";
+    assertThat(read(text))
+        .containsExactly("a=1", ByteText.printable("\uFEFFa".getBytes(UTF_8)) + "=2");
+    assertThat(read("\357\273\277" + text)).containsExactly("a=1", "a=2");
+  }
+
+  @Test
+  void aKeyThatLooksLikeUtf16OnceEscapedIsReadBack() throws IOException {
+    byte[] key = {0, 'A', 0, '\t'};
+    ByteArrayOutputStream file = new ByteArrayOutputStream();
+    TsvText.writeKey(file, key);
+    assertThat(read(file.toString(ISO_8859_1) + "\t\0,x\n"))
+        .containsExactly(ByteText.printable(key) + "=\\x00,x");
   }
 
   @Test

@@ -52,15 +52,13 @@ final class BatchGather {
       keys.addKeys(request.getKeys(position));
     }
     StreamCall call = StreamCall.newBuilder().setBatchGet(keys).build();
-    return new PendingCall(call, whole.account(), whole.arrivalNanos(), whole.deadlineNanos()) {
+    return new PendingCall(call, whole) {
       @Override
       void deliver(StreamReply.Builder reply) {
         try {
           take(group.positions(), reply);
         } catch (CallRefusedException e) {
           whole.fail(e.error());
-        } finally {
-          whole.letGo();
         }
       }
     };

@@ -11,7 +11,7 @@ final class Footprint {
   /** A reply up to this size is no larger than an error, so refusing it saves nothing. */
   static final int SMALL_REPLY_BYTES = 512;
 
-  private static final int CALL_BYTES = 768;
+  static final int CALL_BYTES = 768;
   private static final int REPLY_BYTES = 192;
 
   /** From this size on a collector may give an array regions of its own, and leave half unused. */

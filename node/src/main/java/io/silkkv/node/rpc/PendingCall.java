@@ -31,6 +31,9 @@ abstract class PendingCall {
   /** For the request and the values read for it, until the last holder lets go. */
   private final Account.Reservation memory;
 
+  /** The call that this one is a part of, and whose reservation it shares. */
+  private final @Nullable PendingCall whole;
+
   private final long arrivalNanos;
   private final long deadlineNanos;
 
@@ -63,9 +66,27 @@ abstract class PendingCall {
    * @param deadlineNanos when the caller stops waiting
    */
   PendingCall(StreamCall call, Account account, long arrivalNanos, long deadlineNanos) {
+    this(call, account, null, arrivalNanos, deadlineNanos);
+  }
+
+  /**
+   * A part of a call, which takes over a {@link #hold} of it. With reservations of their own, the
+   * parts would crowd each other out like the calls of a greedy connection.
+   */
+  PendingCall(StreamCall part, PendingCall whole) {
+    this(part, whole.account, whole, whole.arrivalNanos, whole.deadlineNanos);
+  }
+
+  private PendingCall(
+      StreamCall call,
+      Account account,
+      @Nullable PendingCall whole,
+      long arrivalNanos,
+      long deadlineNanos) {
     this.call = call;
     this.account = account;
-    this.memory = account.open();
+    this.whole = whole;
+    this.memory = whole == null ? account.open() : whole.memory;
     this.arrivalNanos = arrivalNanos;
     this.deadlineNanos = deadlineNanos;
     this.kind = CallKind.first(call);
@@ -84,7 +105,8 @@ abstract class PendingCall {
 
   /** Reserves for the request, which is about to wait; false when there is no room. */
   final boolean reserveRequest() {
-    return memory.tryAdd(Footprint.of(call));
+    // The keys of a part are the same objects as those of the whole.
+    return memory.tryAdd(whole == null ? Footprint.of(call) : Footprint.CALL_BYTES);
   }
 
   /**
@@ -208,7 +230,11 @@ abstract class PendingCall {
   final void letGo() {
     InFlight counter = waitingIn;
     if (HOLDERS.decrementAndGet(this) == 0) {
-      memory.close();
+      if (whole == null) {
+        memory.close();
+      } else {
+        whole.letGo();
+      }
       if (counter != null) {
         counter.forget(this);
       }

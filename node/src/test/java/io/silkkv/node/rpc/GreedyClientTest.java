@@ -7,6 +7,7 @@ import static io.silkkv.node.rpc.Requests.getCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -16,7 +17,10 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.node.admission.Connections;
+import io.silkkv.node.shard.FakeShard;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
@@ -39,11 +43,13 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The key "big" is on the node that is asked; "remote" is forwarded. */
@@ -87,6 +93,29 @@ class GreedyClientTest {
           .isEqualTo(Reason.BATCH_TOO_LARGE);
     }
     assertThat(connections.calls().refused()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"16, 32, false", "16, 32, true", "2, 32, false"})
+  void thePartsOfABatchGetDoNotCrowdEachOtherOut(int shards, int keyBytes, boolean inFiles) {
+    List<ByteString> splits =
+        IntStream.range(1, shards).mapToObj(i -> bytes(Character.toString('a' + i))).toList();
+    ShardMap map = ShardMap.initial(cluster.map.clusterId(), cluster.map.nodes(), splits);
+    BatchGetRequest.Builder request = BatchGetRequest.newBuilder();
+    for (Shard shard : map.shards()) {
+      String key = (shard.start().toStringUtf8() + "a".repeat(keyBytes)).substring(0, keyBytes);
+      FakeShard local = cluster.shards.computeIfAbsent(shard.shardId(), FakeShard::new);
+      local.leader = "n1";
+      local.engine.put(key, "v".repeat(60));
+      local.engine.inFiles = inFiles;
+      node.replicas.add(local.on("n1"));
+      request.mergeFrom(batch(key, 65_536 / shards).build());
+    }
+    node.maps.update(new ShardMap(3, map.clusterId(), map.meta(), map.shards(), map.nodes()));
+
+    assertThat(node.kv().batchGet(request.build()).getValuesList())
+        .hasSize(65_536)
+        .allMatch(value -> value.getValue().size() == 60);
   }
 
   @Test

@@ -66,7 +66,7 @@ class OpsMainTest {
         "up --set engine.memtable-bytes|--set engine.memtable-bytes is not KEY=VALUE",
         "up --set cluster.shards=4|is decided by --nodes, --shards",
         "kv get|Missing required parameter: 'KEY'",
-        "shard|name a command: list, add-replica, remove-replica, replace-replica, split, transfer-leader",
+        "shard|name a command: list, add-replica, remove-replica, replace-replica, cancel, split, transfer-leader",
         "shard add-replica 2|Missing required parameter: 'NODE'",
         "shard replace-replica x n1 n2|'x' is not a long",
         "drain|Missing required parameter: 'NODE'",

@@ -10,12 +10,15 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 
 /** The shape of the code base: who may know whom, and what must not creep in. */
-@AnalyzeClasses(packages = "io.silkkv", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+    packages = "io.silkkv",
+    importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.NoTestJars.class})
 class ArchitectureTest {
 
   private static final String ENGINE = "io.silkkv.engine..";
@@ -137,6 +140,14 @@ class ArchitectureTest {
           .should()
           .beFinal()
           .allowEmptyShould(true);
+
+  /** The tests of other modules come as jars once those are packaged. */
+  static final class NoTestJars implements ImportOption {
+    @Override
+    public boolean includes(Location location) {
+      return !location.contains("-tests.jar");
+    }
+  }
 
   /** Classes of the module may depend on the module, on the given ones and on what is not ours. */
   private static ArchRule mayKnowOnly(String module, String... others) {

@@ -24,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of one shard on three replica servers with real engines and logs, in one process. */
 @Timeout(value = 180, unit = TimeUnit.SECONDS)
+@Tag("long")
 class ReplicaServerIT {
   private static final long SHARD = 2;
   private static final UUID CLIENT = new UUID(7, 7);

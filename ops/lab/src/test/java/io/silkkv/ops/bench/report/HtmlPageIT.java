@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.silkkv.ops.page.PageFrame;
 import java.awt.image.BufferedImage;
 import java.io.File;
 import java.io.IOException;
@@ -163,10 +164,7 @@ class HtmlPageIT {
 
   /** A color of the style sheet, as 0xRRGGBB; the light ones come first there. */
   private static int color(String name, Theme theme) throws IOException {
-    String css;
-    try (var in = HtmlPage.class.getResourceAsStream("page.css")) {
-      css = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
+    String css = PageFrame.resource("page.css");
     List<MatchResult> found =
         Pattern.compile("--" + name + ": #([0-9a-fA-F]{6});").matcher(css).results().toList();
     return Integer.parseInt(found.get(theme == Theme.LIGHT ? 0 : 1).group(1), 16);

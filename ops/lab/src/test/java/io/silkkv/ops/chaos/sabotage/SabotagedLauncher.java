@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.sabotage;
 
+import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.local.Launcher;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +34,7 @@ public final class SabotagedLauncher {
     Path product = Path.of("../bin/silkkv").toAbsolutePath();
     Files.writeString(
         script,
-        "#!/bin/sh\nSILKKV_JAVA_OPTS=\"-javaagent:"
+        "#!/bin/sh\nSILKKV_JAVA_OPTS=\"$SILKKV_JAVA_OPTS -javaagent:"
             + agent
             + "="
             + argument
@@ -63,6 +64,11 @@ public final class SabotagedLauncher {
         try (InputStream bytes = in.getInputStream(entry)) {
           add(out, entry.getName(), bytes);
         }
+      }
+      // Bug refers to it, and the lab is not on a node's class path.
+      String order = ChaosPlan.Order.class.getName().replace('.', '/') + ".class";
+      try (InputStream bytes = ChaosPlan.class.getResourceAsStream("/" + order)) {
+        add(out, order, bytes);
       }
       List<Path> agent =
           classes

@@ -203,7 +203,8 @@ public record RaftSettings(
   }
 
   /** The library's properties for a node. */
-  RaftProperties toProperties(Path raftDirectory, Path removedDirectory, String host, int port) {
+  public RaftProperties toProperties(
+      Path raftDirectory, Path removedDirectory, String host, int port) {
     RaftProperties properties = new RaftProperties();
     properties.set(RaftServerConfigKeys.STORAGE_DIR_KEY, raftDirectory.toString());
     properties.set(RaftServerConfigKeys.REMOVED_GROUPS_DIR_KEY, removedDirectory.toString());

@@ -62,6 +62,17 @@ public final class Setting<T> {
               + " or one that lost its disk.");
   public static final Setting<Integer> CLUSTER_SHARDS =
       of("cluster.shards", count(1, 1000), "1", "Data shards of a new cluster.");
+
+  /** 0 stands for {@code auto}. */
+  public static final Setting<Integer> CLUSTER_GROUPS =
+      auto(
+          "cluster.groups",
+          count(1, 1000),
+          config -> 0,
+          "Raft groups that carry the data shards. Fewer groups make larger batches; more spread"
+              + " the leaders. The same on all nodes. `auto`: by the number of nodes and their"
+              + " CPUs.");
+
   public static final Setting<List<String>> CLUSTER_SPLIT_AT =
       of(
           "cluster.split-at",

@@ -4,6 +4,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.GroupMembers;
@@ -48,6 +49,11 @@ record ReplicaView(ShardReplica replica) implements Replica {
   @Override
   public long shardId() {
     return replica.shardId();
+  }
+
+  @Override
+  public Group group() {
+    return new GroupView(replica);
   }
 
   @Override

@@ -44,6 +44,7 @@ class HandoverTest {
                     switch (method.getName()) {
                       case "shardId" -> 6L;
                       case "leads" -> false;
+                      case "group" -> new FakeShard(6).groupOn("n1");
                       default -> {
                         // An entry that is being applied waits for memory.
                         never.await();

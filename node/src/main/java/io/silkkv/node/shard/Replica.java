@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 public interface Replica {
   long shardId();
 
+  /** The group that carries the shard now, or has released it last. */
+  Group group();
+
   /** Whether this replica believes to lead its shard. A hint: propose and read decide. */
   boolean leads();
 

@@ -10,4 +10,15 @@ public interface ReplicaDirectory {
 
   /** All replicas, in the order of their shard ids. */
   Collection<Replica> replicas();
+
+  /** This node's member of a group; null when it has none. */
+  default @Nullable Group group(long number) {
+    Replica solo = replica(number);
+    return solo == null ? null : solo.group();
+  }
+
+  /** All groups, in the order of their numbers. */
+  default Collection<Group> groups() {
+    return replicas().stream().map(Replica::group).toList();
+  }
 }

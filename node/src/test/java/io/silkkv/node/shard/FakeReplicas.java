@@ -8,14 +8,32 @@ import org.jspecify.annotations.Nullable;
 /** The replicas of one node, as the test puts them there. */
 public final class FakeReplicas implements ReplicaDirectory {
   private final Map<Long, Replica> replicas = new ConcurrentSkipListMap<>();
+  private final Map<Long, Group> groups = new ConcurrentSkipListMap<>();
 
   public FakeReplicas add(Replica replica) {
     replicas.put(replica.shardId(), replica);
+    return add(replica.group());
+  }
+
+  public FakeReplicas add(Group group) {
+    groups.put(group.number(), group);
     return this;
   }
 
-  public void remove(long shardId) {
-    replicas.remove(shardId);
+  /** Removes the shard and the group with this number. */
+  public void remove(long number) {
+    replicas.remove(number);
+    groups.remove(number);
+  }
+
+  @Override
+  public @Nullable Group group(long number) {
+    return groups.get(number);
+  }
+
+  @Override
+  public Collection<Group> groups() {
+    return groups.values();
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -81,8 +82,35 @@ public final class FakeShard {
   public final List<Split> splits = new ArrayList<>();
   public final AtomicInteger flushes = new AtomicInteger();
 
+  public volatile boolean founded;
+  public volatile boolean whole = true;
+
+  /** The shards on the group's roster. */
+  public final Set<Long> carried = new ConcurrentSkipListSet<>();
+
+  /** Those of them that no replica holds. */
+  public final Set<Long> lacking = new ConcurrentSkipListSet<>();
+
+  private final FakeShard first;
+
+  /** A shard that is alone in the group with its number. */
   public FakeShard(long shardId) {
     this.shardId = shardId;
+    this.first = this;
+    carried.add(shardId);
+  }
+
+  /** A further shard in the group of {@code first}, whose fields about the group count for both. */
+  public FakeShard(long shardId, FakeShard first) {
+    this.shardId = shardId;
+    this.first = first;
+    first.carried.add(shardId);
+    first.founded = true;
+  }
+
+  /** A node's member of this shard's group. */
+  public Group groupOn(String nodeId) {
+    return on(nodeId).group();
   }
 
   /** The replica of a node, whose peer id is its node id. */
@@ -119,7 +147,7 @@ public final class FakeShard {
     return found != null;
   }
 
-  private final class OnNode implements Replica {
+  private final class OnNode implements Replica, Group {
     private final String peerId;
     private final boolean stubborn;
     private final FollowerReads reads;
@@ -161,23 +189,53 @@ public final class FakeShard {
     }
 
     @Override
+    public Group group() {
+      return first == FakeShard.this ? this : first.new OnNode(peerId, stubborn);
+    }
+
+    @Override
+    public long number() {
+      return shardId;
+    }
+
+    @Override
+    public boolean founded() {
+      return founded;
+    }
+
+    @Override
+    public List<Long> shards() {
+      return List.copyOf(carried);
+    }
+
+    @Override
+    public List<Long> held() {
+      return carried.stream().filter(id -> !lacking.contains(id)).toList();
+    }
+
+    @Override
+    public boolean whole() {
+      return whole;
+    }
+
+    @Override
     public boolean leads() {
-      return stubborn || peerId.equals(leader);
+      return stubborn || peerId.equals(first.leader);
     }
 
     @Override
     public @Nullable String leaderPeerId() {
-      return leader;
+      return first.leader;
     }
 
     @Override
     public boolean canReadNow() {
-      return leads() && lease;
+      return leads() && first.lease;
     }
 
     @Override
     public CompletableFuture<Void> readBarrier() {
-      return barrier;
+      return first.barrier;
     }
 
     @Override
@@ -213,7 +271,7 @@ public final class FakeShard {
           leads() ? ReplicaState.Role.LEADER : ReplicaState.Role.FOLLOWER,
           leads(),
           7,
-          leader,
+          first.leader,
           30,
           29,
           20,

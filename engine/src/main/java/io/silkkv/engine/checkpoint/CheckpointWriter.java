@@ -10,10 +10,7 @@ import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.VersionSet;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Links the durable state of an engine into a directory of its own. CURRENT comes last, so a
@@ -21,7 +18,6 @@ import org.slf4j.LoggerFactory;
  * lock: the pinned version keeps the files.
  */
 public final class CheckpointWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(CheckpointWriter.class);
 
   private final FileSystem files;
 
@@ -41,10 +37,7 @@ public final class CheckpointWriter {
   public LogPosition write(VersionSet versions, Path target) {
     VersionSet.Durable state = versions.pin();
     try {
-      if (files.exists(target)) {
-        throw new FileAlreadyExistsException(target.toString());
-      }
-      fill(target, state, versions);
+      DirectoryImage.write(files, target, () -> link(target, state, versions));
     } catch (IOException e) {
       checkOpen(versions, target);
       throw new EngineIoException("write checkpoint " + target, e);
@@ -54,24 +47,15 @@ public final class CheckpointWriter {
     return state.flushed().position();
   }
 
-  private void fill(Path target, VersionSet.Durable state, VersionSet versions) throws IOException {
-    boolean done = false;
-    try {
-      files.createDirectories(target);
-      for (int level = 0; level < Levels.COUNT; level++) {
-        for (TableFile table : state.version().tables(level)) {
-          String name = FileNames.table(table.metadata().number());
-          files.link(table.path(), target.resolve(name));
-        }
-      }
-      checkOpen(versions, target);
-      DirectoryImage.write(files, target, state, versions.newFileNumber());
-      done = true;
-    } finally {
-      if (!done) {
-        remove(target);
+  private DirectoryImage link(Path target, VersionSet.Durable state, VersionSet versions)
+      throws IOException {
+    for (int level = 0; level < Levels.COUNT; level++) {
+      for (TableFile table : state.version().tables(level)) {
+        files.link(table.path(), target.resolve(FileNames.table(table.metadata().number())));
       }
     }
+    checkOpen(versions, target);
+    return new DirectoryImage(state.flushed(), state.version().levels(), versions.newFileNumber());
   }
 
   /**
@@ -82,20 +66,6 @@ public final class CheckpointWriter {
   private static void checkOpen(VersionSet versions, Path target) {
     if (versions.isClosed()) {
       throw new EngineClosedException("the engine that checkpoint " + target + " was taken from");
-    }
-  }
-
-  private void remove(Path target) {
-    try {
-      if (files.exists(target)) {
-        for (String name : files.list(target)) {
-          files.delete(target.resolve(name));
-        }
-        files.delete(target);
-      }
-    } catch (IOException e) {
-      // Without CURRENT nobody takes it for a checkpoint; what matters is why it failed before.
-      LOG.warn("cannot remove the unfinished checkpoint {}", target, e);
     }
   }
 }

@@ -41,6 +41,17 @@ public record Levels(List<List<TableMetadata>> byLevel) {
     }
   }
 
+  /**
+   * The shape of tables in any order.
+   *
+   * @throws IllegalArgumentException when they do not fit each other; says why
+   */
+  public static Levels of(List<VersionEdit.Added> tables) {
+    Builder builder = new Builder();
+    builder.apply(VersionEdit.replace(List.of(), tables));
+    return builder.build();
+  }
+
   /** Tables of a level, in the order of that level. */
   public List<TableMetadata> tables(int level) {
     return byLevel.get(level);

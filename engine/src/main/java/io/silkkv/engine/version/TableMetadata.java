@@ -108,6 +108,22 @@ public record TableMetadata(
         ranges);
   }
 
+  /** The same table under another name. */
+  public TableMetadata withNumber(long other) {
+    return new TableMetadata(
+        other,
+        fileBytes,
+        entries,
+        deletions,
+        smallestSequence,
+        largestSequence,
+        smallest,
+        largest,
+        createdSeconds,
+        rawBytes,
+        ranges);
+  }
+
   /** Whether the table deletes anything. */
   public boolean hasDeletions() {
     return deletions > 0 || ranges.count > 0;

@@ -10,8 +10,10 @@ import io.silkkv.raftsm.command.CommandResult.TooManyClients;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -106,6 +108,71 @@ public final class SessionTable {
   public SessionTable(SessionOptions options) {
     this.options = options;
     this.idleLimitMillis = options.idleLimit().toMillis();
+  }
+
+  /**
+   * The table of a shard that takes the place of two. Depends only on what {@link #encode} stores
+   * of them, and changes neither.
+   *
+   * <p>Their clocks are unrelated, so sessions and tombstones keep their age. A session that is
+   * closed in one table is closed. Recent clients stay even if there are too many: new ones are
+   * turned away until there is room.
+   */
+  public static SessionTable merged(SessionTable left, SessionTable right) {
+    SessionTable table = new SessionTable(left.options);
+    table.logMillis = Math.max(left.logMillis, right.logMillis);
+    for (SessionTable part : List.of(left, right)) {
+      long shift = table.logMillis - part.logMillis;
+      table.settled.addAll(part.settled, shift);
+      table.unsettled.addAll(part.unsettled, shift);
+      part.sessions.forEach(
+          (clientId, session) -> {
+            if (!left.isClosed(clientId) && !right.isClosed(clientId)) {
+              table.absorb(clientId, session, shift);
+            }
+          });
+    }
+    table.settled.removeAll(table.unsettled);
+    table.restoreOrderAndBounds();
+    return table;
+  }
+
+  private void absorb(UUID clientId, Session other, long shiftMillis) {
+    Session session = sessions.computeIfAbsent(clientId, id -> new Session());
+    session.lastUsedMillis = Math.max(session.lastUsedMillis, other.lastUsedMillis + shiftMillis);
+    raiseFloor(session, other.floor);
+    other
+        .results
+        .tailMap(session.floor)
+        .forEach(
+            (sequence, result) -> {
+              CommandResult known = session.results.putIfAbsent(sequence, result);
+              if (known == null) {
+                resultCount++;
+              } else if (!known.equals(result)) {
+                // One number for two writes: a retry must not get the outcome of the other.
+                raiseFloor(session, sequence + 1);
+              }
+            });
+    while (session.results.size() > options.maxResultsPerSession()) {
+      raiseFloor(session, session.results.firstKey() + 1);
+    }
+  }
+
+  private void restoreOrderAndBounds() {
+    Map<UUID, Session> unordered = new LinkedHashMap<>(sessions);
+    sessions.clear();
+    unordered.entrySet().stream()
+        .sorted(Comparator.comparingLong(entry -> entry.getValue().lastUsedMillis))
+        .forEachOrdered(entry -> sessions.put(entry.getKey(), entry.getValue()));
+    boolean made = true;
+    while (made && sessions.size() > options.maxSessions()) {
+      made = makePlace();
+    }
+    while (resultCount > options.maxResults()) {
+      forgetHalf(largest());
+    }
+    trimTombstones(sessions.size());
   }
 
   /** Moves the clock of the log, which never runs backwards, and forgets idle sessions. */

@@ -25,6 +25,20 @@ final class SessionTombstones {
     closedMillis.put(clientId, nowMillis);
   }
 
+  /** Adds those of a table whose clock is so much behind. Of two for a client the newer stays. */
+  void addAll(SessionTombstones other, long shiftMillis) {
+    Map<UUID, Long> all = new LinkedHashMap<>(closedMillis);
+    other.closedMillis.forEach((id, millis) -> all.merge(id, millis + shiftMillis, Math::max));
+    closedMillis.clear();
+    all.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .forEachOrdered(entry -> add(entry.getKey(), entry.getValue()));
+  }
+
+  void removeAll(SessionTombstones other) {
+    closedMillis.keySet().removeAll(other.closedMillis.keySet());
+  }
+
   boolean contains(UUID clientId) {
     return closedMillis.containsKey(clientId);
   }

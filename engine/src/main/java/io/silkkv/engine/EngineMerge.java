@@ -1,0 +1,178 @@
+package io.silkkv.engine;
+
+import io.silkkv.engine.api.EngineIoException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.SSTableProperties;
+import io.silkkv.engine.sstable.SSTableReader;
+import io.silkkv.engine.sstable.SSTableWriter;
+import io.silkkv.engine.version.DirectoryImage;
+import io.silkkv.engine.version.FileNames;
+import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.StoredState;
+import io.silkkv.engine.version.TableMetadata;
+import io.silkkv.engine.version.Tier;
+import io.silkkv.engine.version.VersionEdit;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Makes one engine directory from checkpoints of disjoint key ranges. Tables inside their part's
+ * range are linked, those outside are dropped, and those that cross a bound are rewritten. No range
+ * tombstone reaches into another part, so the unrelated sequences of two parts never meet at a key.
+ *
+ * <p>Every table keeps its level. Level 0 is ordered by largest sequence, which stays right: an
+ * entry there is newer than all entries of any older table that has its key.
+ */
+public final class EngineMerge {
+  /** Clients wait for a merge, so it is not throttled. */
+  private static final IoClass WHY = IoClass.RECOVERY;
+
+  private final EngineResources resources;
+  private final FileSystem files;
+  private final EngineOptions options;
+  private final Path target;
+  private final List<VersionEdit.Added> tables = new ArrayList<>();
+
+  /**
+   * The keys of {@code [start, end)} in a checkpoint.
+   *
+   * @param checkpoint made by {@link io.silkkv.engine.api.StorageEngine#checkpoint}; only read
+   */
+  public record Part(Path checkpoint, Slice start, Slice end) {
+    /**
+     * @throws IllegalArgumentException when the range is empty
+     */
+    public Part {
+      if (start.compareTo(end) >= 0) {
+        throw new IllegalArgumentException(
+            "the range of " + checkpoint + " must end after " + start + ", not at " + end);
+      }
+    }
+  }
+
+  private EngineMerge(EngineResources resources, EngineOptions options, Path target) {
+    this.resources = resources;
+    this.files = resources.files();
+    this.options = options;
+    this.target = target;
+  }
+
+  /**
+   * Writes the directory and makes it durable. Keys keep their versions. A failure removes what was
+   * written. A crash may leave a directory without CURRENT, which the caller must remove.
+   *
+   * @param parts in key order
+   * @param target does not exist yet; on the file system of the parts
+   * @param position what the new engine has flushed; no part has a larger sequence
+   * @param attachment the owner's state at that position
+   * @throws IllegalArgumentException when parts overlap or the sequence is too small
+   * @throws io.silkkv.engine.api.CorruptionException when a file that it reads is damaged
+   * @throws EngineIoException when the target exists or the file system fails
+   */
+  public static void write(
+      EngineResources resources,
+      EngineOptions options,
+      List<Part> parts,
+      Path target,
+      LogPosition position,
+      byte[] attachment) {
+    for (int i = 1; i < parts.size(); i++) {
+      if (parts.get(i - 1).end().compareTo(parts.get(i).start()) > 0) {
+        throw new IllegalArgumentException(parts.get(i - 1) + " must end before " + parts.get(i));
+      }
+    }
+    EngineMerge merge = new EngineMerge(resources, options, target);
+    var flushed = new VersionEdit.Flushed(position, Slice.wrap(attachment));
+    try {
+      DirectoryImage.write(resources.files(), target, () -> merge.fill(parts, flushed));
+    } catch (IOException e) {
+      throw new EngineIoException("merge engines into " + target, e);
+    }
+  }
+
+  private DirectoryImage fill(List<Part> parts, VersionEdit.Flushed flushed) throws IOException {
+    for (Part part : parts) {
+      StoredState state = StoredState.read(files, part.checkpoint());
+      LogPosition own = state.flushed().position();
+      if (own.sequence() > flushed.position().sequence()) {
+        throw new IllegalArgumentException(
+            flushed.position() + " has a smaller sequence than " + own + " of " + part);
+      }
+      for (int level = 0; level < Levels.COUNT; level++) {
+        for (TableMetadata table : state.levels().tables(level)) {
+          take(part, state.levels(), level, table);
+        }
+      }
+    }
+    return new DirectoryImage(flushed, Levels.of(tables), nextNumber());
+  }
+
+  private void take(Part part, Levels shape, int level, TableMetadata table) throws IOException {
+    if (table.endsBefore(part.start()) || table.smallest().compareTo(part.end()) >= 0) {
+      return;
+    }
+    Path source = part.checkpoint().resolve(FileNames.table(table.number()));
+    boolean startsInside = table.smallest().compareTo(part.start()) >= 0;
+    if (startsInside && table.endsBefore(part.end())) {
+      files.link(source, nextPath());
+      tables.add(new VersionEdit.Added(level, table.withNumber(nextNumber())));
+      return;
+    }
+    // The file may hold stale entries before the first key that the manifest states.
+    Slice from = startsInside ? table.smallest() : part.start();
+    try (SSTableReader reader = open(source);
+        InternalIterator entries = reader.iterator(WHY, false)) {
+      RangeDeletions ranges = reader.properties().ranges().within(from, part.end());
+      entries.seek(from, Long.MAX_VALUE);
+      if (isBefore(entries, part.end()) || !ranges.isEmpty()) {
+        SSTableProperties written = copy(entries, part.end(), ranges);
+        long covered = shape.bytesCovered(level, ranges);
+        tables.add(
+            new VersionEdit.Added(
+                level, TableMetadata.of(nextNumber(), written, table.createdSeconds(), covered)));
+      }
+    }
+  }
+
+  private SSTableReader open(Path table) throws IOException {
+    long cacheId = resources.cache().newId();
+    return SSTableReader.open(
+        files.openUncached(table), table.toString(), cacheId, resources.cache(), WHY);
+  }
+
+  private SSTableProperties copy(InternalIterator entries, Slice end, RangeDeletions ranges)
+      throws IOException {
+    Path path = nextPath();
+    // The layout of flushes is the quickest to write.
+    var writer =
+        new SSTableWriter(
+            files.createUncached(path, WHY), path.toString(), options.tableOptions(Tier.UPPER));
+    try {
+      for (; isBefore(entries, end); entries.next()) {
+        writer.add(entries.key(), entries.sequence(), entries.kind(), entries.value());
+      }
+      return writer.finish(ranges);
+    } finally {
+      writer.abandon();
+    }
+  }
+
+  private static boolean isBefore(InternalIterator entries, Slice end) {
+    return entries.valid() && entries.key().compareTo(end) < 0;
+  }
+
+  private long nextNumber() {
+    return tables.size() + 1L;
+  }
+
+  private Path nextPath() {
+    return target.resolve(FileNames.table(nextNumber()));
+  }
+}

@@ -6,6 +6,7 @@ import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.SoloGroups;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetNodeStatusRequest;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
 public record AdminPeers(NodeChannels channels) implements Peers {
   private static final Logger LOG = LoggerFactory.getLogger(AdminPeers.class);
   private static final long SHORT_SECONDS = 2;
+  private static final GetNodeStatusRequest GROUPS_ONLY =
+      GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
 
   /** A transfer waits until the target has caught up. */
   private static final long TRANSFER_SECONDS = 15;
@@ -35,10 +38,8 @@ public record AdminPeers(NodeChannels channels) implements Peers {
   @Override
   public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
     return this.<NodeStatus>ask(
-            node,
-            SHORT_SECONDS,
-            (admin, out) -> admin.getNodeStatus(GetNodeStatusRequest.getDefaultInstance(), out))
-        .handle((status, failure) -> Optional.ofNullable(status));
+            node, SHORT_SECONDS, (admin, out) -> admin.getNodeStatus(GROUPS_ONLY, out))
+        .handle((status, failure) -> Optional.ofNullable(status).map(SoloGroups::fillIn));
   }
 
   @Override

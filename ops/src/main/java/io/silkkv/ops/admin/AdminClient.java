@@ -9,26 +9,37 @@ import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.SoloGroups;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.CancelChangeRequest;
+import io.silkkv.v1.CancelChangeResponse;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
 import io.silkkv.v1.ChangeReplicasRequest;
+import io.silkkv.v1.ChangeReplicasResponse;
 import io.silkkv.v1.EngineOptionStatus;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Event;
 import io.silkkv.v1.FlushRequest;
 import io.silkkv.v1.ForgetNodeRequest;
+import io.silkkv.v1.ForgetNodeResponse;
 import io.silkkv.v1.GetEventsRequest;
 import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
+import io.silkkv.v1.HandOverShardRequest;
+import io.silkkv.v1.HandOverShardResponse;
+import io.silkkv.v1.MergeShardsRequest;
+import io.silkkv.v1.MergeShardsResponse;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.SetDrainingRequest;
+import io.silkkv.v1.SetDrainingResponse;
 import io.silkkv.v1.SplitShardRequest;
+import io.silkkv.v1.SplitShardResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -47,7 +58,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +69,9 @@ import org.slf4j.LoggerFactory;
  * {@link #close}. Thread-safe.
  */
 public final class AdminClient implements AutoCloseable {
+  /** As the target of a handover: a group that is made for it. */
+  public static final long NEW_GROUP = 0;
+
   private static final Logger LOG = LoggerFactory.getLogger(AdminClient.class);
 
   private static final int ATTEMPTS = 20;
@@ -187,7 +200,9 @@ public final class AdminClient implements AutoCloseable {
   /** Peer id, which no successor inherits; empty when none answers. */
   private String peerAt(String endpoint) {
     try {
-      return status(endpoint).getPeerId();
+      return stub(endpoint)
+          .getNodeStatus(GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build())
+          .getPeerId();
     } catch (StatusRuntimeException e) {
       return "";
     }
@@ -199,7 +214,8 @@ public final class AdminClient implements AutoCloseable {
    * @throws StatusRuntimeException when it does not answer
    */
   public NodeStatus status(String address) {
-    return stub(address).getNodeStatus(GetNodeStatusRequest.getDefaultInstance());
+    return SoloGroups.fillIn(
+        stub(address).getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
   }
 
   /**
@@ -240,13 +256,7 @@ public final class AdminClient implements AutoCloseable {
 
   /** Moves a shard's leadership; returns when it is there. */
   public void transferLeadership(String address, long shardId, String targetNodeId) {
-    MessageLite unused =
-        stub(address)
-            .transferLeadership(
-                TransferLeadershipRequest.newBuilder()
-                    .setShardId(shardId)
-                    .setTargetNodeId(targetNodeId)
-                    .build());
+    MessageLite unused = stub(address).transferLeadership(transfer(shardId, targetNodeId));
   }
 
   /**
@@ -255,7 +265,14 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException with what is wrong
    */
   public void moveLeader(long shardId, String targetNodeId) {
-    atLeader(shardId, address -> transferLeadership(address, shardId, targetNodeId));
+    atLeader(shardId, admin -> admin.transferLeadership(transfer(shardId, targetNodeId)));
+  }
+
+  private static TransferLeadershipRequest transfer(long shardId, String targetNodeId) {
+    return TransferLeadershipRequest.newBuilder()
+        .setShardId(shardId)
+        .setTargetNodeId(targetNodeId)
+        .build();
   }
 
   /**
@@ -273,13 +290,13 @@ public final class AdminClient implements AutoCloseable {
             .setAddNodeId(addNodeId == null ? "" : addNodeId)
             .setRemoveNodeId(removeNodeId == null ? "" : removeNodeId)
             .build();
-    decide(admin -> admin.changeReplicas(request).getShardMapVersion());
+    decide(admin -> admin.changeReplicas(request), ChangeReplicasResponse::getShardMapVersion);
   }
 
   /** Withdraws the pending changes of a shard's replicas; returns when that is decided. */
   public void cancelChange(long shardId) {
     CancelChangeRequest request = CancelChangeRequest.newBuilder().setShardId(shardId).build();
-    decide(admin -> admin.cancelChange(request).getShardMapVersion());
+    decide(admin -> admin.cancelChange(request), CancelChangeResponse::getShardMapVersion);
   }
 
   /**
@@ -291,31 +308,58 @@ public final class AdminClient implements AutoCloseable {
   public void splitShard(long shardId, ByteString at) {
     SplitShardRequest request =
         SplitShardRequest.newBuilder().setShardId(shardId).setAt(at).build();
-    decide(admin -> admin.splitShard(request).getShardMapVersion());
+    decide(admin -> admin.splitShard(request), SplitShardResponse::getShardMapVersion);
+  }
+
+  /**
+   * Makes one shard of two adjacent ones; returns when that is decided.
+   *
+   * @return id of the shard that takes their place
+   * @throws OpsException with what is wrong
+   */
+  public long mergeShards(long left, long right) {
+    MergeShardsRequest request =
+        MergeShardsRequest.newBuilder().setLeftShardId(left).setRightShardId(right).build();
+    return decide(admin -> admin.mergeShards(request), MergeShardsResponse::getShardMapVersion)
+        .getNewShardId();
+  }
+
+  /**
+   * Moves a shard to another group on the same nodes; returns when that is decided.
+   *
+   * @param group its number, or {@link #NEW_GROUP}
+   * @return number of the group that gets the shard
+   * @throws OpsException with what is wrong
+   */
+  public long handOver(long shardId, long group) {
+    HandOverShardRequest request =
+        HandOverShardRequest.newBuilder().setShardId(shardId).setTargetGroup(group).build();
+    return decide(admin -> admin.handOverShard(request), HandOverShardResponse::getShardMapVersion)
+        .getTargetGroup();
   }
 
   /** Marks a node to be emptied, or takes that back; returns when that is decided. */
   public void setDraining(String nodeId, boolean draining) {
     SetDrainingRequest request =
         SetDrainingRequest.newBuilder().setNodeId(nodeId).setDraining(draining).build();
-    decide(admin -> admin.setDraining(request).getShardMapVersion());
+    decide(admin -> admin.setDraining(request), SetDrainingResponse::getShardMapVersion);
   }
 
   /** Takes a node without replicas out of the cluster. */
   public void forgetNode(String nodeId) {
     ForgetNodeRequest request = ForgetNodeRequest.newBuilder().setNodeId(nodeId).build();
-    decide(admin -> admin.forgetNode(request).getShardMapVersion());
+    decide(admin -> admin.forgetNode(request), ForgetNodeResponse::getShardMapVersion);
   }
 
-  /** Makes a call that changes the map and returns its version. */
-  private void decide(ToLongFunction<AdminGrpc.AdminBlockingStub> call) {
-    atLeader(
-        ShardMap.META_SHARD_ID,
-        address -> decided.accumulateAndGet(call.applyAsLong(stub(address)), Math::max));
+  /** Makes a call that changes the map, and remembers the version in its answer. */
+  private <R> R decide(Function<AdminGrpc.AdminBlockingStub, R> call, ToLongFunction<R> version) {
+    R answer = atLeader(ShardMap.META_SHARD_ID, call);
+    decided.accumulateAndGet(version.applyAsLong(answer), Math::max);
+    return answer;
   }
 
   /** The lead may move, or the leader die, between the question who has it and the call. */
-  private void atLeader(long shardId, Consumer<String> call) {
+  private <R> R atLeader(long shardId, Function<AdminGrpc.AdminBlockingStub, R> call) {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
       ClusterMap known = map();
       String leader = known.leaders().get(shardId);
@@ -324,8 +368,7 @@ public final class AdminClient implements AutoCloseable {
       }
       try {
         if (leader != null) {
-          call.accept(address(known.shards().node(leader)));
-          return;
+          return call.apply(stub(address(known.shards().node(leader))));
         }
       } catch (StatusRuntimeException e) {
         Reason reason = KvErrors.fromStatus(e).getReason();
@@ -378,6 +421,7 @@ public final class AdminClient implements AutoCloseable {
             target ->
                 NettyChannelBuilder.forTarget("dns:///" + target)
                     .usePlaintext()
+                    .maxInboundMessageSize(Limits.MESSAGE_BYTES)
                     // The JVM's https.proxyHost is for the web, not for a cluster.
                     .proxyDetector(unused -> null)
                     .build()));

@@ -19,6 +19,9 @@ import java.util.function.LongSupplier;
  * and routes for itself, so there are several. Thread-safe.
  */
 public final class ChaosLoad implements AutoCloseable {
+  /** Each key of the load begins with one of these characters. */
+  public static final String LANES = "0123456789abcdefghijklmnopqrstuvwxyz";
+
   private static final int CLIENTS = 4;
   private static final Duration CALL_DEADLINE = Duration.ofSeconds(4);
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);

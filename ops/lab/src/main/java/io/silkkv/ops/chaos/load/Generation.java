@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class Generation {
-  /** First characters of keys; 'evenly' cut shards all have some. */
-  static final List<String> LANES =
-      List.of("0", "4", "8", "b", "e", "h", "k", "n", "q", "t", "w", "z");
+  /** First characters of keys; each of up to 36 evenly cut shards has some. */
+  static final List<String> LANES = ChaosLoad.LANES.chars().mapToObj(Character::toString).toList();
 
-  private static final int REGISTERS = LANES.size();
+  /** Few, so that workers meet in them. They move on by one lane with each generation. */
+  private static final int REGISTERS = 12;
+
   private static final int COUNTERS = 4;
 
   private final int number;
@@ -53,11 +54,15 @@ final class Generation {
     this.number = number;
     this.beganAt = beganAt;
     for (int i = 0; i < REGISTERS; i++) {
-      registers.add(new Register(LANES.get(i) + "/r" + number + "/" + i));
+      registers.add(new Register(lane(i, REGISTERS) + "/r" + number + "/" + i));
     }
     for (int i = 0; i < COUNTERS; i++) {
-      counters.add(new Counter(LANES.get(i * REGISTERS / COUNTERS) + "/c" + number + "/" + i));
+      counters.add(new Counter(lane(i, COUNTERS) + "/c" + number + "/" + i));
     }
+  }
+
+  private String lane(int index, int count) {
+    return LANES.get((number + index * LANES.size() / count) % LANES.size());
   }
 
   int number() {

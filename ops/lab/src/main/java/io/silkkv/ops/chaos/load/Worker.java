@@ -271,10 +271,10 @@ final class Worker implements Runnable {
     }
   }
 
-  /** Over one to four lanes, and so often over the edge of a shard. */
+  /** Over one to eight lanes, and so often over the edge of a shard. */
   private void scan(Generation generation) {
     int first = random.nextInt(Generation.LANES.size());
-    int last = Math.min(Generation.LANES.size() - 1, first + random.nextInt(4));
+    int last = Math.min(Generation.LANES.size() - 1, first + random.nextInt(8));
     String from = Generation.LANES.get(first);
     String to = Generation.LANES.get(last) + "~";
     boolean reverse = random.nextBoolean();

@@ -40,7 +40,7 @@ final class BenchClusterCommand implements Callable<Integer> {
   private static final int MOST_VALUE_BYTES = 1 << 20;
   private static final int MOST_KEYS = 10_000_000;
   private static final int MOST_LARGE_KEYS = 10_000;
-  private static final int MOST_SHARDS = 16;
+  private static final int MOST_SHARDS = 1_000;
   private static final int MOST_SCAN_LENGTH = 10_000;
   private static final int MOST_ROUNDS = 100;
   private static final double MOST_SECONDS = 3600;
@@ -153,8 +153,11 @@ final class BenchClusterCommand implements Callable<Integer> {
       names = "--shards",
       paramLabel = "N",
       defaultValue = "1",
-      description = "Shards; etcd always has one (default ${DEFAULT-VALUE}).")
-  private int shards;
+      split = ",",
+      description =
+          "Shards; etcd always has one (default ${DEFAULT-VALUE}). With a list such as 1,16,256,"
+              + " all systems have one, and each further number adds a system silkkv-Nshards.")
+  private List<Integer> shards = List.of();
 
   @Option(
       names = "--seconds",
@@ -234,7 +237,7 @@ final class BenchClusterCommand implements Callable<Integer> {
     within("--value", valueBytes, 0, MOST_VALUE_BYTES);
     within("--keys", keys, 1, MOST_KEYS);
     within("--scan-length", scanLength, 1, MOST_SCAN_LENGTH);
-    within("--shards", shards, 1, MOST_SHARDS);
+    checkShards();
     within("--seconds", seconds, 1, MOST_SECONDS);
     within("--warm-up-seconds", warmUpSeconds, 0, MOST_SECONDS);
     within("--rounds", rounds, 1, MOST_ROUNDS);
@@ -257,6 +260,7 @@ final class BenchClusterCommand implements Callable<Integer> {
       return new ClusterBench.Plan(
           systems,
           silk,
+          shards.subList(1, shards.size()),
           measured,
           inFlight,
           new ClusterLoad(
@@ -264,7 +268,7 @@ final class BenchClusterCommand implements Callable<Integer> {
               valueBytes,
               keys,
               scanLength,
-              shards,
+              shards.get(0),
               openRate,
               sizes
                   ? new ClusterLoad.Large(largeKeys, largeShare, scanShare, largeBurst)
@@ -275,6 +279,19 @@ final class BenchClusterCommand implements Callable<Integer> {
           rounds);
     } catch (IllegalArgumentException e) {
       throw bad(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void checkShards() {
+    shards.forEach(count -> within("--shards", count, 1, MOST_SHARDS));
+    if (shards.isEmpty() || Set.copyOf(shards).size() < shards.size()) {
+      throw bad("--shards is " + shards + ", but must name each number once");
+    }
+    if (shards.size() > 1 && (shards.get(0) != 1 || !systems.contains(SilkVariants.DEFAULTS))) {
+      throw bad(
+          "--shards "
+              + shards
+              + " is compared with one shard: begin it with 1, and name silkkv in --systems");
     }
   }
 

@@ -3,6 +3,7 @@ package io.silkkv.ops.lab;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.bench.cluster.ClusterBench;
+import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.report.HtmlPage;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Metric;
@@ -12,6 +13,7 @@ import io.silkkv.ops.bench.report.Rounds;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunProgress;
 import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.bench.report.ShardCost;
 import io.silkkv.ops.bench.report.SmallBesideLarge;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
@@ -55,6 +57,9 @@ record BenchClusterRun(
     RunReport report = report(started, measure(progress, soFar -> write(report(started, soFar))));
     console.out().print(ResultTable.text(report, width));
     console.out().print(SmallBesideLarge.text(report, width));
+    if (!plan.moreShards().isEmpty()) {
+      console.out().print(ShardCost.text(report, SilkVariants.DEFAULTS, width));
+    }
     console.out().flush();
     boolean wrong =
         report.rows().stream().anyMatch(row -> row.figure(Metric.ORACLE_MISMATCHES).value() > 0);
@@ -109,6 +114,11 @@ record BenchClusterRun(
       figures.put(
           Metric.RATE_BACK_MS,
           Figure.median(faults.stream().map(f -> f.figures().rateBackMillis()).toList()));
+      ClusterBench.Idle idle = outcome.idle().get(row.system());
+      if (idle != null) {
+        figures.put(Metric.IDLE_CPU_MS, Figure.of(idle.cpuMillisPerSecond()));
+        figures.put(Metric.IDLE_THREADS, Figure.of(idle.threads()));
+      }
       rows.add(
           new Row(row.system(), row.workload(), row.op(), row.rounds(), row.invalid(), figures));
     }

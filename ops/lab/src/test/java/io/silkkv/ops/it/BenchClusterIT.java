@@ -116,6 +116,18 @@ class BenchClusterIT {
     assertThat(dir.resolve("data/silkkv")).isDirectory();
   }
 
+  @Test
+  void numbersOfShardsAreComparedInOneRun() throws Exception {
+    JsonObject report = bench("--shards=1,16", "--seconds=2", "--rounds=1");
+    JsonObject row = report.getAsJsonArray("results").get(1).getAsJsonObject();
+    assertThat(row.get("system").getAsString()).isEqualTo("silkkv-16shards");
+    assertThat(row.get("errors").getAsLong()).isZero();
+    assertThat(row.get("idle_cpu_ms").getAsDouble()).isPositive();
+    assertThat(row.get("idle_threads").getAsDouble()).isPositive();
+    assertThat(report.getAsJsonArray("systems").get(1).toString()).contains("\"shards\":\"16\"");
+    assertThat(dir.resolve("out")).content().contains("Ratios to silkkv with one shard");
+  }
+
   /** Bytes of a class of traffic, of all rounds; a report leaves out classes that moved none. */
   private static double moved(JsonObject report, String kind) {
     double bytes = 0;

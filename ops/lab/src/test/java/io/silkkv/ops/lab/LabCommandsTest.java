@@ -70,6 +70,8 @@ class LabCommandsTest {
         "bench cluster --rate 0|--rate is 0, but must be 1 to 10,000,000",
         "bench cluster --inflight 0|--inflight is 0, but must be 1 to 2,048",
         "bench cluster --inflight 8,8|--inflight names one twice: [8, 8]",
+        "bench cluster --shards 1,16,16|must name each number once",
+        "bench cluster --shards 16,256|begin it with 1",
         "bench cluster --rounds 0|--rounds is 0, but must be 1 to 100",
         "bench cluster --seconds 0.5|--seconds is 0.5, but must be 1 to 3,600",
         "bench cluster --fault fire|'fire' is not a fault: choose from none, kill-leader",

@@ -17,12 +17,15 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +45,9 @@ public final class ClusterBench implements AutoCloseable {
    */
   private static final int MOST_IN_WARM_UP = 64;
 
+  /** The kernel counts CPU time in ticks of 10 ms, and an idle server uses few. */
+  private static final int IDLE_SECONDS = 10;
+
   private static final int FIRST_PORT = 7600;
   private static final int PORTS_PER_SYSTEM = 100;
   private static final int PORTS_USED = 30;
@@ -59,6 +65,7 @@ public final class ClusterBench implements AutoCloseable {
    *
    * @param systems names out of the variants and {@link #PEERS}
    * @param variants what SilkKV's names stand for
+   * @param moreShards each adds a system: SilkKV with its defaults and so many shards
    * @param ops each is measured on its own, one after the other
    * @param inFlight each operation is measured with each of them, the load's own among them and
    *     none more than it
@@ -69,6 +76,7 @@ public final class ClusterBench implements AutoCloseable {
   public record Plan(
       List<String> systems,
       SilkVariants variants,
+      List<Integer> moreShards,
       List<ClusterOp> ops,
       List<Integer> inFlight,
       ClusterLoad load,
@@ -78,6 +86,7 @@ public final class ClusterBench implements AutoCloseable {
       int rounds) {
     public Plan {
       systems = List.copyOf(systems);
+      moreShards = List.copyOf(moreShards);
       ops = List.copyOf(ops);
       inFlight = List.copyOf(inFlight);
     }
@@ -101,13 +110,19 @@ public final class ClusterBench implements AutoCloseable {
    * What was measured.
    *
    * @param faults one per round with a fault, in the order of the measurements
+   * @param idle by system; empty unless numbers of shards are compared
    */
-  public record Outcome(List<Measurement> measurements, List<FaultOutcome> faults) {
+  public record Outcome(
+      List<Measurement> measurements, List<FaultOutcome> faults, Map<String, Idle> idle) {
     public Outcome {
       measurements = List.copyOf(measurements);
       faults = List.copyOf(faults);
+      idle = Map.copyOf(idle);
     }
   }
+
+  /** What one server uses without load, on average. */
+  public record Idle(double cpuMillisPerSecond, double threads) {}
 
   /** What a fault did in one round. */
   public record FaultOutcome(String system, String workload, FaultFigures figures) {}
@@ -158,9 +173,15 @@ public final class ClusterBench implements AutoCloseable {
     Files.createDirectories(root);
     List<ClusterSystem> systems = new ArrayList<>();
     int port = FIRST_PORT;
-    for (String name : plan.systems()) {
+    Map<String, List<String>> splits = new LinkedHashMap<>();
+    plan.systems().forEach(name -> splits.put(name, plan.load().splitAt()));
+    for (int shards : plan.moreShards()) {
+      splits.put(SilkVariants.DEFAULTS + "-" + shards + "shards", ClusterLoad.splitAt(shards));
+    }
+    for (Map.Entry<String, List<String>> each : splits.entrySet()) {
+      String name = each.getKey();
       port = FreePorts.from(port, PORTS_USED);
-      systems.add(opened(system(name, root.resolve(name), port, launcher)));
+      systems.add(opened(system(name, each.getValue(), root.resolve(name), port, launcher)));
       port += PORTS_PER_SYSTEM;
     }
     for (ClusterSystem system : systems) {
@@ -181,9 +202,9 @@ public final class ClusterBench implements AutoCloseable {
     return rounds(finished);
   }
 
-  private ClusterSystem system(String name, Path root, int port, Launcher launcher)
+  private ClusterSystem system(
+      String name, List<String> splitAt, Path root, int port, Launcher launcher)
       throws IOException {
-    List<String> splitAt = plan.load().splitAt();
     if (SilkVariants.isSilkKv(name)) {
       List<String> settings = plan.variants().settings(name);
       return new SilkSystem(name, settings, root, port, splitAt, launcher, console.nanoClock());
@@ -241,30 +262,52 @@ public final class ClusterBench implements AutoCloseable {
                 new FaultOutcome(
                     contestant.system().name(), measured.measurement().workload(), fault));
           }
-          finished.accept(new Outcome(measurements, faults));
+          finished.accept(new Outcome(measurements, faults, Map.of()));
           if (fault != null) {
             heal(contestant, fault.member());
           }
         }
       }
     }
-    return new Outcome(measurements, faults);
+    Outcome outcome =
+        new Outcome(measurements, faults, plan.moreShards().isEmpty() ? Map.of() : idle());
+    finished.accept(outcome);
+    return outcome;
+  }
+
+  private Map<String, Idle> idle() throws IOException, InterruptedException {
+    progress.note("measuring idle servers");
+    if (isQuotable()) {
+      awaitCalm();
+    }
+    List<ServerFigures> used = usedIn(IDLE_SECONDS);
+    Map<String, Idle> idle = new LinkedHashMap<>();
+    for (int i = 0; i < used.size(); i++) {
+      idle.put(
+          contestants.get(i).system().name(),
+          new Idle(
+              1e3 * used.get(i).cpuSeconds() / IDLE_SECONDS / ClusterSystem.MEMBERS,
+              used.get(i).threads() / ClusterSystem.MEMBERS));
+    }
+    return idle;
   }
 
   /** Latencies at a rate show what else the machine does; a closed loop keeps it busy anyway. */
   private void awaitCalm() throws IOException, InterruptedException {
     Aftermath aftermath = new Aftermath();
-    List<Double> cores = new ArrayList<>();
+    List<Double> cores;
     do {
-      List<ServerFigures> before = servers();
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
-      List<ServerFigures> now = servers();
-      cores.clear();
-      for (int i = 0; i < now.size(); i++) {
-        cores.add(now.get(i).since(before.get(i)).cpuSeconds());
-      }
+      cores = usedIn(1).stream().map(ServerFigures::cpuSeconds).toList();
     } while (!aftermath.isOver(cores));
+  }
+
+  /** What the servers of each contestant use in the next seconds. */
+  private List<ServerFigures> usedIn(int seconds) throws IOException, InterruptedException {
+    List<ServerFigures> before = servers();
+    // Nobody counts it down: this is a pause that an interrupt ends.
+    boolean unused = new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
+    List<ServerFigures> now = servers();
+    return IntStream.range(0, now.size()).mapToObj(i -> now.get(i).since(before.get(i))).toList();
   }
 
   private List<ServerFigures> servers() throws IOException {

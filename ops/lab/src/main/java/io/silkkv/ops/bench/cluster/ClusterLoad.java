@@ -109,6 +109,11 @@ public record ClusterLoad(
 
   /** The first keys of all shards but the first, so that every shard has as many keys. */
   List<String> splitAt() {
+    return splitAt(shards);
+  }
+
+  /** The same for another number of shards. */
+  static List<String> splitAt(int shards) {
     BigInteger space = BigInteger.ONE.shiftLeft(Long.SIZE);
     List<String> splits = new ArrayList<>();
     for (int shard = 1; shard < shards; shard++) {

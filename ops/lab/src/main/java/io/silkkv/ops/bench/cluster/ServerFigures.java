@@ -11,17 +11,19 @@ import java.util.List;
  *
  * @param cpuSeconds NaN when a process is gone or the operating system does not tell
  * @param peakRssBytes sum of the most that each had resident; -1 when unknown
+ * @param threads that run now; NaN when unknown
  */
-record ServerFigures(double cpuSeconds, long peakRssBytes) {
+record ServerFigures(double cpuSeconds, long peakRssBytes, double threads) {
 
-  /** What was used since an earlier look; the memory is that of now. */
+  /** What was used since an earlier look; memory and threads are those of now. */
   ServerFigures since(ServerFigures earlier) {
-    return new ServerFigures(cpuSeconds - earlier.cpuSeconds, peakRssBytes);
+    return new ServerFigures(cpuSeconds - earlier.cpuSeconds, peakRssBytes, threads);
   }
 
   static ServerFigures read(List<Long> pids) throws IOException {
     double cpu = 0;
     long peak = 0;
+    double threads = 0;
     for (long pid : pids) {
       cpu +=
           ProcessHandle.of(pid)
@@ -29,19 +31,22 @@ record ServerFigures(double cpuSeconds, long peakRssBytes) {
               .map(Duration::toNanos)
               .map(nanos -> nanos / 1e9)
               .orElse(Double.NaN);
-      long own = peakRss(Path.of("/proc", String.valueOf(pid), "status"));
-      peak = own < 0 || peak < 0 ? -1 : peak + own;
+      long ownKib = status(pid, "VmHWM:");
+      peak = ownKib < 0 || peak < 0 ? -1 : peak + (ownKib << 10);
+      long ownThreads = status(pid, "Threads:");
+      threads += ownThreads < 0 ? Double.NaN : (double) ownThreads;
     }
-    return new ServerFigures(cpu, peak);
+    return new ServerFigures(cpu, peak, threads);
   }
 
-  private static long peakRss(Path status) throws IOException {
+  private static long status(long pid, String field) throws IOException {
+    Path status = Path.of("/proc", String.valueOf(pid), "status");
     if (!Files.exists(status)) {
       return -1;
     }
     for (String line : Files.readAllLines(status)) {
-      if (line.startsWith("VmHWM:")) {
-        return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
+      if (line.startsWith(field)) {
+        return Long.parseLong(line.replaceAll("[^0-9]", ""));
       }
     }
     return -1;

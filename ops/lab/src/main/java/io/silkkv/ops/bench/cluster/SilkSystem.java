@@ -9,7 +9,9 @@ import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -61,16 +63,15 @@ final class SilkSystem implements ClusterSystem {
     }
   }
 
-  /** Shard after shard to the next member: so each leads its share, as a busy cluster's do. */
+  /** Group after group to the next member: so each leads its share, as a busy cluster's do. */
   private void spreadLeaders() {
     try (AdminClient admin = new AdminClient(endpoints(), LEADER_LIMIT)) {
       ClusterMap map = admin.map();
-      int next = 0;
+      Set<UUID> groups = new HashSet<>();
       for (Shard shard : map.shards().shards()) {
-        String wanted = nodeIds.get(next % MEMBERS);
-        next++;
+        String wanted = nodeIds.get(groups.size() % MEMBERS);
         @Nullable String leader = map.leaders().get(shard.shardId());
-        if (leader != null && !leader.equals(wanted)) {
+        if (groups.add(shard.groupId()) && leader != null && !leader.equals(wanted)) {
           admin.transferLeadership(map.shards().node(leader).address(), shard.shardId(), wanted);
         }
       }

@@ -14,7 +14,9 @@ import java.util.Map;
  * beside each other in one run. Immutable.
  */
 public final class SilkVariants {
-  private static final String DEFAULTS = "silkkv";
+  /** SilkKV with its default settings. */
+  public static final String DEFAULTS = "silkkv";
+
   private static final String PREFIX = DEFAULTS + "-";
   private static final String UNSEPARATED = PREFIX + "unseparated";
   private static final String ANY_REPLICA = PREFIX + "any-replica";

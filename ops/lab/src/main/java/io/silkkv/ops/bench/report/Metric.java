@@ -49,6 +49,10 @@ public enum Metric {
   /** Bytes on the device per byte of live data. */
   SPACE_AMP("space_amp", "space amp", Unit.RATIO, Better.LESS, Scope.RUN),
   CPU_S("cpu_s", "CPU", Unit.SECONDS, Better.LESS, Scope.RUN),
+  /** CPU time per second of one server, without load. */
+  IDLE_CPU_MS("idle_cpu_ms", "idle CPU/s", Unit.MILLIS, Better.LESS, Scope.RUN),
+  /** Threads of one server, without load. */
+  IDLE_THREADS("idle_threads", "threads", Unit.COUNT, Better.LESS, Scope.RUN),
   RSS_PEAK_BYTES("rss_peak_bytes", "RSS peak", Unit.BYTES, Better.LESS, Scope.RUN),
   GC_PAUSE_MAX_MS("gc_pause_max_ms", "GC max", Unit.MILLIS, Better.LESS, Scope.RUN),
   SAFEPOINT_MAX_MS("safepoint_max_ms", "safepoint", Unit.MILLIS, Better.LESS, Scope.RUN),

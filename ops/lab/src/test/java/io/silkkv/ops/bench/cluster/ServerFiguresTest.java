@@ -17,6 +17,7 @@ class ServerFiguresTest {
     assertThat(two.since(one).cpuSeconds()).isEqualTo(two.cpuSeconds() - one.cpuSeconds());
     if (one.peakRssBytes() > 0) {
       assertThat(one.peakRssBytes()).isGreaterThan(10 << 20);
+      assertThat(one.threads()).isGreaterThan(1);
       assertThat(two.peakRssBytes()).isGreaterThanOrEqualTo(2 * one.peakRssBytes());
     }
   }
@@ -25,6 +26,7 @@ class ServerFiguresTest {
   void whatAProcessThatIsGoneHasUsedIsUnknown() throws Exception {
     ServerFigures gone = ServerFigures.read(List.of(OWN, (long) Integer.MAX_VALUE));
     assertThat(gone.cpuSeconds()).isNaN();
+    assertThat(gone.threads()).isNaN();
     assertThat(gone.peakRssBytes()).isEqualTo(-1);
   }
 }

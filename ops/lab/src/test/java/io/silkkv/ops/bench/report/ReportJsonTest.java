@@ -50,6 +50,8 @@ class ReportJsonTest {
             "read_amp",
             "space_amp",
             "cpu_s",
+            "idle_cpu_ms",
+            "idle_threads",
             "rss_peak_bytes",
             "gc_pause_max_ms",
             "safepoint_max_ms",

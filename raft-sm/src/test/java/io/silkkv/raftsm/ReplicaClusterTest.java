@@ -6,9 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.io.ForwardingFileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.WritableFile;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -133,12 +137,28 @@ class ReplicaClusterTest {
         cluster.put(2, "k" + i, value(i, 1 << 20));
       }
 
-      cluster.start(away);
+      // It replays faster than it flushes, and no write follows.
+      CompletableFuture<Void> replayed = new CompletableFuture<>();
+      cluster.disk(
+          real ->
+              new ForwardingFileSystem(real) {
+                @Override
+                public WritableFile createUncached(Path file, IoClass why) throws IOException {
+                  replayed.join();
+                  return super.createUncached(file, why);
+                }
+              });
+      try {
+        cluster.start(away);
+        cluster.awaitAllApplied(2);
+      } finally {
+        replayed.complete(null);
+      }
 
       for (String name : cluster.names()) {
         Awaitility.await()
             .atMost(Duration.ofSeconds(60))
-            .until(() -> cluster.replica(name, 2).state().logStartIndex() > 10);
+            .until(() -> cluster.replica(name, 2).state(), state -> state.logStartIndex() > 10);
       }
       assertThat(cluster.replica(away, 2).state().installedCheckpoints()).isZero();
     }

@@ -14,6 +14,7 @@ import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.ReplicaOptions;
 import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
@@ -136,7 +137,10 @@ final class Options {
             defaults.readTimeout(),
             defaults.entryBytes(),
             defaults.segmentBytes(),
-            config.get(Setting.RAFT_KEEP_LOG_ENTRIES)),
+            config.get(Setting.RAFT_KEEP_LOG_ENTRIES),
+            new KeptLog(
+                Duration.ofMillis(config.get(Setting.RAFT_KEEP_LOG_MILLIS)),
+                config.get(Setting.RAFT_KEEP_LOG_BYTES))),
         replicas(config),
         TransferOptions.DEFAULT.withRates(
             config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),

@@ -8,6 +8,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.EngineOpener;
 import io.silkkv.raftsm.apply.ReplicaStore;
 import io.silkkv.raftsm.apply.StoreListener;
+import io.silkkv.raftsm.log.LogBudget;
 import io.silkkv.raftsm.log.LogEnd;
 import io.silkkv.raftsm.log.LogPurger;
 import io.silkkv.raftsm.log.LogWatch;
@@ -208,7 +209,7 @@ public final class KvStateMachine extends BaseStateMachine {
    */
   void tick(Executor background) {
     members.tick(background);
-    snapshots.tick(background);
+    snapshots.tick();
     LogPurger open = purger;
     if (open != null && getLifeCycleState() == LifeCycle.State.RUNNING) {
       open.tick(positions.reported().index(), background);
@@ -229,8 +230,6 @@ public final class KvStateMachine extends BaseStateMachine {
             () -> {
               super.initialize(server, groupId, storage);
               Path log = storage.getStorageDir().getCurrentDir().toPath();
-              snapshots.reclaim(
-                  new LogReclaimer(files, log, own.directory().resolve("purged-log")));
               members.in(log);
               syncNames(log);
               LogPosition position = store.open();
@@ -372,9 +371,11 @@ public final class KvStateMachine extends BaseStateMachine {
 
   // ---- snapshots
 
-  /** From now on the log is purged up to the snapshot, but for some preserved entries. */
-  void startPurging(RaftServer.Division division, long preservedEntries) {
-    purger = new LogPurger(files, division, preservedEntries, members::durable);
+  /** From now on the log is purged up to the snapshot, but for what other members lack. */
+  void startPurging(RaftServer.Division division, LogBudget budget) {
+    purger =
+        new LogPurger(
+            files, division, own.directory().resolve("purged-log"), budget, members::durable);
   }
 
   @Override

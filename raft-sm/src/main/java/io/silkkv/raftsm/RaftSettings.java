@@ -1,5 +1,7 @@
 package io.silkkv.raftsm;
 
+import io.silkkv.raftsm.log.KeptLog;
+import io.silkkv.raftsm.log.LogBudget;
 import io.silkkv.raftsm.transport.SilkRpcType;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -108,6 +111,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  * @param segmentBytes size of a log file where few groups share the heap; at least twice {@code
  *     entryBytes}
  * @param preservedEntries flushed entries kept for a member that lacks them; at least 0
+ * @param keptLog what is kept for it beyond those
  */
 public record RaftSettings(
     Duration electionTimeoutMin,
@@ -116,7 +120,8 @@ public record RaftSettings(
     Duration readTimeout,
     int entryBytes,
     int segmentBytes,
-    long preservedEntries) {
+    long preservedEntries,
+    KeptLog keptLog) {
   private static final int KIB = 1024;
   private static final int MIB = 1024 * KIB;
 
@@ -160,6 +165,26 @@ public record RaftSettings(
     }
   }
 
+  /** Settings that keep no flushed log but the preserved entries. */
+  public RaftSettings(
+      Duration electionTimeoutMin,
+      Duration electionTimeoutMax,
+      double leaseRatio,
+      Duration readTimeout,
+      int entryBytes,
+      int segmentBytes,
+      long preservedEntries) {
+    this(
+        electionTimeoutMin,
+        electionTimeoutMax,
+        leaseRatio,
+        readTimeout,
+        entryBytes,
+        segmentBytes,
+        preservedEntries,
+        KeptLog.NONE);
+  }
+
   /** For machines with cores to spare. */
   public static RaftSettings defaults() {
     return new RaftSettings(
@@ -169,16 +194,17 @@ public record RaftSettings(
         Duration.ofSeconds(5),
         3 * MIB,
         8 * MIB,
-        128);
+        128,
+        KeptLog.DEFAULT);
   }
 
   /** These settings with other election timeouts, e.g. 2 s and 3 s where few cores are shared. */
   public RaftSettings withElectionTimeouts(Duration min, Duration max) {
     return new RaftSettings(
-        min, max, leaseRatio, readTimeout, entryBytes, segmentBytes, preservedEntries);
+        min, max, leaseRatio, readTimeout, entryBytes, segmentBytes, preservedEntries, keptLog);
   }
 
-  /** These settings with another number of entries that outlive their flush. */
+  /** These settings with another number of entries that outlive their flush, and no more. */
   public RaftSettings withPreservedEntries(long entries) {
     return new RaftSettings(
         electionTimeoutMin,
@@ -199,7 +225,14 @@ public record RaftSettings(
         readTimeout,
         entryBytes,
         bytes,
-        preservedEntries);
+        preservedEntries,
+        keptLog);
+  }
+
+  /** A budget for all logs of a node. */
+  LogBudget logBudget(LongSupplier room, LongSupplier nanoTime) {
+    return new LogBudget(
+        preservedEntries, keptLog, Runtime.getRuntime().maxMemory(), room, nanoTime);
   }
 
   /** The library's properties for a node. */

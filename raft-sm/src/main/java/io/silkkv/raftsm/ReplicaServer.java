@@ -7,6 +7,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.EngineOpener;
 import io.silkkv.raftsm.apply.ReplicaStore;
+import io.silkkv.raftsm.log.LogBudget;
 import io.silkkv.raftsm.transfer.CheckpointFetcher;
 import io.silkkv.raftsm.transfer.CheckpointService;
 import io.silkkv.raftsm.transfer.CheckpointSource;
@@ -62,6 +63,7 @@ public final class ReplicaServer implements AutoCloseable {
   private final ScheduledThreadPoolExecutor proposeTimer;
   private final ExecutorService reclaimers;
   private final LongSupplier nanoTime;
+  private final LogBudget logBudget;
   private final CheckpointService checkpoints;
   private final CheckpointFetcher fetcher;
 
@@ -89,6 +91,7 @@ public final class ReplicaServer implements AutoCloseable {
     this.opener = opener;
     this.listener = listener;
     this.nanoTime = nanoTime;
+    this.logBudget = options.raft().logBudget(room, nanoTime);
     this.transport = RaftHost.transport(options, files, listener, nanoTime);
     this.readers = threads("checkpoint-read", TRANSFER_THREADS);
     this.fetchers = threads("checkpoint-fetch", TRANSFER_THREADS);
@@ -240,7 +243,7 @@ public final class ReplicaServer implements AutoCloseable {
         throw new IllegalStateException("shard " + spec.shardId() + " has no state machine");
       }
       machine.logIsOpen(division.getRaftLog());
-      machine.startPurging(division, options.raft().preservedEntries());
+      machine.startPurging(division, logBudget);
       machine.member().enforce();
       ShardReplica replica =
           new ShardReplica(

@@ -2,14 +2,12 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.LogPosition;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.server.RaftServer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * When Ratis takes a snapshot of a replica, and so purges its log: after each flush, but not while
@@ -28,9 +26,6 @@ final class SnapshotRequests {
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong callId = new AtomicLong();
 
-  /** Set when Ratis hands over the log's directory, before anything is flushed. */
-  private volatile @Nullable LogReclaimer reclaimer;
-
   /** Whether a snapshot waits because the log is needed. */
   private volatile boolean held;
 
@@ -48,29 +43,16 @@ final class SnapshotRequests {
             machine.toString(), positions::durable, this::snapshotWouldHelp, this::request);
   }
 
-  /** Frees the space of what Ratis purges. */
-  void reclaim(LogReclaimer purged) {
-    reclaimer = purged;
-  }
-
   /** The durable position may have moved. */
   void flushed() {
     trigger.run();
   }
 
-  /**
-   * Asks for a snapshot that was held back, when nobody needs the log any more.
-   *
-   * @param background for what takes longer
-   */
-  void tick(Executor background) {
+  /** Asks for a snapshot that was held back, when nobody needs the log any more. */
+  void tick() {
     if (held && !holdsLog()) {
       held = false;
       trigger.run();
-    }
-    LogReclaimer purged = reclaimer;
-    if (purged != null) {
-      purged.tick(background);
     }
   }
 
@@ -95,10 +77,6 @@ final class SnapshotRequests {
     RaftServer server = machine.getServer().getNow(null);
     if (server == null) {
       return CompletableFuture.completedFuture(false);
-    }
-    LogReclaimer purged = reclaimer;
-    if (purged != null) {
-      purged.keepUntilPurged(positions.durable().index());
     }
     return server
         .snapshotManagementAsync(

@@ -19,6 +19,8 @@ import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.io.DirectIo;
 import io.silkkv.node.admission.ClientLimits;
+import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.log.KeptLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +69,7 @@ public final class Setting<T> {
   public static final Setting<Integer> CLUSTER_GROUPS =
       auto(
           "cluster.groups",
-          count(1, 1000),
+          count(1, 256),
           config -> 0,
           "Raft groups that carry the data shards. Fewer groups make larger batches; more spread"
               + " the leaders. The same on all nodes. `auto`: by the number of nodes and their"
@@ -306,20 +308,35 @@ public final class Setting<T> {
           "raft.unflushed-log-bytes",
           size(1),
           "256MiB",
-          "Log size of a shard that forces a memtable flush. Bounds replay after a restart.");
+          "Log size of a group that forces a memtable flush. Bounds replay after a restart.");
   public static final Setting<Integer> RAFT_KEEP_LOG_ENTRIES =
-      of(
+      auto(
           "raft.keep-log-entries",
           count(1),
-          "128",
-          "Flushed log entries kept for lagging followers. One that is further behind"
-              + " fetches a checkpoint.");
+          config -> Math.toIntExact(RaftSettings.defaults().preservedEntries()),
+          "Flushed log entries kept for lagging followers, whatever the next two settings say."
+              + " `auto`: 128.");
+  public static final Setting<Integer> RAFT_KEEP_LOG_MILLIS =
+      auto(
+          "raft.keep-log-millis",
+          millis(0),
+          config ->
+              config.isAuto(RAFT_KEEP_LOG_ENTRIES) ? (int) KeptLog.DEFAULT.time().toMillis() : 0,
+          "How long older log is kept for a follower that makes no progress. After that it"
+              + " fetches checkpoints. `auto`: 15m, or 0 if raft.keep-log-entries is set.");
+  public static final Setting<Long> RAFT_KEEP_LOG_BYTES =
+      of(
+          "raft.keep-log-bytes",
+          size(0),
+          "4GiB",
+          "Limit of that log for the whole node. It also takes at most half of the free disk"
+              + " space above the reserve, and one entry per 2KiB of heap.");
   public static final Setting<Integer> RAFT_PIPELINE_ENTRIES =
       of(
           "raft.pipeline-entries",
           count(1),
           "4",
-          "Log entries in flight per shard. All but the first are full batches.");
+          "Log entries in flight per group. All but the first are full batches.");
   public static final Setting<Integer> RAFT_LARGE_ENTRIES =
       of(
           "raft.large-entries",
@@ -352,7 +369,7 @@ public final class Setting<T> {
           "raft.pending-bytes",
           size(4 * MIB),
           "16MiB",
-          "Writes queued at a shard's leader, short and long ones each; beyond, OVERLOADED.");
+          "Writes queued at a group's leader, short and long ones each; beyond, OVERLOADED.");
   public static final Setting<Long> RAFT_SESSION_BYTES =
       of(
           "raft.session-bytes",

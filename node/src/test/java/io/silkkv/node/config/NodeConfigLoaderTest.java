@@ -67,6 +67,15 @@ class NodeConfigLoaderTest {
     assertThat(config.get(Setting.NODE_DATA_DIR)).isAbsolute();
   }
 
+  @Test
+  void aGivenNumberOfEntriesIsAllThatTheLogKeepsUnlessATimeIsGivenToo() {
+    Setting<Integer> time = Setting.RAFT_KEEP_LOG_MILLIS;
+    assertThat(load().get(time)).isEqualTo(900_000);
+    assertThat(load("raft.keep-log-entries=128").get(time)).isZero();
+    assertThat(load("raft.keep-log-entries=9", "raft.keep-log-millis=1s").get(time))
+        .isEqualTo(1_000);
+  }
+
   @ParameterizedTest
   @CsvSource({
     // heap, off-heap, CPUs: cache, memtable budget, memtable, readers

@@ -4,60 +4,76 @@ import io.silkkv.engine.io.FileSystem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Purges a replica's log as {@link LogRetention} says: after a start, after a snapshot, and when
- * the slowest member has caught up. Ratis' own purge counts entries, not bytes, and runs at a
- * snapshot only, so an idle shard would keep hundreds of MiB. Thread-safe, without locks.
+ * Purges a group's log as {@link LogRetention} says: after a start, after a snapshot, and twice a
+ * second while a member lags. Ratis' own purge counts entries, not bytes, and runs at a snapshot
+ * only, so an idle group would keep hundreds of MiB. Thread-safe, without locks.
  */
 public final class LogPurger {
   private static final Logger LOG = LoggerFactory.getLogger(LogPurger.class);
+  private static final long PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private final FileSystem files;
   private final RaftServer.Division division;
-  private final long preservedEntries;
+  private final LogBudget budget;
   private final BooleanSupplier allowed;
+  private final LogReclaimer reclaimer;
+
+  /** Used by the task only. */
+  private final LogRetention retention;
 
   /** Whether a task waits or runs. */
   private final AtomicBoolean underWay = new AtomicBoolean();
 
-  /** What the last purge went by. Written by the task. */
-  private volatile LogRetention done = new LogRetention(-1, -1, -1, 0);
+  /** Written by the task. */
+  private volatile Round done = new Round(-1, false, 0);
+
+  private record Round(long flushed, boolean repeat, long nanos) {}
 
   /**
-   * @param preservedEntries flushed entries that stay for a member that lacks them
+   * @param garbage where purged segments wait to be freed, on the log's file system
+   * @param budget shared by the groups of the node
    * @param allowed whether flushed entries may go now; may block
    */
   public LogPurger(
       FileSystem files,
       RaftServer.Division division,
-      long preservedEntries,
+      Path garbage,
+      LogBudget budget,
       BooleanSupplier allowed) {
-    this.files = files;
+    Path directory = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
     this.division = division;
-    this.preservedEntries = preservedEntries;
+    this.budget = budget;
     this.allowed = allowed;
+    this.reclaimer = new LogReclaimer(files, directory, garbage);
+    this.retention = new LogRetention(files, directory, budget);
   }
 
   /**
-   * Purges on the executor if there may be something to purge. To be called now and then.
+   * Purges on the executor if there may be something to purge. To be called every 100 ms or so.
    *
    * @param flushed index of the snapshot that Ratis knows
    */
   public void tick(long flushed, Executor executor) {
-    LogRetention before = done;
-    boolean settled = before.flushed() == flushed && before.committedByAll() >= flushed;
-    if (settled || !underWay.compareAndSet(false, true)) {
+    reclaimer.tick(executor);
+    Round before = done;
+    boolean due =
+        before.flushed() != flushed
+            || (before.repeat() && budget.now() - before.nanos() >= PERIOD_NANOS);
+    if (!due || !underWay.compareAndSet(false, true)) {
       return;
     }
     try {
@@ -70,14 +86,23 @@ public final class LogPurger {
   private void purge(long flushed) {
     try {
       RaftLog log = division.getRaftLog();
-      var now =
-          new LogRetention(flushed, committedByAll(), log.getNextIndex() - 1, preservedEntries);
-      boolean news = flushed != done.flushed() || now.committedByAll() > done.committedByAll();
       // A snapshot beyond the log is a checkpoint. Ratis installs it, and would drop a queued
       // purge.
-      if (news && log.getTermIndex(flushed) != null && allowed.getAsBoolean()) {
-        purge(log, now);
+      if (log.getTermIndex(flushed) == null || !allowed.getAsBoolean()) {
+        return;
       }
+      long index = retention.purgeIndex(flushed, log.getNextIndex() - 1, committed());
+      if (index >= 0) {
+        reclaimer.keepUntilPurged(index);
+        // Ratis reports a failure itself.
+        var unused = log.purge(index);
+      }
+      done = new Round(flushed, retention.membersLag(), budget.now());
+    } catch (NoSuchFileException rolled) {
+      LOG.debug("a segment was renamed; the next tick looks again", rolled);
+    } catch (IOException failure) {
+      LOG.warn("cannot purge the log of {} until the next flush", division.getMemberId(), failure);
+      done = new Round(flushed, false, budget.now());
     } catch (IllegalStateException | IllegalArgumentException closed) {
       LOG.debug("the log of {} is not open", division.getMemberId(), closed);
     } finally {
@@ -85,28 +110,15 @@ public final class LogPurger {
     }
   }
 
-  private void purge(RaftLog log, LogRetention now) {
-    Path directory = division.getRaftStorage().getStorageDir().getCurrentDir().toPath();
-    try {
-      long index = now.purgeIndex(files, directory);
-      if (index >= 0) {
-        // Ratis reports a failure itself.
-        var unused = log.purge(index);
-      }
-    } catch (NoSuchFileException rolled) {
-      LOG.debug("a segment was renamed; the next tick looks again", rolled);
-      return;
-    } catch (IOException failure) {
-      LOG.warn("cannot purge the log in {} until the next flush", directory, failure);
+  /** The commit index of each member. A leader also knows those that are being added. */
+  private Map<String, Long> committed() {
+    Map<String, Long> indexes = new HashMap<>();
+    for (RaftPeer peer : division.getRaftConf().getAllPeers()) {
+      indexes.put(peer.getId().toString(), LogRetention.UNKNOWN);
     }
-    done = now;
-  }
-
-  /** -1 while that of some member is unknown. */
-  private long committedByAll() {
-    Collection<CommitInfoProto> known = division.getCommitInfos();
-    return known.size() < division.getRaftConf().getAllPeers().size()
-        ? -1
-        : known.stream().mapToLong(CommitInfoProto::getCommitIndex).min().orElse(-1);
+    for (CommitInfoProto known : division.getCommitInfos()) {
+      indexes.put(known.getServer().getId().toStringUtf8(), known.getCommitIndex());
+    }
+    return indexes;
   }
 }

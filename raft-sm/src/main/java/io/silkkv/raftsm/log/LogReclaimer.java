@@ -1,4 +1,4 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.log;
 
 import io.silkkv.engine.io.FileSystem;
 import java.io.IOException;
@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,9 +23,6 @@ import org.slf4j.LoggerFactory;
  */
 final class LogReclaimer {
   private static final Logger LOG = LoggerFactory.getLogger(LogReclaimer.class);
-
-  /** A closed segment: first and last index. */
-  private static final Pattern SEGMENT = Pattern.compile("log_(\\d+)-(\\d+)");
 
   /** Small segments are freed together, or they would come faster than they go. */
   private static final long BYTES_AT_ONCE = 8L << 20;
@@ -62,11 +57,9 @@ final class LogReclaimer {
         files.createDirectories(garbage);
       }
       List<String> known = files.list(garbage);
-      for (String name : files.list(log)) {
-        Matcher segment = SEGMENT.matcher(name);
-        if (segment.matches()
-            && Long.parseLong(segment.group(2)) <= index
-            && !known.contains(name)) {
+      for (Segment segment : Segment.in(files, log)) {
+        String name = segment.name();
+        if (segment.last() <= index && !known.contains(name)) {
           files.link(log.resolve(name), garbage.resolve(name));
         }
       }
@@ -110,7 +103,7 @@ final class LogReclaimer {
         }
       }
     } catch (IOException failure) {
-      // Tried again after the next flush; the disk's own alarm tells when space runs out.
+      // Tried again after the next purge; the disk's own alarm tells when space runs out.
       mayHold = false;
       LOG.warn("cannot free log segments in {}", garbage, failure);
     } finally {

@@ -392,6 +392,10 @@ public final class LsmEngine implements StorageEngine {
 
   private void flushed(LogPosition position) {
     notices.flushed(position);
+    if (wantsRotation()) {
+      // It filled up while the flush queue was full, and no further write may come.
+      notices.flushWanted();
+    }
     stalls.note(stallCause());
     compactions.flushed();
   }

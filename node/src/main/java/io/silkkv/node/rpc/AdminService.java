@@ -275,15 +275,15 @@ final class AdminService extends AdminGrpc.AdminImplBase {
                       + nodes)));
       return;
     }
-    if (!replica.leads()) {
-      String leader = StatusReport.leaderNode(map, shard.shardId(), replica.state());
+    if (!replica.group().leads()) {
+      String leader = StatusReport.leaderNode(map, replica.state());
       out.onError(
           KvErrors.toStatus(KvErrors.notLeader(shard.shardId(), leader.isEmpty() ? null : leader)));
       return;
     }
     answerWhenDone(
         target.nodeId().equals(nodeId)
-            ? replica.readBarrier()
+            ? replica.group().readBarrier()
             : handOver(replica, target, TARGET_LOOKS),
         out,
         TransferLeadershipResponse.getDefaultInstance(),
@@ -292,8 +292,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
   /** Only to a voter that answers: Raft refuses writes for as long as it waits for the target. */
   private static CompletableFuture<Void> handOver(Replica replica, ReplicaRef target, int looks) {
-    if (replica.successors().contains(target.peerId())) {
-      return replica.transferLeadership(target.peerId());
+    if (replica.group().successors().contains(target.peerId())) {
+      return replica.group().transferLeadership(target.peerId());
     }
     if (looks > 0) {
       return CompletableFuture.completedFuture(looks - 1)

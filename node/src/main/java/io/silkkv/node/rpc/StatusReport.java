@@ -6,6 +6,7 @@ import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.node.request.RequestFigures;
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -14,10 +15,10 @@ import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.router.Feature;
-import io.silkkv.router.ReplicaRef;
-import io.silkkv.router.Shard;
+import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.DiskStatus;
+import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.IoClassStatus;
 import io.silkkv.v1.IoStatus;
 import io.silkkv.v1.IoTraffic;
@@ -27,7 +28,9 @@ import io.silkkv.v1.ReadsStatus;
 import io.silkkv.v1.ReplicaStatus;
 import io.silkkv.v1.RequestClassStatus;
 import io.silkkv.v1.StallStatus;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -65,7 +68,8 @@ final class StatusReport {
     this.startNanos = nanoTime.getAsLong();
   }
 
-  NodeStatus now() {
+  /** The node and its groups: what other nodes poll. Asks no engine. */
+  NodeStatus brief() {
     ShardMap map = maps.map();
     NodeStatus.Builder status =
         NodeStatus.newBuilder()
@@ -77,15 +81,26 @@ final class StatusReport {
             .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)
             .setFault(health.fault())
-            .setIo(ioStatus(identity.io().get(), identity.traffic().get()))
             .setDisk(diskStatus(health.disk()));
+    replicas.groups().forEach(group -> status.addGroups(groupStatus(map, group)));
+    return status.build();
+  }
+
+  NodeStatus now() {
+    NodeStatus.Builder status =
+        brief().toBuilder().setIo(ioStatus(identity.io().get(), identity.traffic().get()));
     EngineOptions options = identity.engine().now();
     for (EngineOption option : EngineOption.values()) {
       status.putEngineOptions(option.key(), option.get(options));
     }
     requests.get().forEach(figures -> status.addRequests(requestStatus(figures)));
+    Map<Long, GroupStatus> groups = new HashMap<>();
+    status.getGroupsList().forEach(group -> groups.put(group.getNumber(), group));
     for (Replica replica : replicas.replicas()) {
-      status.addReplicas(replicaStatus(map, replica));
+      GroupStatus group = groups.get(replica.group().number());
+      // A group may have opened since.
+      status.addReplicas(
+          replicaStatus(replica, group == null ? groupStatus(maps.map(), replica.group()) : group));
     }
     return status.build();
   }
@@ -153,45 +168,67 @@ final class StatusReport {
     return status.build();
   }
 
-  /** The node that leads a shard as its replica here knows it; empty when it knows none. */
-  static String leaderNode(ShardMap map, long shardId, ReplicaState state) {
-    Shard shard = map.byId(shardId);
-    String peerId = state.leaderPeerId();
-    if (shard == null || peerId == null) {
-      return "";
-    }
-    for (ReplicaRef replica : shard.replicas()) {
-      if (replica.peerId().equals(peerId)) {
-        return replica.nodeId();
-      }
-    }
-    return "";
+  /** The node that leads a group as its member here knows it; empty when it knows none. */
+  static String leaderNode(ShardMap map, ReplicaState state) {
+    return map.nodes().stream()
+        .filter(node -> node.peerId().equals(state.leaderPeerId()))
+        .map(NodeInfo::nodeId)
+        .findFirst()
+        .orElse("");
   }
 
-  private ReplicaStatus replicaStatus(ShardMap map, Replica replica) {
-    // Before the members, for which it vouches.
-    long haltedAt = maps.haltedAt(replica.shardId());
-    GroupMembers members = replica.members();
+  static String leaderNode(ShardMap map, long shardId, ReplicaState state) {
+    return map.byId(shardId) == null ? "" : leaderNode(map, state);
+  }
+
+  private GroupStatus groupStatus(ShardMap map, Group group) {
+    // In this order: haltedAt vouches for the members, and whole for the applied index.
+    long haltedAt = maps.haltedAt(group.number());
+    GroupMembers members = group.members();
+    ReplicaState state = group.state();
+    return GroupStatus.newBuilder()
+        .setNumber(group.number())
+        .setRole(role(state.role()))
+        .setTerm(state.term())
+        .setLeaderNodeId(leaderNode(map, state))
+        .setLeaderReady(state.ready())
+        .setCommittedIndex(state.committedIndex())
+        .setAppliedIndex(state.appliedIndex())
+        .setFlushedIndex(state.flushedIndex())
+        .setLogStartIndex(state.logStartIndex())
+        .addAllVoters(new TreeSet<>(members.voters()))
+        .setVotersSettled(members.settled())
+        .setHaltedAtMapVersion(haltedAt)
+        .setFounded(group.founded())
+        .setWhole(group.whole())
+        .addAllShards(group.shards())
+        .addAllHeld(group.held())
+        .build();
+  }
+
+  private static ReplicaStatus replicaStatus(Replica replica, GroupStatus group) {
     ReplicaState state = replica.state();
     ReplicaStatus.Builder status =
         ReplicaStatus.newBuilder()
             .setShardId(replica.shardId())
-            .setRole(role(state.role()))
-            .setTerm(state.term())
-            .setLeaderNodeId(leaderNode(map, replica.shardId(), state))
-            .setCommittedIndex(state.committedIndex())
-            .setAppliedIndex(state.appliedIndex())
-            .setFlushedIndex(state.flushedIndex())
+            .setGroup(group.getNumber())
+            .setRole(group.getRole())
+            .setTerm(group.getTerm())
+            .setLeaderNodeId(group.getLeaderNodeId())
+            .setLeaderReady(group.getLeaderReady())
+            .setCommittedIndex(group.getCommittedIndex())
+            .setLogStartIndex(group.getLogStartIndex())
+            .addAllVoters(group.getVotersList())
+            .setVotersSettled(group.getVotersSettled())
+            .setHaltedAtMapVersion(group.getHaltedAtMapVersion())
             .setSequence(state.sequence())
             .setSessions(state.sessions())
-            .setLogStartIndex(state.logStartIndex())
             .setReplayedEntries(state.replayedEntries())
             .setInstalledCheckpoints(state.installedCheckpoints())
             .setRepair(repair(state.repair()))
-            .addAllVoters(new TreeSet<>(members.voters()))
-            .setVotersSettled(members.settled())
-            .setHaltedAtMapVersion(haltedAt)
-            .setLeaderReady(state.ready());
+            .setShardAppliedIndex(state.appliedIndex())
+            .setShardFlushedIndex(state.flushedIndex());
+    addLogIndexes(status, group);
     try {
       addEngine(status, replica.engine().stats());
     } catch (EngineClosedException e) {
@@ -200,6 +237,21 @@ final class StatusReport {
       LOG.debug("no figures of the engine of shard {}", replica.shardId(), e);
     }
     return status.build();
+  }
+
+  /**
+   * Callers subtract these from the committed index, so they count in the group's log. Where a
+   * shard is behind its group, the group's flushed index stands in as a lower bound.
+   */
+  static void addLogIndexes(ReplicaStatus.Builder shard, GroupStatus group) {
+    if (!group.getFounded()) {
+      shard.setAppliedIndex(group.getAppliedIndex()).setFlushedIndex(shard.getShardFlushedIndex());
+      return;
+    }
+    boolean current = group.getWhole() || group.getHeldList().contains(shard.getShardId());
+    long applied = current ? group.getAppliedIndex() : group.getFlushedIndex();
+    boolean flushed = shard.getShardFlushedIndex() >= shard.getShardAppliedIndex();
+    shard.setAppliedIndex(applied).setFlushedIndex(flushed ? applied : group.getFlushedIndex());
   }
 
   private static io.silkkv.v1.RepairStatus repair(RepairStatus repair) {

@@ -1,5 +1,5 @@
 # Alerts for Prometheus; it scrapes /metrics of every node as job silkkv. Each has a paragraph of its
-# name in docs/runbooks.md.
+# name in docs/runbooks.md. In a rolling upgrade, load them once all nodes show silkkv_group_role.
 groups:
   - name: silkkv
     rules:
@@ -18,27 +18,34 @@ groups:
           summary: "{{ $labels.instance }} has been up for ten minutes and is not ready"
           runbook: docs/runbooks.md#nodenotready
       - alert: NoQuorum
-        expr: sum by (shard) (silkkv_replica_role{role="leader"}) == 0
+        expr: sum by (group) (silkkv_group_role{role="leader"}) == 0
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: "shard {{ $labels.shard }} has no leader: it neither reads nor writes"
+          summary: "group {{ $labels.group }} has no leader: its shards neither read nor write"
           runbook: docs/runbooks.md#noquorum
       - alert: LeaderFlapping
-        expr: max by (shard) (changes(silkkv_replica_term[15m])) > 4
+        expr: max by (group) (changes(silkkv_group_term[15m])) > 4
         labels: {severity: warning}
         annotations:
-          summary: "shard {{ $labels.shard }} had {{ $value }} elections in 15 minutes"
+          summary: "group {{ $labels.group }} had {{ $value }} elections in 15 minutes"
           runbook: docs/runbooks.md#leaderflapping
       - alert: ReplicaLag
         expr: >-
-          max by (shard) (silkkv_replica_committed_index) - on (shard) group_right ()
-          silkkv_replica_applied_index > 10000
+          max by (group) (silkkv_group_committed_index) - on (group) group_right ()
+          silkkv_group_applied_index > 10000
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} is {{ $value }} entries behind in shard {{ $labels.shard }}"
+          summary: "{{ $labels.instance }} is {{ $value }} entries behind in group {{ $labels.group }}"
           runbook: docs/runbooks.md#replicalag
+      - alert: ShardsLacking
+        expr: silkkv_group_shards_lacking > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} lacks {{ $value }} shards of group {{ $labels.group }}"
+          runbook: docs/runbooks.md#shardslacking
       - alert: DebtGrowing
         expr: >-
           sum by (instance) (silkkv_engine_debt_bytes) > 4e9

@@ -2,7 +2,10 @@ package io.silkkv.node.admin;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -32,7 +35,11 @@ public final class AdminHttp implements AutoCloseable {
   private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
 
   /** What one request is answered with. */
-  private record Answer(int code, String type, String body) {}
+  private sealed interface Reply {}
+
+  private record Answer(int code, String type, String body) implements Reply {}
+
+  private record Metrics(Scrape scrape) implements Reply {}
 
   private static final String NAME = "name[]=";
 
@@ -55,7 +62,7 @@ public final class AdminHttp implements AutoCloseable {
       Supplier<Health> health,
       Supplier<String> status,
       Supplier<String> events,
-      Function<Set<String>, String> metrics) {}
+      Function<Set<String>, Scrape> metrics) {}
 
   private final HttpServer server;
   private final ExecutorService threads = threads();
@@ -68,9 +75,9 @@ public final class AdminHttp implements AutoCloseable {
     server.setExecutor(threads);
     serve("/livez", query -> liveness(health()));
     serve("/readyz", query -> readiness(health(), query.contains("verbose")));
-    serve("/status", query -> page(JSON, shown -> shown.status().get() + "\n"));
-    serve("/events", query -> page(JSON, shown -> shown.events().get() + "\n"));
-    serve("/metrics", query -> page(PROMETHEUS, shown -> shown.metrics().apply(names(query))));
+    serve("/status", query -> page(shown -> json(shown.status().get())));
+    serve("/events", query -> page(shown -> json(shown.events().get())));
+    serve("/metrics", query -> page(shown -> new Metrics(shown.metrics().apply(names(query)))));
     serve(
         "/",
         query -> new Answer(404, TEXT, "try /livez /readyz?verbose /status /events /metrics\n"));
@@ -126,18 +133,27 @@ public final class AdminHttp implements AutoCloseable {
     return shown == null ? NOT_SERVING : shown.health().get();
   }
 
-  private Answer page(String type, Function<Pages, String> body) {
-    Pages shown = pages;
-    return shown == null ? readiness(NOT_SERVING, true) : new Answer(200, type, body.apply(shown));
+  private static Answer json(String body) {
+    return new Answer(200, JSON, body + "\n");
   }
 
-  private void serve(String path, Function<String, Answer> handler) {
+  private Reply page(Function<Pages, Reply> reply) {
+    Pages shown = pages;
+    return shown == null ? readiness(NOT_SERVING, true) : reply.apply(shown);
+  }
+
+  private void serve(String path, Function<String, Reply> handler) {
     server.createContext(
         path,
         exchange -> {
           try (exchange) {
             String query = exchange.getRequestURI().getQuery();
-            reply(exchange, answer(exchange, path, query == null ? "" : query, handler));
+            Reply reply = answer(exchange, path, query == null ? "" : query, handler);
+            if (reply instanceof Answer answer) {
+              reply(exchange, answer);
+            } else if (reply instanceof Metrics metrics) {
+              stream(exchange, metrics.scrape());
+            }
           }
         });
   }
@@ -150,8 +166,8 @@ public final class AdminHttp implements AutoCloseable {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static Answer answer(
-      HttpExchange exchange, String path, String query, Function<String, Answer> handler) {
+  private static Reply answer(
+      HttpExchange exchange, String path, String query, Function<String, Reply> handler) {
     if (!exchange.getRequestMethod().equals("GET") && !exchange.getRequestMethod().equals("HEAD")) {
       return new Answer(405, TEXT, "only GET and HEAD are served\n");
     }
@@ -172,6 +188,20 @@ public final class AdminHttp implements AutoCloseable {
     } else {
       exchange.sendResponseHeaders(answer.code(), body.length);
       exchange.getResponseBody().write(body);
+    }
+  }
+
+  private static void stream(HttpExchange exchange, Scrape scrape) throws IOException {
+    exchange.getResponseHeaders().set("Content-Type", PROMETHEUS);
+    if (exchange.getRequestMethod().equals("HEAD")) {
+      exchange.sendResponseHeaders(200, -1);
+      return;
+    }
+    exchange.sendResponseHeaders(200, 0);
+    try (Writer out =
+        new BufferedWriter(
+            new OutputStreamWriter(exchange.getResponseBody(), StandardCharsets.UTF_8))) {
+      scrape.writeTo(out);
     }
   }
 

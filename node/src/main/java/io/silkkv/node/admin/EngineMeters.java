@@ -1,34 +1,28 @@
 package io.silkkv.node.admin;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tags;
+import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.Stall;
 import io.silkkv.engine.api.EngineStats.Written;
-import io.silkkv.node.admin.ReplicaMeters.Figures;
+import io.silkkv.node.shard.Replica;
+import io.silkkv.node.shard.ReplicaDirectory;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Meters of the engine of one replica. */
+/** Meters of the engines of a node. */
 final class EngineMeters {
+  private static final Logger LOG = LoggerFactory.getLogger(EngineMeters.class);
   private static final int LEVELS = 7;
 
-  private final ReplicaMeters replicas;
-  private final MeterRegistry registry;
-  private final long shardId;
+  private final Families<EngineStats> all;
 
-  EngineMeters(ReplicaMeters replicas, long shardId) {
-    this.replicas = replicas;
-    this.registry = replicas.registry();
-    this.shardId = shardId;
-  }
-
-  /** Registers all of them. */
-  void add() {
+  private EngineMeters(ReplicaDirectory replicas) {
+    all = new Families<>("shard", () -> read(replicas));
     addStats();
     addAmplifications();
     addReads();
@@ -38,95 +32,86 @@ final class EngineMeters {
     }
   }
 
+  static Families<EngineStats> of(ReplicaDirectory replicas) {
+    return new EngineMeters(replicas).all;
+  }
+
+  private static Map<Long, EngineStats> read(ReplicaDirectory replicas) {
+    Map<Long, EngineStats> now = new LinkedHashMap<>();
+    for (Replica replica : replicas.replicas()) {
+      try {
+        now.put(replica.shardId(), replica.engine().stats());
+      } catch (EngineClosedException e) {
+        LOG.debug("the engine of shard {} is being built or replaced", replica.shardId(), e);
+      }
+    }
+    return now;
+  }
+
   private void addStats() {
-    replicas.gauge(
-        shardId,
-        "silkkv.engine.memtable.bytes",
-        "Bytes in memtables",
-        now -> now.stats().memtableBytes());
-    replicas.gauge(
-        shardId,
+    all.gauge("silkkv.engine.memtable.bytes", "Bytes in memtables", EngineStats::memtableBytes);
+    all.gauge(
         "silkkv.engine.memtables.waiting",
         "Memtables that wait for their flush",
-        now -> now.stats().waitingMemtables());
-    replicas.gauge(
-        shardId, "silkkv.engine.views", "Open read views", now -> now.stats().openViews());
-    replicas.gauge(
-        shardId,
+        EngineStats::waitingMemtables);
+    all.gauge("silkkv.engine.views", "Open read views", EngineStats::openViews);
+    all.gauge(
         "silkkv.engine.obsolete.bytes",
         "Bytes in files that only views or checkpoints still need",
-        now -> now.stats().obsoleteBytes());
-    replicas.gauge(
-        shardId,
+        EngineStats::obsoleteBytes);
+    all.gauge(
         "silkkv.engine.debt.bytes",
         "Bytes that compaction has to write until no level is due for its size",
-        now -> now.stats().debtBytes());
-    replicas.gauge(
-        shardId,
+        EngineStats::debtBytes);
+    all.gauge(
         "silkkv.engine.space.amplification",
         "Bytes on disk for each byte of keys and values that is alive, an estimate",
-        now -> now.stats().spaceAmplification());
-    replicas.gauge(
-        shardId,
-        "silkkv.engine.base.level",
-        "The level that L0 is merged into",
-        now -> now.stats().baseLevel());
-    replicas.gauge(
-        shardId,
+        EngineStats::spaceAmplification);
+    all.gauge(
+        "silkkv.engine.base.level", "The level that L0 is merged into", EngineStats::baseLevel);
+    all.gauge(
         "silkkv.engine.damaged.tables",
         "Files with a part that cannot be read; restore this replica from a healthy one",
-        now -> now.stats().damagedTables());
-    replicas.counter(
-        shardId,
+        EngineStats::damagedTables);
+    all.counter(
         "silkkv.engine.scrubbed.bytes",
         "Bytes verified in the background",
-        now -> now.stats().scrubbedBytes());
-    replicas.counter(shardId, "silkkv.engine.flushes", "Flushes", now -> now.stats().flushes());
-    replicas.counter(
-        shardId,
-        "silkkv.engine.flushed.bytes",
-        "Bytes written by flushes",
-        now -> now.stats().flushedBytes());
-    replicas.counter(
-        shardId, "silkkv.engine.compactions", "Compactions", now -> now.stats().compactions());
-    replicas.counter(
-        shardId,
+        EngineStats::scrubbedBytes);
+    all.counter("silkkv.engine.flushes", "Flushes", EngineStats::flushes);
+    all.counter(
+        "silkkv.engine.flushed.bytes", "Bytes written by flushes", EngineStats::flushedBytes);
+    all.counter("silkkv.engine.compactions", "Compactions", EngineStats::compactions);
+    all.counter(
         "silkkv.engine.compacted.bytes",
         "Bytes written by compactions",
-        now -> now.stats().compactedBytes());
+        EngineStats::compactedBytes);
   }
 
   private void addAmplifications() {
-    replicas.gauge(
-        shardId,
+    all.gauge(
         "silkkv.engine.idle.debt.bytes",
         "Bytes that move towards the last level once nothing has been flushed for ten seconds",
-        now -> now.stats().idleDebtBytes());
-    replicas.gauge(
-        shardId,
+        EngineStats::idleDebtBytes);
+    all.gauge(
         "silkkv.engine.write.amplification",
         "Bytes written to files for each byte that was flushed",
-        now -> now.stats().writeAmplification());
-    replicas.gauge(
-        shardId,
+        EngineStats::writeAmplification);
+    all.gauge(
         "silkkv.engine.read.amplification",
         "Files that a lookup of a key may have to ask",
-        now -> now.stats().readAmplification());
+        EngineStats::readAmplification);
     for (EngineStats.StallCause cause : EngineStats.StallCause.values()) {
-      String name = cause.name().toLowerCase(Locale.ROOT);
-      replicas
-          .tagged(shardId, "silkkv.engine.stalls", "cause", name, stall(cause, Stall::count))
-          .description("How often the engine began to refuse new writes")
-          .register(registry);
-      replicas
-          .tagged(
-              shardId,
-              "silkkv.engine.stall.seconds",
-              "cause",
-              name,
-              now -> stall(cause, Stall::nanos).applyAsDouble(now) / 1e9)
-          .description("How long the engine refused new writes")
-          .register(registry);
+      Map<String, String> labels = Map.of("cause", cause.name().toLowerCase(Locale.ROOT));
+      all.counter(
+          "silkkv.engine.stalls",
+          "How often the engine began to refuse new writes",
+          labels,
+          stall(cause, Stall::count));
+      all.counter(
+          "silkkv.engine.stall.seconds",
+          "How long the engine refused new writes",
+          labels,
+          now -> stall(cause, Stall::nanos).applyAsDouble(now) / 1e9);
     }
   }
 
@@ -137,63 +122,44 @@ final class EngineMeters {
       int at = level;
       readCounter("l" + level, reads -> at < reads.levels().size() ? reads.levels().get(at) : 0);
     }
-    replicas.counter(
-        shardId,
+    all.counter(
         "silkkv.engine.reads.cached",
         "Lookups that no memtable answered and that needed no read of a file",
-        now -> now.stats().reads().cached());
+        now -> now.reads().cached());
   }
 
   private void readCounter(String source, ToLongFunction<EngineStats.Reads> value) {
-    replicas
-        .tagged(
-            shardId,
-            "silkkv.engine.reads",
-            "source",
-            source,
-            now -> value.applyAsLong(now.stats().reads()))
-        .description("Lookups of single keys by where they found their answer")
-        .register(registry);
+    all.counter(
+        "silkkv.engine.reads",
+        "Lookups of single keys by where they found their answer",
+        Map.of("source", source),
+        now -> value.applyAsLong(now.reads()));
   }
 
-  private static ToDoubleFunction<Figures> stall(
+  private static ToDoubleFunction<EngineStats> stall(
       EngineStats.StallCause cause, ToLongFunction<Stall> value) {
     return now ->
-        now.stats().stalls().stream()
-            .filter(stall -> stall.cause() == cause)
-            .mapToLong(value)
-            .sum();
+        now.stalls().stream().filter(stall -> stall.cause() == cause).mapToLong(value).sum();
   }
 
   /** As in "Optimizing Space Amplification in RocksDB" (CIDR 2017), figures 6 to 11. */
   private void addWritten(int level) {
-    levelCounter(
-        level,
+    all.counter(
         "silkkv.engine.level.compactions",
         "Compactions into a level",
-        Written::jobs,
-        Tags.empty());
-    String name = "silkkv.engine.level.written.bytes";
-    String description = "Bytes that compactions wrote to a level, by what they are to it";
-    levelCounter(level, name, description, Written::fresh, Tags.of("kind", "new"));
-    levelCounter(level, name, description, Written::updated, Tags.of("kind", "updated"));
-    levelCounter(level, name, description, Written::copied, Tags.of("kind", "copied"));
+        Map.of("level", Integer.toString(level)),
+        ofLevel(level, each -> each.compacted().jobs()));
+    addWritten(level, "new", Written::fresh);
+    addWritten(level, "updated", Written::updated);
+    addWritten(level, "copied", Written::copied);
   }
 
-  private void levelCounter(
-      int level, String name, String description, ToLongFunction<Written> value, Tags more) {
-    FunctionCounter.builder(
-            name,
-            replicas,
-            all ->
-                levels(all, shardId, level)
-                    .map(EngineStats.Level::compacted)
-                    .mapToLong(value)
-                    .sum())
-        .description(description)
-        .tags("shard", Long.toString(shardId), "level", Integer.toString(level))
-        .tags(more)
-        .register(registry);
+  private void addWritten(int level, String kind, ToLongFunction<Written> value) {
+    all.counter(
+        "silkkv.engine.level.written.bytes",
+        "Bytes that compactions wrote to a level, by what they are to it",
+        Map.of("level", Integer.toString(level), "kind", kind),
+        ofLevel(level, each -> value.applyAsLong(each.compacted())));
   }
 
   private void addLevel(int level) {
@@ -225,15 +191,12 @@ final class EngineMeters {
 
   private void levelGauge(
       int level, String name, String description, ToLongFunction<EngineStats.Level> value) {
-    Gauge.builder(name, () -> levels(replicas, shardId, level).mapToLong(value).sum())
-        .description(description)
-        .tags("shard", Long.toString(shardId), "level", Integer.toString(level))
-        .register(registry);
+    all.gauge(name, description, Map.of("level", Integer.toString(level)), ofLevel(level, value));
   }
 
-  private static Stream<EngineStats.Level> levels(ReplicaMeters from, long shardId, int level) {
-    return from.stats(shardId).stream()
-        .flatMap(stats -> stats.levels().stream())
-        .filter(each -> each.level() == level);
+  private static ToDoubleFunction<EngineStats> ofLevel(
+      int level, ToLongFunction<EngineStats.Level> value) {
+    return now ->
+        now.levels().stream().filter(each -> each.level() == level).mapToLong(value).sum();
   }
 }

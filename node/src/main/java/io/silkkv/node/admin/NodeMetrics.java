@@ -15,6 +15,7 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.raftsm.metrics.RaftMetrics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -32,8 +33,7 @@ public final class NodeMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final JvmGcMetrics gc = new JvmGcMetrics();
-  private final RaftMeters raft = RaftMeters.ofThisProcess(registry);
-  private final ReplicaMeters replicas;
+  private final List<Families<?>> families;
 
   /** What counters read. The registry lets go of it, and a counter that lost it stands still. */
   private final List<LongSupplier> counted = new CopyOnWriteArrayList<>();
@@ -42,7 +42,13 @@ public final class NodeMetrics implements AutoCloseable {
    * @param replicas whose figures are shown
    */
   public NodeMetrics(ReplicaDirectory replicas) {
-    this.replicas = new ReplicaMeters(registry, replicas);
+    families =
+        List.of(
+            EngineMeters.of(replicas),
+            GroupMeters.of(replicas),
+            RaftMeters.of(RaftMetrics::read),
+            ReplicaMeters.of(replicas),
+            GroupMeters.ofLogs(replicas));
     new JvmMemoryMetrics().bindTo(registry);
     new JvmThreadMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
@@ -108,9 +114,18 @@ public final class NodeMetrics implements AutoCloseable {
    * @param names of those that are wanted, as the {@code # TYPE} lines have them; all when there is
    *     none
    */
-  public synchronized String scrape(Set<String> names) {
-    raft.refresh();
-    replicas.refresh();
+  public synchronized Scrape scrape(Set<String> names) {
+    String ofNode = registered(names);
+    List<Scrape> parts = families.stream().map(each -> each.scrape(names)).toList();
+    return out -> {
+      out.write(ofNode);
+      for (Scrape part : parts) {
+        part.writeTo(out);
+      }
+    };
+  }
+
+  private String registered(Set<String> names) {
     if (names.isEmpty()) {
       return registry.scrape();
     }

@@ -1,23 +1,17 @@
 package io.silkkv.node.admin;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.FunctionTimer;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MeterRegistry;
-import io.silkkv.raftsm.metrics.RaftMetrics;
 import io.silkkv.raftsm.metrics.RaftMetrics.Kind;
 import io.silkkv.raftsm.metrics.RaftMetrics.Sample;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
+import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /**
- * What the Raft library counts, by shard. It keeps dozens of figures for each group; these are the
- * ones that tell why replication is slow. Confined to the scraping thread.
+ * What the Raft library counts, with the number of each group as the shard. It keeps dozens of
+ * figures for each group; these are the ones that tell why replication is slow.
  */
 final class RaftMeters {
   private static final String GROUP = "@group-";
@@ -129,70 +123,44 @@ final class RaftMeters {
               "Entries refused because too many waited"));
 
   /** What identifies a figure among the samples. */
-  private record Key(long shardId, String component, String figure, Kind kind) {}
+  private record Key(String component, String figure, Kind kind) {}
 
-  private final MeterRegistry registry;
-  private final Supplier<List<Sample>> samples;
-  private final Map<Key, Double> values = new HashMap<>();
-  private final Set<Long> shards = new HashSet<>();
+  private RaftMeters() {}
 
-  RaftMeters(MeterRegistry registry, Supplier<List<Sample>> samples) {
-    this.registry = registry;
-    this.samples = samples;
-  }
-
-  /** Takes the figures of this moment. */
-  void refresh() {
-    values.clear();
-    for (Sample sample : samples.get()) {
-      int group = sample.member().indexOf(GROUP);
-      if (group < 0) {
-        continue;
-      }
-      long shardId = Long.parseLong(sample.member().substring(group + GROUP.length()), 16);
-      values.merge(
-          new Key(shardId, sample.component(), sample.name(), sample.kind()),
-          sample.value(),
-          sample.kind() == Kind.TIMER_MAX_NANOS ? Math::max : Double::sum);
-      if (shards.add(shardId)) {
-        SHOWN.forEach(shown -> add(shardId, shown));
+  static Families<?> of(Supplier<List<Sample>> samples) {
+    Families<Map<Key, Double>> all = new Families<>("shard", () -> byGroup(samples.get()));
+    for (Shown shown : SHOWN) {
+      String name = "silkkv.raft." + shown.meter();
+      String help = shown.description();
+      switch (shown.shape()) {
+        case TIMER ->
+            all.timer(name, help, value(shown, Kind.TIMER_COUNT), value(shown, Kind.TIMER_NANOS));
+        case COUNTER -> all.counter(name, help, value(shown, Kind.COUNTER));
+        case GAUGE -> all.gauge(name, help, value(shown, Kind.GAUGE));
       }
     }
+    return all;
   }
 
-  private void add(long shardId, Shown shown) {
-    String name = "silkkv.raft." + shown.meter();
-    String shard = Long.toString(shardId);
-    switch (shown.shape()) {
-      case TIMER -> {
-        FunctionTimer.builder(
-                name,
-                this,
-                meters -> (long) meters.value(shardId, shown, Kind.TIMER_COUNT),
-                meters -> meters.value(shardId, shown, Kind.TIMER_NANOS),
-                TimeUnit.NANOSECONDS)
-            .description(shown.description())
-            .tag("shard", shard)
-            .register(registry);
+  private static Map<Long, Map<Key, Double>> byGroup(List<Sample> samples) {
+    Map<Long, Map<Key, Double>> groups = new TreeMap<>();
+    for (Sample sample : samples) {
+      int at = sample.member().indexOf(GROUP);
+      if (at >= 0) {
+        long number = Long.parseLong(sample.member().substring(at + GROUP.length()), 16);
+        groups
+            .computeIfAbsent(number, first -> new HashMap<>())
+            .merge(
+                new Key(sample.component(), sample.name(), sample.kind()),
+                sample.value(),
+                Double::sum);
       }
-      case COUNTER ->
-          FunctionCounter.builder(name, this, meters -> meters.value(shardId, shown, Kind.COUNTER))
-              .description(shown.description())
-              .tag("shard", shard)
-              .register(registry);
-      case GAUGE ->
-          Gauge.builder(name, this, meters -> meters.value(shardId, shown, Kind.GAUGE))
-              .description(shown.description())
-              .tag("shard", shard)
-              .register(registry);
     }
+    return groups;
   }
 
-  private double value(long shardId, Shown shown, Kind kind) {
-    return values.getOrDefault(new Key(shardId, shown.component(), shown.figure(), kind), 0.0);
-  }
-
-  static RaftMeters ofThisProcess(MeterRegistry registry) {
-    return new RaftMeters(registry, RaftMetrics::read);
+  private static ToDoubleFunction<Map<Key, Double>> value(Shown shown, Kind kind) {
+    Key key = new Key(shown.component(), shown.figure(), kind);
+    return values -> values.getOrDefault(key, 0.0);
   }
 }

@@ -9,10 +9,10 @@ import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestQueues;
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
-import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.view.PinnedViews;
@@ -83,6 +83,7 @@ public final class NodeServices implements AutoCloseable {
    * @param io what the I/O scheduler of its volume does now, for the status
    * @param traffic what has moved so far, for the status
    * @param events what happened to its replicas lately
+   * @param processors how many it may use, for the status
    */
   public record Identity(
       String nodeId,
@@ -92,7 +93,30 @@ public final class NodeServices implements AutoCloseable {
       Supplier<IoFigures> io,
       Supplier<List<Traffic>> traffic,
       Supplier<GetEventsResponse> events,
-      EngineSettings engine) {}
+      EngineSettings engine,
+      int processors) {
+    /** With all processors of the machine. */
+    public Identity(
+        String nodeId,
+        String peerId,
+        String version,
+        boolean createCluster,
+        Supplier<IoFigures> io,
+        Supplier<List<Traffic>> traffic,
+        Supplier<GetEventsResponse> events,
+        EngineSettings engine) {
+      this(
+          nodeId,
+          peerId,
+          version,
+          createCluster,
+          io,
+          traffic,
+          events,
+          engine,
+          Runtime.getRuntime().availableProcessors());
+    }
+  }
 
   /**
    * Bytes of one class of traffic since the start.
@@ -257,7 +281,7 @@ public final class NodeServices implements AutoCloseable {
   /** What requests of each class do, in the order of the classes. */
   public List<RequestFigures> requests() {
     WriteLanes lanes =
-        replicas.replicas().stream().map(Replica::lanes).reduce(WriteLanes.NONE, WriteLanes::plus);
+        replicas.groups().stream().map(Group::lanes).reduce(WriteLanes.NONE, WriteLanes::plus);
     return queues.figures().stream()
         .map(
             figures ->

@@ -33,7 +33,7 @@ class AdminHttpTest {
                 health::get,
                 () -> "{\"nodeId\": \"n1\"}",
                 () -> "{\"events\": []}",
-                names -> "asked for " + new TreeSet<>(names) + "\n"));
+                names -> out -> out.write("asked for " + new TreeSet<>(names) + "\n")));
   }
 
   @AfterEach

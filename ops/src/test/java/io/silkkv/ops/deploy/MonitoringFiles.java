@@ -43,6 +43,7 @@ public final class MonitoringFiles {
       return promql
           .replace("$__rate_interval", "10s")
           .replace("$instance", ".*")
+          .replace("$group", ".*")
           .replace("$shard", ".*");
     }
 

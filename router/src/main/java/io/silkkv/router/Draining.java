@@ -8,8 +8,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Empties the nodes that are being drained, one replica at a time. A shard that is stuck holds up
- * no other.
+ * Empties the nodes that are being drained, one replica of a whole group at a time. A group that is
+ * stuck holds up no other.
  */
 public final class Draining {
   private Draining() {}
@@ -19,16 +19,22 @@ public final class Draining {
    *
    * @param able nodes that can take a replica
    * @param gone nodes that have not answered for a while
-   * @param canFinish whether a shard's pending change can be made now and leaves it a quorum
+   * @param canFinish whether the pending change of a shard's group can be made now and leaves it a
+   *     quorum
    */
   public static Optional<ShardMap> next(
       ShardMap map, Set<String> able, Set<String> gone, Predicate<Shard> canFinish) {
-    List<Shard> left = map.all().stream().filter(shard -> source(map, shard).isPresent()).toList();
+    // The first shard of a group stands for all of them.
+    List<Shard> left =
+        map.groups().stream()
+            .filter(group -> source(map, group).isPresent() && !isBusy(map, group))
+            .map(group -> map.shardsOf(group.number()).get(0))
+            .toList();
     if (left.stream().anyMatch(shard -> isMoving(map, shard) && canFinish.test(shard))) {
       return Optional.empty();
     }
     for (Shard shard : left) {
-      if (shard.split() != null || shard.withdrawing()) {
+      if (shard.withdrawing()) {
         continue;
       }
       String target = emptiest(map, shard, able);
@@ -44,7 +50,7 @@ public final class Draining {
         continue;
       }
       ShardMap next =
-          Membership.replace(map, shard.shardId(), source(map, shard).orElseThrow(), target);
+          Membership.replaceInGroup(map, shard, source(map, shard).orElseThrow(), target);
       if (canFinish.test(Objects.requireNonNull(next.byId(shard.shardId())))) {
         return Optional.of(next);
       }
@@ -52,11 +58,15 @@ public final class Draining {
     return Optional.empty();
   }
 
-  private static Optional<String> source(ShardMap map, Shard shard) {
-    return shard.replicas().stream()
-        .filter(r -> drains(map, r))
-        .map(ReplicaRef::nodeId)
-        .findFirst();
+  /** Whether an operation on one of its shards has to end first. */
+  private static boolean isBusy(ShardMap map, Group group) {
+    return map.isTied(group.number())
+        || map.shardsOf(group.number()).stream()
+            .anyMatch(shard -> shard.split() != null || !shard.replicas().equals(group.replicas()));
+  }
+
+  private static Optional<String> source(ShardMap map, Replicated of) {
+    return of.replicas().stream().filter(r -> drains(map, r)).map(ReplicaRef::nodeId).findFirst();
   }
 
   private static boolean isMoving(ShardMap map, Shard shard) {

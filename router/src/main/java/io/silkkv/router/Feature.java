@@ -14,10 +14,13 @@ package io.silkkv.router;
  */
 public enum Feature {
   /** Log entries that close a client's session, and tombstones in the session table. */
-  CLOSE_SESSION(1);
+  CLOSE_SESSION(1),
+
+  /** Groups that carry many shards: rosters, handovers, merges, and the groups in the map. */
+  SHARED_GROUPS(2);
 
   /** The highest level that this build understands. */
-  public static final int SUPPORTED_LEVEL = 1;
+  public static final int SUPPORTED_LEVEL = 2;
 
   private final int level;
 

@@ -14,7 +14,9 @@ public final class FeatureLevels {
    * @return the same map when that is no higher, or when a node of the map did not answer
    */
   public static ShardMap raised(ShardMap map, Map<String, NodeStatus> statuses) {
-    int lowest = Feature.SUPPORTED_LEVEL;
+    // A split must end the way it began: below SHARED_GROUPS it makes a group.
+    boolean splitting = map.shards().stream().anyMatch(shard -> shard.split() != null);
+    int lowest = splitting ? Feature.SHARED_GROUPS.level() - 1 : Feature.SUPPORTED_LEVEL;
     for (NodeInfo node : map.nodes()) {
       NodeStatus status = statuses.get(node.nodeId());
       if (status == null || !status.getPeerId().equals(node.peerId())) {

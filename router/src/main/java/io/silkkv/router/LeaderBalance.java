@@ -1,17 +1,18 @@
 package io.silkkv.router;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where leaderships should move so that all nodes lead about equally many shards. One move at a
- * time, and only when it makes the difference between two nodes smaller by two: a cluster whose
- * shards do not divide evenly is left alone, so nothing moves back and forth.
+ * Where leaderships should move so that all nodes lead about equally many groups. One move at a
+ * time, and only when it makes the difference between two nodes smaller: a cluster whose groups do
+ * not divide evenly is left alone, so nothing moves back and forth.
  */
 public final class LeaderBalance {
-  /** A leadership that should move. */
+  /** The leadership of a shard's group should move. */
   public record Move(long shardId, String fromNode, String toNode) {}
 
   private LeaderBalance() {}
@@ -19,31 +20,39 @@ public final class LeaderBalance {
   /**
    * The next move; null when there is none.
    *
-   * @param leaders node that leads each shard; shards without a known leader are missing
+   * @param leaders node that leads each shard; only a group's first shard is looked up, and is
+   *     missing when the group has no known leader
    * @param able nodes that may lead: they answer, have caught up, and are not damaged
    * @param leaving nodes that should not lead, besides those that are emptied
    */
   public static @Nullable Move next(
       ShardMap map, Map<Long, String> leaders, Set<String> able, Set<String> leaving) {
-    Map<String, Integer> counts = new HashMap<>();
-    for (NodeInfo node : map.nodes()) {
-      counts.put(node.nodeId(), 0);
+    Map<String, Integer> loads = new HashMap<>();
+    List<Shard> firsts =
+        map.groups().stream()
+            .flatMap(group -> map.shardsOf(group.number()).stream().limit(1))
+            .toList();
+    for (Shard shard : firsts) {
+      String leader = leaders.get(shard.shardId());
+      if (leader != null) {
+        loads.merge(leader, weight(map, shard), Integer::sum);
+      }
     }
-    leaders.values().forEach(node -> counts.merge(node, 1, Integer::sum));
     Move best = null;
     int bestGain = 0;
-    for (Shard shard : map.all()) {
+    for (Shard shard : firsts) {
+      Group group = map.groupOf(shard);
       String from = leaders.get(shard.shardId());
       if (from == null) {
         continue;
       }
       boolean mustLeave = isDraining(map, from) || leaving.contains(from);
       // Raft refuses a transfer while a learner catches up; one that is down must not pin the lead.
-      boolean catchesUp = shard.learners().stream().anyMatch(r -> able.contains(r.nodeId()));
-      if (shard.changing() && (catchesUp || !mustLeave)) {
+      boolean catchesUp = group.learners().stream().anyMatch(r -> able.contains(r.nodeId()));
+      if (group.changing() && (catchesUp || !mustLeave)) {
         continue;
       }
-      for (ReplicaRef replica : shard.replicas()) {
+      for (ReplicaRef replica : group.replicas()) {
         String to = replica.nodeId();
         if (to.equals(from)
             || replica.role() != ReplicaRef.Role.VOTER
@@ -52,15 +61,23 @@ public final class LeaderBalance {
             || isDraining(map, to)) {
           continue;
         }
-        int difference = counts.getOrDefault(from, 0) - counts.getOrDefault(to, 0);
+        int difference =
+            loads.getOrDefault(from, 0) - loads.getOrDefault(to, 0) - weight(map, shard);
         int gain = mustLeave ? 1_000_000 + difference : difference;
-        if (gain >= 2 && gain > bestGain) {
+        if (gain > bestGain) {
           best = new Move(shard.shardId(), from, to);
           bestGain = gain;
         }
       }
     }
     return best;
+  }
+
+  /**
+   * With few groups, the idle meta group must not be a node's whole share while another has two.
+   */
+  private static int weight(ShardMap map, Shard shard) {
+    return shard.shardId() == ShardMap.META_SHARD_ID && map.allows(Feature.SHARED_GROUPS) ? 1 : 2;
   }
 
   private static boolean isDraining(ShardMap map, String nodeId) {

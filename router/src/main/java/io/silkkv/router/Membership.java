@@ -3,16 +3,16 @@ package io.silkkv.router;
 import io.silkkv.router.ReplicaRef.Role;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Changes of the nodes and replicas of a cluster, as functions from a shard map to the next. The
- * map says what is wanted; the leader of a shard makes its Raft group follow, and {@link #settled}
- * takes note that it did:
+ * map says what is wanted; the leader of a Raft group makes it follow, and {@link #settled} takes
+ * note that it did:
  *
  * <pre>
  * add       VOTER VOTER VOTER         + LEARNER  ──Raft──> VOTER VOTER VOTER VOTER
@@ -22,6 +22,10 @@ import java.util.function.Predicate;
  *
  * <p>A withdrawal races with the group, so {@link #withdraw} only marks replicas and deletes none.
  * The leader stops changing the group, and {@link #halted} then keeps those that vote.
+ *
+ * <p>An operator changes the replicas of one shard. If it shares its group, it is first handed to a
+ * new one; until then a withdrawal takes effect at once. Drains and lost disks change whole groups,
+ * and so does withdrawing or redirecting such a change.
  *
  * <p>One change of a shard at a time. All functions throw {@link IllegalArgumentException} with
  * what is wrong and what would be right.
@@ -57,14 +61,14 @@ public final class Membership {
               + " data directory and cluster.join=true");
     }
     checkAddresses(map, joined);
-    List<NodeInfo> nodes = new ArrayList<>(map.nodes());
-    nodes.removeIf(other -> other.nodeId().equals(node.nodeId()));
-    nodes.add(joined);
-    nodes.sort(Comparator.comparing(NodeInfo::nodeId));
-    if (known == null || known.peerId().equals(node.peerId())) {
-      return map.changed(nodes, shard -> shard);
+    Draft next = new Draft(map);
+    next.nodes.removeIf(other -> other.nodeId().equals(node.nodeId()));
+    next.nodes.add(joined);
+    next.nodes.sort(Comparator.comparing(NodeInfo::nodeId));
+    if (known != null && !known.peerId().equals(node.peerId())) {
+      map.groups().forEach(group -> next.put(reborn(map, group, known, joined)));
     }
-    return map.changed(nodes, shard -> reborn(shard, known, joined));
+    return next.finish();
   }
 
   private static void checkAddresses(ShardMap map, NodeInfo joined) {
@@ -87,85 +91,129 @@ public final class Membership {
   }
 
   /** The old replica is gone with its disk: it must not even be asked. */
-  private static Shard reborn(Shard shard, NodeInfo before, NodeInfo now) {
-    ReplicaRef lost = shard.replicaOf(before.peerId());
+  private static Group reborn(ShardMap map, Group group, NodeInfo before, NodeInfo now) {
+    ReplicaRef lost = group.replicaOf(before.peerId());
     if (lost == null) {
-      return shard;
+      return group;
     }
-    List<ReplicaRef> replicas = new ArrayList<>(shard.replicas());
+    List<ReplicaRef> replicas = new ArrayList<>(group.replicas());
     replicas.remove(lost);
     if (replicas.stream().allMatch(replica -> replica.role() == Role.LEARNER)) {
+      List<Shard> shards = map.shardsOf(group.number());
       throw new IllegalArgumentException(
           "the lost disk of node "
               + now.nodeId()
-              + " held the last replica of shard "
-              + shard.shardId()
+              + " held the last replica of "
+              + (shards.size() == 1
+                  ? "shard " + shards.get(0).shardId()
+                  : "group " + group.number())
               + "; restore the disk");
     }
     boolean wanted = lost.role() == Role.LEAVING ? lost.withdrawn() : !lost.withdrawn();
     if (wanted) {
       replicas.add(new ReplicaRef(now.nodeId(), now.peerId(), Role.LEARNER));
     }
-    return shard.withReplicas(replicas);
+    return group.withReplicas(replicas);
   }
 
   /** Adds a replica on a node that has none. */
   public static ShardMap add(ShardMap map, long shardId, String nodeId) {
-    Shard shard = calm(map, shardId);
-    List<ReplicaRef> replicas = new ArrayList<>(shard.replicas());
-    replicas.add(learner(map, shard, nodeId));
-    return withReplicas(map, shard, replicas);
+    checkCanTake(map, Require.shardAtRest(map, shardId), nodeId);
+    return begin(map, new ReplicaChange(shardId, nodeId, ""));
   }
 
   /** Removes the replica of a node. If it is still being added, that add or move is withdrawn. */
   public static ShardMap remove(ShardMap map, long shardId, String nodeId) {
-    Shard known = shard(map, shardId);
-    if (isLearner(known, nodeId)) {
-      return withReplicas(
-          map, known, withdrawn(known, r -> r.nodeId().equals(nodeId) || r.role() == Role.LEAVING));
+    Shard shard = Require.shard(map, shardId);
+    ReplicaChange waiting = waiting(map, shardId);
+    if (waiting != null && isLearner(shard, nodeId) && waiting.add().equals(nodeId)) {
+      return withdraw(map, shardId);
     }
-    Shard shard = calm(map, shardId);
-    if (shard.replicas().size() == 1) {
+    Group group = map.groupOf(shard);
+    if (isLearner(group, nodeId)) {
+      return withReplicas(
+          map, group, withdrawn(group, r -> r.nodeId().equals(nodeId) || r.role() == Role.LEAVING));
+    }
+    if (Require.shardAtRest(map, shardId).replicas().size() == 1) {
       throw new IllegalArgumentException(
           "node " + nodeId + " would take the only replica of shard " + shardId + " with it");
     }
-    return withReplicas(map, shard, leaving(shard, nodeId));
+    checkHolds(shard, nodeId);
+    return begin(map, new ReplicaChange(shardId, "", nodeId));
   }
 
   /** Moves a replica from one node to another that has none, even while it is being added. */
   public static ShardMap replace(ShardMap map, long shardId, String from, String to) {
-    Shard known = shard(map, shardId);
-    if (isLearner(known, from) && !known.withdrawing()) {
-      List<ReplicaRef> redirected = withdrawn(known, r -> r.nodeId().equals(from));
-      redirected.add(learner(map, known, to));
-      return withReplicas(map, known, redirected);
+    Shard shard = Require.shard(map, shardId);
+    ReplicaChange waiting = waiting(map, shardId);
+    if (waiting != null && isLearner(shard, from) && waiting.add().equals(from)) {
+      checkCanTake(map, shard, to);
+      return begin(map, new ReplicaChange(shardId, to, waiting.remove()));
     }
-    Shard shard = calm(map, shardId);
-    List<ReplicaRef> replicas = leaving(shard, from);
-    replicas.add(learner(map, shard, to));
-    return withReplicas(map, shard, replicas);
+    Group group = map.groupOf(shard);
+    if (isLearner(group, from) && !group.withdrawing()) {
+      checkCanTake(map, shard, to);
+      List<ReplicaRef> redirected = withdrawn(group, r -> r.nodeId().equals(from));
+      redirected.add(new ReplicaRef(to, map.node(to).peerId(), Role.LEARNER));
+      return withReplicas(map, group, redirected);
+    }
+    checkHolds(Require.shardAtRest(map, shardId), from);
+    checkCanTake(map, shard, to);
+    return begin(map, new ReplicaChange(shardId, to, from));
   }
 
-  /** Withdraws all pending changes of a shard's replicas. */
+  /** Moves a replica of the whole group of a shard at rest. */
+  static ShardMap replaceInGroup(ShardMap map, Shard shard, String from, String to) {
+    Group group = map.groupOf(shard);
+    return withReplicas(
+        map, group, new ReplicaChange(shard.shardId(), to, from).appliedTo(group, map.nodes()));
+  }
+
+  private static ShardMap begin(ShardMap map, ReplicaChange change) {
+    if (map.shardsOf(Require.shard(map, change.shardId()).groupNumber()).size() > 1) {
+      Require.roomForGroup(map);
+    }
+    Draft next = new Draft(map);
+    next.replicaChanges.put(change.shardId(), change);
+    next.pinned.remove(change.shardId());
+    return next.finish();
+  }
+
+  private static @Nullable ReplicaChange waiting(ShardMap map, long shardId) {
+    return map.grouping().replicaChanges().stream()
+        .filter(change -> change.shardId() == shardId)
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Withdraws the waiting change of a shard's replicas, or else all that its group has begun. */
   public static ShardMap withdraw(ShardMap map, long shardId) {
-    Shard shard = shard(map, shardId);
+    Shard shard = Require.shard(map, shardId);
     if (!shard.changing()) {
+      String pending =
+          shard.split() != null ? "split" : map.merge(shardId) != null ? "merge" : "handover";
       throw new IllegalArgumentException(
           "the replicas of shard "
               + shardId
               + " are not changing: "
-              + describe(shard)
-              + (shard.split() == null ? "" : "; a split cannot be cancelled"));
+              + Require.describe(shard)
+              + (map.atRest(shardId) ? "" : "; a " + pending + " cannot be cancelled"));
     }
-    return withReplicas(map, shard, withdrawn(shard, r -> r.role() != Role.VOTER));
+    if (waiting(map, shardId) != null) {
+      Draft next = new Draft(map);
+      next.replicaChanges.remove(shardId);
+      return next.finish();
+    }
+    Group group = map.groupOf(shard);
+    return withReplicas(map, group, withdrawn(group, r -> r.role() != Role.VOTER));
   }
 
-  private static boolean isLearner(Shard shard, String nodeId) {
-    return shard.learners().stream().anyMatch(r -> r.nodeId().equals(nodeId));
+  private static boolean isLearner(Replicated of, String nodeId) {
+    return of.learners().stream().anyMatch(r -> r.nodeId().equals(nodeId));
   }
 
-  private static List<ReplicaRef> withdrawn(Shard shard, Predicate<ReplicaRef> which) {
-    List<ReplicaRef> replicas = new ArrayList<>(shard.replicas());
+  private static List<ReplicaRef> withdrawn(Group group, Predicate<ReplicaRef> which) {
+    List<ReplicaRef> replicas = new ArrayList<>(group.replicas());
     replicas.replaceAll(
         r -> which.test(r) ? new ReplicaRef(r.nodeId(), r.peerId(), r.role(), true) : r);
     return replicas;
@@ -174,20 +222,20 @@ public final class Membership {
   /** Marks a node to be emptied, or takes that back. */
   public static ShardMap drain(ShardMap map, String nodeId, boolean draining) {
     NodeInfo node = map.node(nodeId);
-    List<NodeInfo> nodes = new ArrayList<>();
-    for (NodeInfo other : map.nodes()) {
-      nodes.add(
-          other.equals(node)
-              ? new NodeInfo(
-                  nodeId,
-                  node.address(),
-                  node.raftAddress(),
-                  node.httpAddress(),
-                  node.peerId(),
-                  draining)
-              : other);
+    if (node.draining() == draining) {
+      return map;
     }
-    return node.draining() == draining ? map : map.changed(nodes, shard -> shard);
+    Draft next = new Draft(map);
+    next.nodes.set(
+        next.nodes.indexOf(node),
+        new NodeInfo(
+            nodeId,
+            node.address(),
+            node.raftAddress(),
+            node.httpAddress(),
+            node.peerId(),
+            draining));
+    return next.finish();
   }
 
   /** Takes a node without replicas out of the cluster; its data directory cannot join again. */
@@ -217,12 +265,14 @@ public final class Membership {
    */
   public static ShardMap settled(ShardMap map, long shardId, Set<String> voters) {
     Shard shard = map.byId(shardId);
-    if (shard == null) {
-      return map;
-    }
-    boolean over = voters.equals(wanted(shard));
+    return shard == null ? map : settled(map, map.groupOf(shard), voters);
+  }
+
+  /** As {@link #settled(ShardMap, long, Set)}, for a group of the map. */
+  public static ShardMap settled(ShardMap map, Group group, Set<String> voters) {
+    boolean over = voters.equals(group.wanted());
     return decide(
-        map, shard, voters, r -> over || (r.role() == Role.LEARNER && voters.contains(r.peerId())));
+        map, group, voters, r -> over || (r.role() == Role.LEARNER && voters.contains(r.peerId())));
   }
 
   /**
@@ -232,42 +282,37 @@ public final class Membership {
    *     withdrawal and has no change in flight
    */
   public static ShardMap halted(ShardMap map, long shardId, Set<String> voters) {
-    return decide(map, shard(map, shardId), voters, ReplicaRef::withdrawn);
+    return halted(map, map.groupOf(Require.shard(map, shardId)), voters);
+  }
+
+  /** As {@link #halted(ShardMap, long, Set)}, for a group of the map. */
+  public static ShardMap halted(ShardMap map, Group group, Set<String> voters) {
+    return decide(map, group, voters, ReplicaRef::withdrawn);
   }
 
   /** Each of the decided replicas becomes a voter if it votes, and goes if it does not. */
   private static ShardMap decide(
-      ShardMap map, Shard shard, Set<String> voters, Predicate<ReplicaRef> decided) {
+      ShardMap map, Group group, Set<String> voters, Predicate<ReplicaRef> decided) {
     List<ReplicaRef> replicas = new ArrayList<>();
-    for (ReplicaRef replica : shard.replicas()) {
+    for (ReplicaRef replica : group.replicas()) {
       if (!decided.test(replica)) {
         replicas.add(replica);
       } else if (voters.contains(replica.peerId())) {
         replicas.add(new ReplicaRef(replica.nodeId(), replica.peerId()));
       }
     }
-    if (replicas.equals(shard.replicas())) {
+    if (replicas.equals(group.replicas())) {
       return map;
     }
-    ShardEpoch epoch =
-        new ShardEpoch(shard.epoch().rangeVersion(), shard.epoch().membershipVersion() + 1);
-    return with(
-        map,
-        new Shard(
-            shard.shardId(),
-            shard.start(),
-            shard.end(),
-            epoch,
-            replicas,
-            shard.groupId(),
-            shard.split()));
+    Draft next = new Draft(map);
+    next.put(group.withReplicas(replicas));
+    map.shardsOf(group.number()).forEach(shard -> next.put(shard.withNextMembership()));
+    return next.finish();
   }
 
   /** Peer ids that are to be the voters of a shard. */
   public static Set<String> wanted(Shard shard) {
-    Set<String> peers = new HashSet<>();
-    shard.staying().forEach(replica -> peers.add(replica.peerId()));
-    return peers;
+    return shard.wanted();
   }
 
   /**
@@ -280,47 +325,7 @@ public final class Membership {
     return Draining.next(map, alive, Set.of(), shard -> true);
   }
 
-  private static Shard shard(ShardMap map, long shardId) {
-    Shard shard = map.byId(shardId);
-    if (shard == null) {
-      throw new IllegalArgumentException("there is no shard " + shardId);
-    }
-    return shard;
-  }
-
-  private static List<String> describe(Shard shard) {
-    return shard.replicas().stream().map(ReplicaRef::describe).toList();
-  }
-
-  /**
-   * A shard whose replicas and range are at rest.
-   *
-   * @throws IllegalArgumentException when they are not, or there is no such shard
-   */
-  static Shard calm(ShardMap map, long shardId) {
-    Shard shard = shard(map, shardId);
-    if (shard.changing()) {
-      throw new IllegalArgumentException(
-          "the replicas of shard "
-              + shardId
-              + " are changing already: "
-              + describe(shard)
-              + "; wait until that is done, or withdraw it (silkkv shard cancel "
-              + shardId
-              + ")");
-    }
-    if (shard.split() != null) {
-      throw new IllegalArgumentException(
-          "shard "
-              + shardId
-              + " is being split at "
-              + KeyText.show(shard.split().at())
-              + "; wait until that is done (silkkv shard list)");
-    }
-    return shard;
-  }
-
-  private static ReplicaRef learner(ShardMap map, Shard shard, String nodeId) {
+  private static void checkCanTake(ShardMap map, Shard shard, String nodeId) {
     NodeInfo node = map.node(nodeId);
     if (shard.replicaOn(nodeId) != null) {
       throw new IllegalArgumentException(
@@ -329,34 +334,29 @@ public final class Membership {
     if (node.draining()) {
       throw new IllegalArgumentException("node " + nodeId + " is being drained");
     }
-    return new ReplicaRef(nodeId, node.peerId(), Role.LEARNER);
   }
 
-  private static List<ReplicaRef> leaving(Shard shard, String nodeId) {
-    List<ReplicaRef> replicas = new ArrayList<>();
-    boolean found = false;
-    for (ReplicaRef replica : shard.replicas()) {
-      boolean leaves = replica.nodeId().equals(nodeId);
-      found |= leaves;
-      replicas.add(leaves ? new ReplicaRef(nodeId, replica.peerId(), Role.LEAVING) : replica);
-    }
-    if (!found) {
+  private static void checkHolds(Shard shard, String nodeId) {
+    if (shard.replicaOn(nodeId) == null) {
       throw new IllegalArgumentException(
           "shard "
               + shard.shardId()
               + " has no replica on node '"
               + nodeId
               + "'; it has on "
-              + shard.replicas().stream().map(ReplicaRef::nodeId).toList());
+              + Require.describe(shard));
     }
-    return replicas;
   }
 
-  private static ShardMap withReplicas(ShardMap map, Shard shard, List<ReplicaRef> replicas) {
-    return replicas.equals(shard.replicas()) ? map : with(map, shard.withReplicas(replicas));
-  }
-
-  private static ShardMap with(ShardMap map, Shard next) {
-    return map.changed(map.nodes(), each -> each.shardId() == next.shardId() ? next : each);
+  private static ShardMap withReplicas(ShardMap map, Group group, List<ReplicaRef> replicas) {
+    if (replicas.equals(group.replicas())) {
+      return map;
+    }
+    if (map.isTied(group.number())) {
+      throw Require.waitFor("group " + group.number() + " has a handover or merge under way");
+    }
+    Draft next = new Draft(map);
+    next.put(group.withReplicas(replicas));
+    return next.finish();
   }
 }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param start first key, inclusive; empty when there is no lower bound
  * @param end end key, exclusive; null when there is no upper bound (an empty one becomes null)
  * @param epoch changes so far
- * @param replicas at least one; those that stay are each on another node
+ * @param replicas at least one; those that stay are each on another node. They are its group's, but
+ *     also show a change of this shard alone that the group has not begun
  * @param groupId the Raft group
  * @param split what it is about to give away; null when nothing
  */
@@ -25,7 +26,8 @@ public record Shard(
     ShardEpoch epoch,
     List<ReplicaRef> replicas,
     UUID groupId,
-    @Nullable Split split) {
+    @Nullable Split split)
+    implements Replicated {
 
   /**
    * The keys from one on are to become a shard of their own.
@@ -95,53 +97,26 @@ public record Shard(
     return KeyOrder.isBefore(start, to) && KeyOrder.isBefore(from, end);
   }
 
-  /** This shard's replica on a node; null when it has none there. */
-  public @Nullable ReplicaRef replicaOn(String nodeId) {
-    ReplicaRef leaving = null;
-    for (ReplicaRef replica : replicas) {
-      if (replica.nodeId().equals(nodeId)) {
-        if (replica.role() != ReplicaRef.Role.LEAVING) {
-          return replica;
-        }
-        leaving = replica;
-      }
-    }
-    return leaving;
+  /** The number of its Raft group. */
+  public long groupNumber() {
+    return groupId.getLeastSignificantBits();
   }
 
-  /** The replica of a Raft peer; null when it has none. */
-  public @Nullable ReplicaRef replicaOf(String peerId) {
-    for (ReplicaRef replica : replicas) {
-      if (replica.peerId().equals(peerId)) {
-        return replica;
-      }
-    }
-    return null;
+  Shard inGroup(UUID other) {
+    return new Shard(shardId, start, end, epoch, replicas, other, split);
   }
 
-  /** The replicas that are to be the voters: all but those that leave. */
-  public List<ReplicaRef> staying() {
-    return replicas.stream().filter(r -> r.role() != ReplicaRef.Role.LEAVING).toList();
-  }
-
-  /** Whether a change of the replicas is under way. */
-  public boolean changing() {
-    return replicas.stream().anyMatch(r -> r.role() != ReplicaRef.Role.VOTER);
-  }
-
-  /** Whether a change of the replicas is being withdrawn. */
-  public boolean withdrawing() {
-    return replicas.stream().anyMatch(ReplicaRef::withdrawn);
-  }
-
-  /** The replicas that are being added, oldest first. */
-  public List<ReplicaRef> learners() {
-    return replicas.stream().filter(r -> r.role() == ReplicaRef.Role.LEARNER).toList();
+  /** This shard after a change of its voters. */
+  Shard withNextMembership() {
+    ShardEpoch next = new ShardEpoch(epoch.rangeVersion(), epoch.membershipVersion() + 1);
+    return new Shard(shardId, start, end, next, replicas, groupId, split);
   }
 
   /** This shard with other replicas. */
   Shard withReplicas(List<ReplicaRef> others) {
-    return new Shard(shardId, start, end, epoch, others, groupId, split);
+    return others.equals(replicas)
+        ? this
+        : new Shard(shardId, start, end, epoch, others, groupId, split);
   }
 
   /** This shard with a split to come. */

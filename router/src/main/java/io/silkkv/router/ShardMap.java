@@ -7,14 +7,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which shard holds which keys, and which nodes hold which shard. Immutable, so that a lookup needs
- * no lock: a holder swaps a reference. Every key belongs to exactly one data shard; the constructor
- * refuses gaps, overlaps and replicas on unknown nodes.
+ * Which shard holds which keys, which group carries which shard, and which nodes hold which group.
+ * Immutable, so that a lookup needs no lock: a holder swaps a reference. Every key belongs to
+ * exactly one data shard; the constructor refuses gaps, overlaps and replicas on unknown nodes.
  */
 public final class ShardMap {
   /** The shard that keeps the cluster's own metadata. */
@@ -22,6 +22,15 @@ public final class ShardMap {
 
   /** A quorum of three survives one lost node; more replicas cost writes without need. */
   public static final int REPLICAS = 3;
+
+  /** Data shards at most: the map is one value, and every client holds a copy. */
+  public static final int MAX_SHARDS = 4_096;
+
+  /** No data group is added beyond this many. */
+  public static final int MAX_GROUPS = 256;
+
+  /** No shard is added beyond this size. It is half a value, so replicas and nodes still fit. */
+  static final int MAX_BYTES = 1 << 20;
 
   /** Peer ids of forgotten nodes that a map keeps; the oldest go first. */
   static final int FORGOTTEN_PEERS = 1_024;
@@ -35,6 +44,13 @@ public final class ShardMap {
   private final List<String> forgottenPeers;
   private final Map<Long, Shard> shardsById;
   private final Map<String, NodeInfo> nodesById;
+  private final Grouping grouping;
+  private final Map<Long, Group> groupsByNumber;
+  private final Map<Long, List<Shard>> shardsByGroup;
+  private final List<Shard> splitting;
+
+  /** The nodes, what they all understand, and who may not join again. */
+  private record Members(List<NodeInfo> nodes, int featureLevel, List<String> forgottenPeers) {}
 
   /**
    * A map of the given parts.
@@ -45,7 +61,7 @@ public final class ShardMap {
    */
   public ShardMap(
       long version, UUID clusterId, Shard meta, List<Shard> shards, List<NodeInfo> nodes) {
-    this(version, clusterId, meta, shards, nodes, 0, List.of());
+    this(version, clusterId, meta, shards, new Members(nodes, 0, List.of()), Grouping.NONE);
   }
 
   private ShardMap(
@@ -53,9 +69,8 @@ public final class ShardMap {
       UUID clusterId,
       Shard meta,
       List<Shard> shards,
-      List<NodeInfo> nodes,
-      int featureLevel,
-      List<String> forgottenPeers) {
+      Members members,
+      Grouping stored) {
     if (version < 1) {
       throw new IllegalArgumentException("a shard map's version starts at 1 but is " + version);
     }
@@ -67,44 +82,90 @@ public final class ShardMap {
     this.clusterId = clusterId;
     this.meta = meta;
     this.shards = List.copyOf(shards);
-    this.nodes = List.copyOf(nodes);
-    this.featureLevel = featureLevel;
-    this.forgottenPeers = List.copyOf(forgottenPeers);
+    this.nodes = List.copyOf(members.nodes());
+    this.featureLevel = members.featureLevel();
+    this.forgottenPeers = List.copyOf(members.forgottenPeers());
     this.nodesById = indexNodes(this.nodes);
     this.shardsById = indexShards(meta, this.shards);
     checkCoverage(this.shards);
     for (Shard shard : shardsById.values()) {
-      checkReplicas(shard);
+      checkReplicas("shard", shard.shardId(), shard);
+    }
+    List<Shard> all = all();
+    this.grouping = (allows(Feature.SHARED_GROUPS) ? stored : Grouping.NONE).covering(all);
+    this.groupsByNumber =
+        grouping.groups().stream().collect(Collectors.toMap(Group::number, group -> group));
+    this.shardsByGroup =
+        all.stream()
+            .collect(Collectors.groupingBy(Shard::groupNumber, Collectors.toUnmodifiableList()));
+    this.splitting = all.stream().filter(shard -> shard.split() != null).toList();
+    for (Group group : grouping.groups()) {
+      checkReplicas("group", group.number(), group);
     }
   }
 
   /**
    * The first map of a new cluster: shard 1 for metadata, shards 2, 3, ... for the ranges between
-   * the split points. Each shard has up to {@link #REPLICAS} replicas; shards start at different
-   * nodes of the list, so that first replicas are spread evenly. Peer ids equal node ids.
+   * the split points. Each shard has a group of its own with up to {@link #REPLICAS} replicas;
+   * shards start at different nodes of the list, so that first replicas are spread evenly. Peer ids
+   * equal node ids.
    *
    * @param splitPoints strictly increasing, none empty
    */
   public static ShardMap initial(
       UUID clusterId, List<NodeInfo> nodes, List<ByteString> splitPoints) {
+    return first(clusterId, nodes, splitPoints, splitPoints.size() + 1);
+  }
+
+  /**
+   * The first map of a new cluster whose shards share groups. Each group carries a run of adjacent
+   * shards, and has the number of the first. The map starts with {@link Feature#SHARED_GROUPS} only
+   * if a group is shared.
+   *
+   * @param groups from 1 to {@link #MAX_GROUPS}; there are no more groups than shards
+   */
+  public static ShardMap initial(
+      UUID clusterId, List<NodeInfo> nodes, List<ByteString> splitPoints, int groups) {
+    if (groups < 1 || groups > MAX_GROUPS) {
+      throw new IllegalArgumentException(
+          "a cluster can start with 1 to " + MAX_GROUPS + " groups, not with " + groups);
+    }
+    return Require.withinLimits(
+        first(clusterId, nodes, splitPoints, Math.min(groups, splitPoints.size() + 1)));
+  }
+
+  private static ShardMap first(
+      UUID clusterId, List<NodeInfo> nodes, List<ByteString> splitPoints, int groups) {
     if (nodes.isEmpty()) {
       throw new IllegalArgumentException("a cluster needs at least one node");
     }
     SplitPoints.check(splitPoints);
     List<Shard> shards = new ArrayList<>();
-    for (int i = 0; i <= splitPoints.size(); i++) {
-      ByteString start = i == 0 ? ByteString.EMPTY : splitPoints.get(i - 1);
-      ByteString end = i == splitPoints.size() ? null : splitPoints.get(i);
-      long shardId = META_SHARD_ID + 1 + i;
-      shards.add(firstShard(clusterId, shardId, start, end, placed(nodes, i)));
+    int count = splitPoints.size() + 1;
+    boolean shared = groups < count;
+    for (int group = 0; group < groups; group++) {
+      // Few groups start far apart, so that they reach all nodes.
+      List<ReplicaRef> replicas =
+          placed(nodes, shared && groups < nodes.size() ? group * nodes.size() / groups : group);
+      UUID groupId = groupId(clusterId, META_SHARD_ID + 1 + shards.size());
+      for (int i = shards.size(); i < (group + 1L) * count / groups; i++) {
+        ByteString start = i == 0 ? ByteString.EMPTY : splitPoints.get(i - 1);
+        ByteString end = i == splitPoints.size() ? null : splitPoints.get(i);
+        shards.add(
+            new Shard(META_SHARD_ID + 1 + i, start, end, ShardEpoch.FIRST, replicas, groupId));
+      }
     }
-    Shard meta = firstShard(clusterId, META_SHARD_ID, ByteString.EMPTY, null, placed(nodes, 0));
-    return new ShardMap(1, clusterId, meta, shards, nodes);
+    UUID metaGroup = groupId(clusterId, META_SHARD_ID);
+    Shard meta =
+        new Shard(
+            META_SHARD_ID, ByteString.EMPTY, null, ShardEpoch.FIRST, placed(nodes, 0), metaGroup);
+    Members members = new Members(nodes, shared ? Feature.SHARED_GROUPS.level() : 0, List.of());
+    return new ShardMap(1, clusterId, meta, shards, members, Grouping.NONE);
   }
 
-  /** The Raft group of a shard: the high half names the cluster, the low half is the shard id. */
-  public static UUID groupId(UUID clusterId, long shardId) {
-    return new UUID(clusterId.getMostSignificantBits(), shardId);
+  /** The id of a Raft group: the high half names the cluster, the low half is its number. */
+  public static UUID groupId(UUID clusterId, long number) {
+    return new UUID(clusterId.getMostSignificantBits(), number);
   }
 
   /** Grows with every change of the map. */
@@ -146,7 +207,13 @@ public final class ShardMap {
   public ShardMap withFeatureLevel(int level) {
     return level <= featureLevel
         ? this
-        : new ShardMap(version + 1, clusterId, meta, shards, nodes, level, forgottenPeers);
+        : new ShardMap(
+            version + 1,
+            clusterId,
+            meta,
+            shards,
+            new Members(nodes, level, forgottenPeers),
+            grouping);
   }
 
   /** The data shard of a key. */
@@ -207,7 +274,8 @@ public final class ShardMap {
 
   /**
    * This map with newer shards in the place of those whose keys they hold, as a refused request
-   * attaches them. Its version stays, so a refresh still finds what else is new.
+   * attaches them. Its version stays, so a refresh still finds what else is new. Groups and pending
+   * operations stay too: the result is for routing only.
    *
    * @return null when the shards do not fill a hole of their own shape, are not newer or name an
    *     unknown node: then only the whole map helps
@@ -232,7 +300,13 @@ public final class ShardMap {
     }
     merged.sort(Comparator.comparing(Shard::start, KeyOrder::compare));
     try {
-      return new ShardMap(version, clusterId, meta, merged, nodes, featureLevel, forgottenPeers);
+      return new ShardMap(
+          version,
+          clusterId,
+          meta,
+          merged,
+          new Members(nodes, featureLevel, forgottenPeers),
+          grouping);
     } catch (IllegalArgumentException partial) {
       // Expected while a split is half known; the caller fetches the whole map.
       return null;
@@ -247,21 +321,137 @@ public final class ShardMap {
     return all;
   }
 
-  /** The next version of this map. */
-  ShardMap changed(List<NodeInfo> newNodes, UnaryOperator<Shard> change) {
-    return new ShardMap(
-        version + 1,
-        clusterId,
-        change.apply(meta),
-        shards.stream().map(change).toList(),
-        newNodes,
-        featureLevel,
-        forgottenPeers);
+  /** The Raft groups by number, the meta shard's first. One that awaits a handover may be empty. */
+  public List<Group> groups() {
+    return grouping.groups();
   }
 
-  /** The next version, with other data shards. */
-  ShardMap withShards(List<Shard> others) {
-    return new ShardMap(version + 1, clusterId, meta, others, nodes, featureLevel, forgottenPeers);
+  /** A group by its number; null when there is none. */
+  public @Nullable Group group(long number) {
+    return groupsByNumber.get(number);
+  }
+
+  /** The group of a shard of this map; during a handover, the source. */
+  public Group groupOf(Shard shard) {
+    return Require.group(this, shard.groupNumber());
+  }
+
+  /** The shards of a group, in key order. */
+  public List<Shard> shardsOf(long group) {
+    return shardsByGroup.getOrDefault(group, List.of());
+  }
+
+  /** The highest number that a shard or a group was ever given. */
+  public long highestId() {
+    return grouping.highestId();
+  }
+
+  /** Whether an operator has put a shard into its group. A change of its replicas ends that. */
+  public boolean pinned(long shardId) {
+    return grouping.pinned().contains(shardId);
+  }
+
+  /** The pending handovers, oldest first. */
+  public List<Handover> handovers() {
+    return grouping.handovers();
+  }
+
+  /** The pending handover of a shard; null when there is none. */
+  public @Nullable Handover handover(long shardId) {
+    for (Handover handover : handovers()) {
+      if (handover.shardId() == shardId) {
+        return handover;
+      }
+    }
+    return null;
+  }
+
+  /** The pending merges, oldest first. */
+  public List<Merge> merges() {
+    return grouping.merges();
+  }
+
+  /** The pending merge that retires a shard; null when there is none. */
+  public @Nullable Merge merge(long shardId) {
+    for (Merge merge : merges()) {
+      if (merge.left() == shardId || merge.right() == shardId) {
+        return merge;
+      }
+    }
+    return null;
+  }
+
+  /** The shards with a pending split, in key order. */
+  public List<Shard> splitting() {
+    return splitting;
+  }
+
+  /** The shards that a group is to split now. Others wait for a handover. */
+  public List<Shard> dueSplits(long group) {
+    return splitting.stream().filter(shard -> staysIn(group, shard.shardId())).toList();
+  }
+
+  /** The merges that a group is to make now. Others wait for a handover. */
+  public List<Merge> dueMerges(long group) {
+    return merges().stream()
+        .filter(merge -> staysIn(group, merge.left()) && staysIn(group, merge.right()))
+        .toList();
+  }
+
+  private boolean staysIn(long group, long shardId) {
+    return Require.shard(this, shardId).groupNumber() == group && handover(shardId) == null;
+  }
+
+  /** Whether nothing is pending for a shard, which also holds when it is gone. */
+  public boolean atRest(long shardId) {
+    Shard shard = byId(shardId);
+    return shard == null
+        || (!shard.changing()
+            && shard.split() == null
+            && handover(shardId) == null
+            && merge(shardId) == null);
+  }
+
+  /**
+   * Whether a peer must keep what it has of a shard: this map puts the shard there, is about to
+   * make it there, or is too old to know it.
+   */
+  public boolean keeps(String peerId, long shardId) {
+    Shard known = byId(shardId);
+    Shard shard = known == null ? parentOf(shardId) : known;
+    return shard == null ? shardId > highestId() : groupOf(shard).replicaOf(peerId) != null;
+  }
+
+  /** A shard whose pending split or merge makes another; null when there is none. */
+  @Nullable Shard parentOf(long newShardId) {
+    for (Shard shard : splitting) {
+      if (shard.split() != null && shard.split().newShardId() == newShardId) {
+        return shard;
+      }
+    }
+    for (Merge merge : merges()) {
+      if (merge.newShardId() == newShardId) {
+        return byId(merge.left());
+      }
+    }
+    return null;
+  }
+
+  /** Whether a pending handover or merge needs a group to stay on its nodes. */
+  boolean isTied(long group) {
+    return handovers().stream().anyMatch(handover -> handover.involves(group))
+        || shardsOf(group).stream().anyMatch(shard -> merge(shard.shardId()) != null);
+  }
+
+  Grouping grouping() {
+    return grouping;
+  }
+
+  /** The next version of this map; see {@link Draft}. */
+  ShardMap next(
+      Shard newMeta, List<Shard> newShards, List<NodeInfo> newNodes, Grouping newGrouping) {
+    Members members = new Members(newNodes, featureLevel, forgottenPeers);
+    return new ShardMap(version + 1, clusterId, newMeta, newShards, members, newGrouping);
   }
 
   /** Whether a peer's node was taken out of the cluster. */
@@ -279,7 +469,8 @@ public final class ShardMap {
     peers.removeAll(added);
     peers.addAll(added);
     List<String> latest = peers.subList(Math.max(0, peers.size() - FORGOTTEN_PEERS), peers.size());
-    return new ShardMap(version + 1, clusterId, meta, shards, others, featureLevel, latest);
+    return new ShardMap(
+        version + 1, clusterId, meta, shards, new Members(others, featureLevel, latest), grouping);
   }
 
   /** The message form. */
@@ -297,6 +488,9 @@ public final class ShardMap {
     for (NodeInfo node : nodes) {
       message.addNodes(node.toProto());
     }
+    if (allows(Feature.SHARED_GROUPS)) {
+      message.setGrouping(grouping.toProto());
+    }
     return message.build();
   }
 
@@ -311,9 +505,11 @@ public final class ShardMap {
         UuidBytes.parse("cluster id", message.getClusterId()),
         Shard.fromProto(message.getMeta()),
         message.getShardsList().stream().map(Shard::fromProto).toList(),
-        message.getNodesList().stream().map(NodeInfo::fromProto).toList(),
-        message.getFeatureLevel(),
-        message.getForgottenPeerIdsList());
+        new Members(
+            message.getNodesList().stream().map(NodeInfo::fromProto).toList(),
+            message.getFeatureLevel(),
+            message.getForgottenPeerIdsList()),
+        Grouping.fromProto(message.getGrouping()));
   }
 
   @Override
@@ -325,7 +521,8 @@ public final class ShardMap {
         && clusterId.equals(map.clusterId)
         && meta.equals(map.meta)
         && shards.equals(map.shards)
-        && nodes.equals(map.nodes);
+        && nodes.equals(map.nodes)
+        && grouping.equals(map.grouping);
   }
 
   @Override
@@ -353,12 +550,13 @@ public final class ShardMap {
     return low;
   }
 
-  private void checkReplicas(Shard shard) {
-    for (ReplicaRef replica : shard.replicas()) {
+  private void checkReplicas(String kind, long id, Replicated replicated) {
+    for (ReplicaRef replica : replicated.replicas()) {
       if (!nodesById.containsKey(replica.nodeId())) {
         throw new IllegalArgumentException(
-            "shard "
-                + shard.shardId()
+            kind
+                + " "
+                + id
                 + " has a replica on node '"
                 + replica.nodeId()
                 + "', which is not in the map; it has "
@@ -422,15 +620,6 @@ public final class ShardMap {
       }
     }
     return index;
-  }
-
-  private static Shard firstShard(
-      UUID clusterId,
-      long shardId,
-      ByteString start,
-      @Nullable ByteString end,
-      List<ReplicaRef> replicas) {
-    return new Shard(shardId, start, end, ShardEpoch.FIRST, replicas, groupId(clusterId, shardId));
   }
 
   private static List<ReplicaRef> placed(List<NodeInfo> nodes, int first) {

@@ -10,12 +10,14 @@ import java.util.Set;
 /**
  * Makes two shards of one, as functions from a shard map to the next. First the map says what is
  * wanted; the leader of the shard puts the split into its log, where every replica makes the new
- * shard's out of its own; when the new shard has a leader, the map routes to it:
+ * shard's out of its own; when the leader holds the new shard, the map routes to it:
  *
  * <pre>
- * plan    2 [a, z)  split at m, new shard 7     ──Raft──> groups 2 and 7
+ * plan    2 [a, z)  split at m, new shard 7     ──Raft──> shards 2 and 7
  * done    2 [a, m)                              7 [m, z)
  * </pre>
+ *
+ * <p>The new shard stays in the group. Below {@link Feature#SHARED_GROUPS} it gets one of its own.
  */
 public final class Splitting {
   private Splitting() {}
@@ -32,11 +34,7 @@ public final class Splitting {
     if (known != null && known.split() != null && known.split().at().equals(at)) {
       return map;
     }
-    Shard shard = Membership.calm(map, shardId);
-    if (shardId == ShardMap.META_SHARD_ID) {
-      throw new IllegalArgumentException(
-          "shard " + shardId + " holds the cluster's own data and cannot be split");
-    }
+    Shard shard = Require.dataShardAtRest(map, shardId, "split");
     if (!shard.contains(at) || at.equals(shard.start())) {
       throw new IllegalArgumentException(
           "shard "
@@ -48,29 +46,16 @@ public final class Splitting {
               + ", and before its end, "
               + KeyText.show(shard.end()));
     }
-    Split split = new Split(at, unusedId(map));
-    return map.changed(
-        map.nodes(), each -> each.shardId() == shardId ? each.withSplit(split) : each);
-  }
-
-  /** Shards do not go away, so the highest id tells which were used. */
-  private static long unusedId(ShardMap map) {
-    long highest = 0;
-    for (Shard shard : map.all()) {
-      Split split = shard.split();
-      highest =
-          Math.max(
-              highest,
-              split == null ? shard.shardId() : Math.max(shard.shardId(), split.newShardId()));
-    }
-    return highest + 1;
+    Draft next = new Draft(map);
+    next.put(shard.withSplit(new Split(at, next.newId())));
+    return Require.withinLimits(next.finish());
   }
 
   /**
    * The new shard has a leader: from now on it holds its keys.
    *
-   * @param voters peer ids of the new shard's Raft group. Replicas of the old shard that are not
-   *     among them, because their disk was lost meanwhile, are to be added
+   * @param voters peer ids of the new shard's Raft group, if it gets its own. Replicas of the old
+   *     shard that are not among them, because their disk was lost meanwhile, are to be added
    * @return the same map when the shard is not being split
    */
   public static ShardMap done(ShardMap map, long shardId, Set<String> voters) {
@@ -81,24 +66,24 @@ public final class Splitting {
     Split split = shard.split();
     ShardEpoch epoch =
         new ShardEpoch(shard.epoch().rangeVersion() + 1, shard.epoch().membershipVersion());
-    List<Shard> shards = new ArrayList<>();
-    for (Shard each : map.shards()) {
-      if (each.shardId() != shardId) {
-        shards.add(each);
-        continue;
-      }
-      shards.add(
-          new Shard(shardId, shard.start(), split.at(), epoch, shard.replicas(), shard.groupId()));
-      shards.add(
-          new Shard(
-              split.newShardId(),
-              split.at(),
-              shard.end(),
-              epoch,
-              replicas(shard, voters),
-              ShardMap.groupId(map.clusterId(), split.newShardId())));
+    Shard child =
+        new Shard(
+            split.newShardId(), split.at(), shard.end(), epoch, shard.replicas(), shard.groupId());
+    Draft next = new Draft(map);
+    if (!map.allows(Feature.SHARED_GROUPS)) {
+      child =
+          child
+              .inGroup(ShardMap.groupId(map.clusterId(), child.shardId()))
+              .withReplicas(replicas(shard, voters));
+      next.put(Group.of(child));
     }
-    return map.withShards(shards);
+    next.put(
+        new Shard(shardId, shard.start(), split.at(), epoch, shard.replicas(), shard.groupId()));
+    next.put(child);
+    if (map.pinned(shardId)) {
+      next.pinned.add(child.shardId());
+    }
+    return next.finish();
   }
 
   private static List<ReplicaRef> replicas(Shard parent, Set<String> voters) {

@@ -181,13 +181,16 @@ final class BenchAvailabilityCommand implements Callable<Integer> {
       throw bad("--dir " + dir + " exists; name a new directory");
     }
     ClusterWish.checkSettings(settings);
+    // A return measures a checkpoint, so the log must not wait for the follower.
+    List<String> all = new ArrayList<>(returns > 0 ? List.of("raft.keep-log-millis=0") : List.of());
+    all.addAll(settings);
     return new AvailabilityPlan(
         kills,
         transfers,
         restarts,
         returns,
         new AvailabilityPlan.Load(inFlight, keys, valueBytes),
-        settings,
+        all,
         warmUpSeconds,
         calmSeconds);
   }

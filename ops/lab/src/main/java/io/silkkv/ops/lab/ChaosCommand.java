@@ -18,6 +18,7 @@ import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,9 +124,9 @@ final class ChaosCommand implements Callable<Integer> {
 
   @Option(
       names = "--nodes",
-      paramLabel = "3|5",
+      paramLabel = "N",
       defaultValue = "3",
-      description = "Nodes (default 3).")
+      description = "Nodes, 3 to 5 (default 3).")
   private int nodes;
 
   @Option(
@@ -134,6 +135,12 @@ final class ChaosCommand implements Callable<Integer> {
       defaultValue = "4",
       description = "Shards (default 4).")
   private int shards;
+
+  @Option(
+      names = "--groups",
+      paramLabel = "N",
+      description = "Raft groups that carry the shards (default: as cluster.groups).")
+  private @Nullable Integer groups;
 
   @Option(
       names = "--rate",
@@ -273,8 +280,19 @@ final class ChaosCommand implements Callable<Integer> {
     if (strikes < 1 || !(quiet >= 0 && quiet <= 3600)) {
       throw bad("--strikes must be 1 or more, and --quiet 0 to 3600 seconds");
     }
-    if (nodes != 3 && nodes != 5) {
-      throw bad("--nodes is " + nodes + ", but must be 3 or 5");
+    if (nodes < 3 || nodes > 5) {
+      throw bad("--nodes is " + nodes + ", but must be 3 to 5");
+    }
+    int mostGroups = Math.min(shards, ShardMap.MAX_GROUPS);
+    if (groups != null && (groups < 1 || groups > mostGroups)) {
+      throw bad(
+          "--groups is "
+              + groups
+              + ", but must be 1 to "
+              + mostGroups
+              + " with "
+              + shards
+              + " --shards");
     }
     if (rate < 1 || rate > 20_000 || workers < 4 || workers > 64) {
       throw bad("--rate must be 1 to 20000 and --workers 4 to 64");
@@ -295,7 +313,14 @@ final class ChaosCommand implements Callable<Integer> {
   private ChaosCluster open(Path root, long chosen) throws IOException {
     // Small memtables, so that flushes and compactions happen; short logs, so that checkpoints do.
     List<String> all =
-        new ArrayList<>(List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=64"));
+        new ArrayList<>(
+            List.of(
+                "engine.memtable-bytes=2MiB",
+                "raft.keep-log-entries=64",
+                "raft.keep-log-millis=5s"));
+    if (groups != null) {
+      all.add("cluster.groups=" + groups);
+    }
     all.addAll(settings);
     if (image != null) {
       return new DockerCluster(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosIT {
   private static final int RATE = 150;
   static final List<String> SETTINGS =
-      List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=64");
+      List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=64", "cluster.groups=3");
 
   private final long seed = Long.getLong("silkkv.seed", new Random().nextLong());
 
@@ -81,7 +81,7 @@ class ChaosIT {
     try (ProcessCluster cluster =
         ProcessCluster.open(
             dir.resolve("cluster"),
-            ClusterWish.exactly(5, TestPorts.inARow(50), 4),
+            ClusterWish.exactly(5, TestPorts.inARow(50), 32),
             new ProcessCluster.Options(SETTINGS, 0, TestCluster.launcher(), seed),
             System::nanoTime)) {
       run(
@@ -99,7 +99,14 @@ class ChaosIT {
               "greedy-client",
               "transfers",
               "replicas",
-              "splits"),
+              "splits",
+              "merges",
+              "handovers",
+              "moves",
+              "kill-in-split",
+              "kill-in-merge",
+              "kill-in-handover",
+              "kill-in-move"),
           8,
           seed,
           Path.of("target/chaos-processes.html"));

@@ -72,6 +72,7 @@ class LabCommandsTest {
         "bench cluster --inflight 8,8|--inflight names one twice: [8, 8]",
         "bench cluster --shards 1,16,16|must name each number once",
         "bench cluster --shards 16,256|begin it with 1",
+        "chaos --shards 2 --groups 3|--groups is 3, but must be 1 to 2",
         "bench cluster --rounds 0|--rounds is 0, but must be 1 to 100",
         "bench cluster --seconds 0.5|--seconds is 0.5, but must be 1 to 3,600",
         "bench cluster --fault fire|'fire' is not a fault: choose from none, kill-leader",

@@ -1,11 +1,8 @@
 package io.silkkv.ops.chaos.nemesis;
 
-import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.Shard;
-import io.silkkv.router.ShardMap;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,15 +15,6 @@ import java.util.concurrent.TimeUnit;
 final class AdminFaults {
   /** Of a shard, when nothing is missing. */
   private static final int REPLICAS = 3;
-
-  /** Data shards beyond which none is split: each costs every node something. */
-  private static final int MOST_SHARDS = 12;
-
-  /** Where keys of the load begin. */
-  private static final String LETTERS = "0123456789abcdefghijklmnopqrstuvwxyz";
-
-  /** From the decision to split a shard until its leader has done so, nearly always. */
-  private static final Duration UNTIL_SPLIT = Duration.ofMillis(1_200);
 
   private static final Duration RESTORE_LIMIT = Duration.ofSeconds(90);
 
@@ -108,74 +96,17 @@ final class AdminFaults {
     }
   }
 
-  /**
-   * Shards are split at some letter, one after the other, until there are enough. Where connections
-   * can break, clients repeat after a split what was done before it.
-   */
-  static void splits(Scene scene) throws IOException, InterruptedException {
-    long end = scene.until(3_000, 8_000);
-    int asked = 0;
-    do {
-      int letter = scene.random().nextInt(LETTERS.length());
-      ByteString at = ByteString.copyFromUtf8(LETTERS.substring(letter, letter + 1));
-      Optional<Shard> shard = whole(scene, at);
-      if (shard.isPresent()) {
-        asked++;
-        long shardId = shard.get().shardId();
-        Optional<String> leader = scene.crew().leader(shardId);
-        boolean decided = split(scene, shardId, at);
-        if (decided && leader.isPresent() && scene.cluster().delays().isPresent()) {
-          NetworkFaults.repeatCalls(scene, leader.get(), UNTIL_SPLIT);
-        }
-      }
-      Scene.sleep(TimeUnit.MILLISECONDS.toNanos(200 + scene.random().nextInt(1_000)));
-    } while (scene.now() - end < 0);
-    scene.note(asked + " splits asked for");
-    long limit = scene.now() + RESTORE_LIMIT.toNanos();
-    while (!allSplit(scene) && scene.now() - limit < 0) {
-      Scene.sleep(TimeUnit.MILLISECONDS.toNanos(200));
-    }
-    if (!allSplit(scene)) {
-      scene.crew().finding("a split did not end within " + RESTORE_LIMIT.toSeconds() + " s");
-    }
-  }
-
-  /** The shard that can be split at a key; empty when there is none, or nobody answers. */
-  private static Optional<Shard> whole(Scene scene, ByteString at) {
-    try {
-      ShardMap map = scene.crew().admin().map().shards();
-      Shard shard = map.find(at);
-      boolean can = map.shards().size() < MOST_SHARDS && !at.equals(shard.start());
-      return can ? Optional.of(shard) : Optional.empty();
-    } catch (OpsException e) {
-      return Optional.empty();
-    }
-  }
-
-  private static boolean split(Scene scene, long shardId, ByteString at) {
-    try {
-      scene.crew().admin().splitShard(shardId, at);
-      return true;
-    } catch (OpsException e) {
-      scene.note("shard " + shardId + " may not be split: " + e.getMessage());
-      return false;
-    }
-  }
-
-  private static boolean allSplit(Scene scene) {
-    try {
-      return scene.crew().admin().map().shards().shards().stream()
-          .allMatch(shard -> shard.split() == null);
-    } catch (OpsException e) {
-      return false;
-    }
-  }
-
   /** One change of some shard that is at rest; false when the cluster refuses or none is needed. */
   private static boolean step(Scene scene, boolean onlyBack) throws InterruptedException {
+    ShardChoices choices = scene.choices().orElse(null);
+    if (choices == null) {
+      return false;
+    }
     try {
-      List<Shard> shards = new ArrayList<>(scene.crew().admin().map().shards().all());
-      shards.removeIf(shard -> shard.changing() || (onlyBack && !misses(scene, shard)));
+      List<Shard> shards = new ArrayList<>(choices.map().all());
+      shards.removeIf(Shard::changing);
+      shards.removeIf(
+          shard -> onlyBack ? !misses(scene, shard) : !choices.mayChangeReplicas(shard));
       if (shards.isEmpty()) {
         return false;
       }

@@ -1,11 +1,16 @@
 package io.silkkv.ops.chaos.nemesis;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.check.LostShards;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.GroupStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +42,7 @@ public final class Crew implements AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(5);
 
   private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(3);
+  private static final Duration LOSS_PERIOD = Duration.ofSeconds(2);
   private static final String NAME = "nodes";
 
   private final ChaosCluster cluster;
@@ -54,6 +61,14 @@ public final class Crew implements AutoCloseable {
   @GuardedBy("this")
   private final List<Incident> incidents = new ArrayList<>();
 
+  @GuardedBy("this")
+  private @Nullable ShardMap firstMap;
+
+  /** For one periodic task only. */
+  private final LostShards lostShards = new LostShards();
+
+  private volatile boolean lostShard;
+
   /** Watches from now on; the cluster runs. */
   public Crew(ChaosCluster cluster, LongSupplier nanoClock) {
     this.cluster = cluster;
@@ -62,7 +77,8 @@ public final class Crew implements AutoCloseable {
         new AdminClient(
             cluster.nodes().stream().map(cluster::adminAddress).toList(), ADMIN_DEADLINE);
     this.watch =
-        Executors.newSingleThreadScheduledExecutor(
+        Executors.newScheduledThreadPool(
+            2,
             task -> {
               Thread thread = new Thread(task, "chaos-watch");
               thread.setDaemon(true);
@@ -70,6 +86,9 @@ public final class Crew implements AutoCloseable {
             });
     var unused =
         watch.scheduleWithFixedDelay(this::look, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+    var unusedToo =
+        watch.scheduleWithFixedDelay(
+            this::lookForLoss, 0, LOSS_PERIOD.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   public ChaosCluster cluster() {
@@ -109,16 +128,37 @@ public final class Crew implements AutoCloseable {
 
   /** Waits until a claimed node is ready; that it does not come is a finding. */
   void awaitReady(String node) throws IOException, InterruptedException {
-    try {
-      cluster.awaitReady(node, READY_LIMIT);
-    } catch (OpsException e) {
-      boolean hangs = cluster.isAlive(node);
-      finding(node + " did not come back: " + e.getMessage() + (hangs ? "\n" + threads(node) : ""));
-      if (hangs) {
-        cluster.kill(node);
+    long end = nanoClock.getAsLong() + READY_LIMIT.toNanos();
+    while (!lostShard) {
+      try {
+        cluster.awaitReady(node, LOSS_PERIOD);
+        return;
+      } catch (OpsException e) {
+        if (!cluster.isAlive(node) || nanoClock.getAsLong() - end > 0) {
+          startOver(node, e);
+          return;
+        }
       }
-      begin(node);
     }
+  }
+
+  private void startOver(String node, OpsException why) throws IOException, InterruptedException {
+    boolean hangs = cluster.isAlive(node);
+    finding(
+        node
+            + " did not come back"
+            + (hangs
+                ? " within "
+                    + READY_LIMIT.toMinutes()
+                    + " minutes\nIt "
+                    + cluster.lastWords(node)
+                    + "\n"
+                    + threads(node)
+                : ": " + why.getMessage()));
+    if (hangs) {
+      cluster.kill(node);
+    }
+    begin(node);
   }
 
   private String threads(String node) throws InterruptedException {
@@ -156,6 +196,33 @@ public final class Crew implements AutoCloseable {
     }
   }
 
+  private void lookForLoss() {
+    List<GroupStatus> all = new ArrayList<>();
+    for (String node : cluster.nodes()) {
+      Optional<List<GroupStatus>> groups = groups(node);
+      if (groups.isEmpty()) {
+        all.clear();
+        break;
+      }
+      all.addAll(groups.get());
+    }
+    noteLoss(lostShards.look(all, nanoClock.getAsLong()));
+  }
+
+  private synchronized void noteLoss(List<Finding> findings) {
+    if (!lostShard) {
+      for (Finding finding : findings) {
+        note(finding);
+        lostShard = true;
+      }
+    }
+  }
+
+  /** Whether a shard is gone for good. Waiting for nodes or for its keys is useless then. */
+  public boolean hasLostShard() {
+    return lostShard;
+  }
+
   /** Something went wrong with a node. */
   synchronized void finding(String text) {
     int line = text.indexOf('\n');
@@ -187,10 +254,32 @@ public final class Crew implements AutoCloseable {
 
   /** Ids of the data shards. */
   List<Long> shards() {
+    return map().map(ShardMap::shards).orElse(List.of()).stream().map(Shard::shardId).toList();
+  }
+
+  /** The newest map; empty when nobody answers. */
+  Optional<ShardMap> map() {
     try {
-      return admin.map().shards().shards().stream().map(shard -> shard.shardId()).toList();
+      return Optional.of(admin.map().shards());
     } catch (OpsException e) {
-      return List.of();
+      return Optional.empty();
+    }
+  }
+
+  /** The map before any nemesis changed it: the one that the first caller passes. */
+  synchronized ShardMap firstMap(ShardMap now) {
+    if (firstMap == null) {
+      firstMap = now;
+    }
+    return firstMap;
+  }
+
+  /** The groups that run on a node; empty when it does not answer. */
+  Optional<List<GroupStatus>> groups(String node) {
+    try {
+      return Optional.of(admin.status(cluster.adminAddress(node)).getGroupsList());
+    } catch (StatusRuntimeException e) {
+      return Optional.empty();
     }
   }
 

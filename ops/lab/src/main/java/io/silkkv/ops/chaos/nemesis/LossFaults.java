@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -20,6 +22,8 @@ final class LossFaults {
   private static final List<List<String>> PARTS =
       List.of(List.of("raft"), List.of("shards"), List.of("raft", "shards"));
 
+  private static final int MOST_SINGLE_PARTS = 3;
+
   private LossFaults() {}
 
   /** Done to the data directory of a stopped node. */
@@ -27,13 +31,13 @@ final class LossFaults {
     void strike(Path data) throws IOException;
   }
 
-  /** Directories, or the open segments of all logs, are deleted. */
+  /** Directories, the open segments of all logs, or some engines or rosters are deleted. */
   static void lost(Scene scene) throws IOException, InterruptedException {
     scene.with(scene.nodes(), () -> lose(scene, scene.victim(), data -> delete(scene, data)));
   }
 
   private static void delete(Scene scene, Path data) throws IOException {
-    if (scene.random().nextInt(3) == 0) {
+    if (scene.random().nextInt(4) == 0) {
       scene.note("its open segments deleted");
       for (Path file : LiveFiles.sizes(data.resolve("raft")).keySet()) {
         if (file.getFileName().toString().startsWith("log_inprogress")) {
@@ -42,23 +46,23 @@ final class LossFaults {
       }
       return;
     }
-    for (String part : parts(scene)) {
-      scene.note(part + "/ deleted");
+    for (String part : parts(scene, data)) {
+      scene.note(part + " deleted");
       LocalCluster.deleteTree(data.resolve(part));
     }
   }
 
-  /** Directories come back from an older copy. */
+  /** Directories, or some engines or rosters, come back from an older copy. */
   static void old(Scene scene) throws IOException, InterruptedException {
-    scene.with(scene.nodes(), () -> restore(scene, scene.victim(), parts(scene)));
+    scene.with(scene.nodes(), () -> restore(scene, scene.victim()));
   }
 
-  private static void restore(Scene scene, String victim, List<String> parts)
-      throws IOException, InterruptedException {
+  private static void restore(Scene scene, String victim) throws IOException, InterruptedException {
     // Not on the node's own disk, which may be small.
     Path backup = Files.createTempDirectory("silkkv-old-files");
     try {
       scene.cluster().kill(victim);
+      List<String> parts = parts(scene, scene.cluster().data(victim).orElseThrow());
       for (String part : parts) {
         copy(scene.cluster().data(victim).orElseThrow().resolve(part), backup.resolve(part));
       }
@@ -68,7 +72,7 @@ final class LossFaults {
           victim,
           data -> {
             for (String part : parts) {
-              scene.note(part + "/ restored from an older copy");
+              scene.note(part + " restored from an older copy");
               LocalCluster.deleteTree(data.resolve(part));
               copy(backup.resolve(part), data.resolve(part));
             }
@@ -78,8 +82,20 @@ final class LossFaults {
     }
   }
 
-  private static List<String> parts(Scene scene) {
-    return PARTS.get(scene.random().nextInt(PARTS.size()));
+  /** Paths within the data directory of a stopped node. A node without replicas may have none. */
+  private static List<String> parts(Scene scene, Path data) throws IOException {
+    if (scene.random().nextBoolean()) {
+      return PARTS.get(scene.random().nextInt(PARTS.size())).stream()
+          .filter(part -> Files.exists(data.resolve(part)))
+          .toList();
+    }
+    String name = scene.random().nextBoolean() ? "engine" : "roster";
+    List<String> all;
+    try (Stream<Path> found = Files.find(data, 3, (path, attributes) -> path.endsWith(name))) {
+      all = new ArrayList<>(found.map(path -> data.relativize(path).toString()).sorted().toList());
+    }
+    Collections.shuffle(all, scene.random());
+    return all.subList(0, Math.min(all.size(), MOST_SINGLE_PARTS));
   }
 
   private static void lose(Scene scene, String victim, Loss loss)
@@ -134,6 +150,7 @@ final class LossFaults {
   }
 
   private static void copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to.getParent());
     try (Stream<Path> all = Files.walk(from)) {
       for (Path path : all.toList()) {
         Files.copy(path, to.resolve(from.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);

@@ -4,6 +4,7 @@ import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
+import io.silkkv.router.ShardMap;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,7 +68,38 @@ public final class Nemeses {
     add("transfers", "leaders move all the time", AdminFaults::transfers, c -> true);
     add("flushes", "memtables are flushed all the time", AdminFaults::flushes, c -> true);
     add("replicas", "replicas come, go and move", AdminFaults::replicas, c -> true);
-    add("splits", "shards are split", AdminFaults::splits, c -> true);
+    add("splits", "shards are split", ShardFaults.repeated(ShardChoices::split), c -> true);
+    add("merges", "shards are merged", ShardFaults.repeated(ShardChoices::merge), c -> true);
+    add(
+        "handovers",
+        "shards pass between groups",
+        ShardFaults.repeated(ShardChoices::handover),
+        c -> true);
+    add(
+        "moves",
+        "shards move to other nodes",
+        ShardFaults.repeated(ShardChoices::move),
+        Nemeses::hasSpareNode);
+    add(
+        "kill-in-split",
+        "kill -9 at a step of a split",
+        ShardFaults.killed(ShardChoices::split),
+        c -> true);
+    add(
+        "kill-in-merge",
+        "kill -9 at a step of a merge",
+        ShardFaults.killed(ShardChoices::merge),
+        c -> true);
+    add(
+        "kill-in-handover",
+        "kill -9 at a step of a handover",
+        ShardFaults.killed(ShardChoices::handover),
+        c -> true);
+    add(
+        "kill-in-move",
+        "kill -9 at a step of a move",
+        ShardFaults.killed(ShardChoices::move),
+        Nemeses::hasSpareNode);
     add(
         "greedy-client",
         "a client asks for all that the limits allow, and reads slowly",
@@ -94,6 +126,10 @@ public final class Nemeses {
   private static void add(
       String name, String description, Nemesis nemesis, Predicate<ChaosCluster> fits) {
     ALL.put(name, new Kind(name, description, nemesis, fits));
+  }
+
+  private static boolean hasSpareNode(ChaosCluster cluster) {
+    return cluster.nodes().size() > ShardMap.REPLICAS;
   }
 
   private static boolean hasNetwork(ChaosCluster cluster) {

@@ -13,6 +13,9 @@ final class NetworkFaults {
   /** What a network nemesis claims besides nodes: there is one network. */
   private static final List<String> NETWORK = List.of("the network");
 
+  /** By then most workers wait for an answer that is held. */
+  private static final Duration UNTIL_ALL_WAIT = Duration.ofMillis(150);
+
   private NetworkFaults() {}
 
   private static Network network(Scene scene) {
@@ -194,18 +197,38 @@ final class NetworkFaults {
   }
 
   /**
-   * Holds a node's answers to clients for a while, and then breaks their connections: what was done
-   * before is asked for again.
+   * Holds a node's answers to clients while something happens, and then breaks their connections:
+   * what was done before is asked for again.
    */
-  static void repeatCalls(Scene scene, String node, Duration held)
+  static void repeatCalls(Scene scene, String node, Scene.Harm meanwhile)
       throws IOException, InterruptedException {
     scene.with(
         NETWORK,
         () -> {
           try {
             network(scene).cut(node, Network.CLIENTS);
-            Scene.sleep(held.toNanos());
+            Scene.sleep(UNTIL_ALL_WAIT.toNanos());
+            meanwhile.run();
             delays(scene).resetClients(node);
+          } finally {
+            network(scene).heal();
+          }
+        });
+  }
+
+  /** Delays all links between nodes, where the cluster can, while something happens. */
+  static void slowly(Scene scene, Duration delay, Scene.Harm meanwhile)
+      throws IOException, InterruptedException {
+    if (scene.cluster().delays().isEmpty()) {
+      meanwhile.run();
+      return;
+    }
+    scene.with(
+        NETWORK,
+        () -> {
+          try {
+            slow(scene, "", delay, 0);
+            meanwhile.run();
           } finally {
             network(scene).heal();
           }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ public final class Scene {
   private final long shortestHold;
   private final long longestHold;
   private final StringBuilder text = new StringBuilder();
+  private final List<Strike.Completed> completions = new ArrayList<>();
 
   Scene(Crew crew, Random random, LongSupplier nanoClock, Strikes.Pace pace) {
     this.crew = crew;
@@ -57,6 +59,19 @@ public final class Scene {
 
   String text() {
     return text.toString();
+  }
+
+  void completed(Strike.Completed operation) {
+    completions.add(operation);
+  }
+
+  List<Strike.Completed> completions() {
+    return completions;
+  }
+
+  /** What can be done to the shards now; empty when nobody answers. */
+  Optional<ShardChoices> choices() {
+    return crew.map().map(map -> new ShardChoices(crew.firstMap(map), map, random));
   }
 
   /** All nodes in random order. */

@@ -133,7 +133,8 @@ public final class Strikes {
       crew.finding(kind.name() + " failed: " + e + "\n" + scene.text());
       scene.note("failed: " + e);
     } finally {
-      listener.accept(new Strike(kind.name(), from, nanoClock.getAsLong(), scene.text()));
+      listener.accept(
+          new Strike(kind.name(), from, nanoClock.getAsLong(), scene.text(), scene.completions()));
     }
   }
 }

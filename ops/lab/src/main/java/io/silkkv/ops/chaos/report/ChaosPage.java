@@ -62,11 +62,12 @@ public final class ChaosPage {
         "p",
         String.format(
             Locale.ROOT,
-            "%s. %,d calls, %,d checked; seed %d.",
+            "%s. %,d calls, %,d checked; seed %d. %s",
             result.cluster(),
             result.done(),
             result.checked(),
-            result.plan().seed()),
+            result.plan().seed(),
+            result.completed()),
         "class",
         "lede");
     page.close("header").open("section");
@@ -77,7 +78,7 @@ public final class ChaosPage {
       page.raw(resource("Heap in use", Sample::heapBytes, bytes()));
       page.raw(resource("Direct memory", Sample::directBytes, bytes()));
       page.raw(resource("Threads", Sample::threads, count()));
-      page.raw(resource("Open files and sockets", Sample::files, count()));
+      page.raw(resource("Open files and sockets, without tables", Sample::files, count()));
       page.raw(resource("Data on disk", Sample::diskBytes, bytes()));
     }
     page.close("section").open("section");

@@ -29,7 +29,11 @@ public final class ChaosText {
           String.format(Locale.ROOT, "%.1f s", row.longestGap()),
           row.verdict());
     }
-    StringBuilder text = new StringBuilder(table.toString()).append('\n').append(summary(result));
+    StringBuilder text = new StringBuilder(table.toString()).append('\n');
+    if (!result.completed().isEmpty()) {
+      text.append(result.completed()).append('\n');
+    }
+    text.append(summary(result));
     List<Finding> findings = result.findings();
     for (Finding finding : findings.subList(0, Math.min(MOST_FINDINGS, findings.size()))) {
       text.append("\n").append(finding.check()).append(": ").append(finding.text()).append('\n');

@@ -7,7 +7,11 @@ import io.silkkv.ops.chaos.load.Judged;
 import io.silkkv.ops.chaos.load.Pulse;
 import io.silkkv.ops.chaos.nemesis.Strike;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -112,6 +116,26 @@ public record ChaosResult(
   /** Everything that was checked. */
   public long checked() {
     return judged.stream().mapToLong(Judged::checked).sum();
+  }
+
+  /** The completed operations on shards as a sentence; empty when there were none. */
+  public String completed() {
+    Map<String, List<Strike.Completed>> kinds =
+        strikes.stream()
+            .flatMap(strike -> strike.completed().stream())
+            .collect(
+                Collectors.groupingBy(Strike.Completed::kind, TreeMap::new, Collectors.toList()));
+    StringJoiner text = new StringJoiner(", ", "Completed: ", ".").setEmptyValue("");
+    kinds.forEach(
+        (kind, all) ->
+            text.add(
+                String.format(
+                    Locale.ROOT,
+                    "%ss %d (%d with kill -9)",
+                    kind,
+                    all.size(),
+                    all.stream().filter(Strike.Completed::killed).count())));
+    return text.toString();
   }
 
   /** Calls that succeeded. */

@@ -74,14 +74,16 @@ public final class ChaosRun {
       // Faults meet the first generation too, when it is in the middle of its work.
       pause(plan.load().generation().dividedBy(2));
       strike(crew, load);
-      if (isOver(load)) {
+      if (isOver(crew, load)) {
         return result(load, crew.incidents(), 0, watch.samples());
       }
       pauseAfter();
       progress.accept("faults are over; the rest is judged");
       crew.awaitAll();
-      load.finish();
-      if (isOver(load)) {
+      if (!crew.hasLostShard()) {
+        load.finish();
+      }
+      if (isOver(crew, load)) {
         return result(load, crew.incidents(), 0, watch.samples());
       }
       List<Finding> others = new ArrayList<>();
@@ -151,9 +153,10 @@ public final class ChaosRun {
   }
 
   /** Whether all is known that the run is for. */
-  private boolean isOver(ChaosLoad load) {
-    return plan.goal() == ChaosPlan.Goal.FIRST_FINDING
-        && load.judge().judged().stream().anyMatch(judged -> !judged.findings().isEmpty());
+  private boolean isOver(Crew crew, ChaosLoad load) {
+    return crew.hasLostShard()
+        || (plan.goal() == ChaosPlan.Goal.FIRST_FINDING
+            && load.judge().judged().stream().anyMatch(judged -> !judged.findings().isEmpty()));
   }
 
   private synchronized List<Strike> strikes() {
@@ -175,7 +178,7 @@ public final class ChaosRun {
             crew,
             nanoClock,
             plan.pace(),
-            () -> enough.getCount() == 0 || isOver(load),
+            () -> enough.getCount() == 0 || isOver(crew, load),
             this::struck);
     if (plan.kinds().isEmpty() || enough.getCount() == 0) {
       pause(plan.length());
@@ -186,7 +189,7 @@ public final class ChaosRun {
     } else {
       Duration share = plan.length().dividedBy(plan.kinds().size());
       for (Nemeses.Kind kind : plan.kinds()) {
-        if (enough.getCount() == 0) {
+        if (enough.getCount() == 0 || crew.hasLostShard()) {
           break;
         }
         load.roll();

@@ -5,8 +5,10 @@ import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.chaos.check.Finding;
+import io.silkkv.ops.chaos.check.Ownership;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.engine.ReplicaDigest;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.NodeStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +24,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Whether the replicas of a shard hold the same: after the load, when all have caught up. */
+/**
+ * Whether the replicas of a shard hold the same, and nodes nothing else: after the load, when all
+ * have caught up.
+ */
 final class ReplicaCheck {
   private static final String NAME = "replicas";
   private static final Duration CATCH_UP = Duration.ofSeconds(90);
@@ -45,45 +50,48 @@ final class ReplicaCheck {
   record Answer(int compared, List<Finding> findings) {}
 
   /**
-   * Waits until all replicas of each shard have applied the same; what does not is a finding, at
-   * once when it cannot any more.
+   * Waits until all replicas of each shard have applied the same, no operation is pending and no
+   * orphan is left. What does not get there is a finding, at once when it cannot any more.
    */
-  List<Finding> awaitEqual() throws InterruptedException {
+  List<Finding> awaitEqual() throws IOException, InterruptedException {
     long end = nanoClock.getAsLong() + CATCH_UP.toNanos();
     Standings before = Standings.NONE;
     List<String> apart = List.of("nobody was asked");
+    List<String> astray = List.of();
     try (AdminClient admin =
         new AdminClient(
             cluster.nodes().stream().map(cluster::adminAddress).toList(), ADMIN_DEADLINE)) {
       while (nanoClock.getAsLong() - end < 0) {
         try {
-          Standings now = standings(admin);
+          Map<String, NodeStatus> nodes = statuses(admin);
+          Standings now = Standings.of(nodes);
           List<String> diverged = now.diverged(before);
           if (!diverged.isEmpty()) {
             return List.of(
                 new Finding(NAME, "replicas applied the same entries and differ", diverged));
           }
-          apart = new ArrayList<>(changing(admin));
-          apart.addAll(now.apart());
+          astray = astray(admin.map().shards(), nodes);
+          apart = now.apart();
           before = now;
         } catch (OpsException e) {
           apart = List.of(String.valueOf(e.getMessage()));
         }
-        if (apart.isEmpty()) {
+        if (apart.isEmpty() && astray.isEmpty()) {
           return List.of();
         }
         // Nobody counts it down: this is a pause that an interrupt ends.
         boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
       }
     }
-    return List.of(
-        new Finding(
-            NAME,
-            "replicas did not catch up within " + CATCH_UP.toSeconds() + " s without load",
-            apart));
+    String limit = CATCH_UP.toSeconds() + " s without load";
+    return Stream.of(
+            new Finding(NAME, "replicas did not catch up within " + limit, apart),
+            new Finding(Ownership.NAME, "shards and groups did not settle within " + limit, astray))
+        .filter(finding -> !finding.details().isEmpty())
+        .toList();
   }
 
-  private Standings standings(AdminClient admin) {
+  private Map<String, NodeStatus> statuses(AdminClient admin) {
     Map<String, NodeStatus> nodes = new TreeMap<>();
     for (String node : cluster.nodes()) {
       try {
@@ -93,14 +101,20 @@ final class ReplicaCheck {
             ExitCode.UNAVAILABLE, node + " does not answer: " + e.getStatus(), e);
       }
     }
-    return Standings.of(nodes);
+    return nodes;
   }
 
-  private static List<String> changing(AdminClient admin) {
-    return admin.map().shards().all().stream()
-        .filter(shard -> shard.changing() || shard.split() != null)
-        .map(shard -> shard + " still changes: " + shard.replicas() + ", split " + shard.split())
-        .toList();
+  private List<String> astray(ShardMap map, Map<String, NodeStatus> nodes) throws IOException {
+    Ownership ownership = new Ownership(map);
+    List<String> lines = new ArrayList<>(ownership.pending());
+    for (Map.Entry<String, NodeStatus> node : nodes.entrySet()) {
+      lines.addAll(ownership.running(node.getKey(), node.getValue().getGroupsList()));
+      Path data = cluster.data(node.getKey()).orElse(null);
+      if (data != null) {
+        lines.addAll(ownership.orphans(node.getKey(), data));
+      }
+    }
+    return lines;
   }
 
   /** Compares the files of all replicas; the nodes must have been stopped. */
@@ -148,6 +162,9 @@ final class ReplicaCheck {
   }
 
   private static List<Path> shards(Path root) throws IOException {
+    if (!Files.isDirectory(root)) {
+      return List.of();
+    }
     try (Stream<Path> shards = Files.list(root)) {
       return shards.filter(shard -> Files.isDirectory(shard.resolve("engine"))).sorted().toList();
     }

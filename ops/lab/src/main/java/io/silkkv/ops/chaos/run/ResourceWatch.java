@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -122,22 +124,38 @@ final class ResourceWatch implements AutoCloseable {
     }
     Path process = Path.of("/proc", Long.toString(cluster.pid(node)));
     List<String> status = Files.readAllLines(process.resolve("status"));
-    long files;
-    try (Stream<Path> open = Files.list(process.resolve("fd"))) {
-      files = open.count();
-    }
+    long files = openFiles(process);
     String metrics = metrics(cluster.httpAddress(node));
     return new Sample(
         (nanoClock.getAsLong() - origin) / 1e9,
         node,
         start,
-        lines(metrics, "silkkv_replica_term"),
+        lines(metrics, "silkkv_group_term"),
         field(status, "Threads:"),
         files,
         1024 * field(status, "VmRSS:"),
         sum(metrics, "jvm_memory_used_bytes", "area=\"heap\""),
         sum(metrics, "jvm_buffer_memory_used_bytes", ""),
         cluster.data(node).isPresent() ? size(cluster.data(node).get()) : Double.NaN);
+  }
+
+  private static long openFiles(Path process) throws IOException {
+    List<Path> handles;
+    try (Stream<Path> open = Files.list(process.resolve("fd"))) {
+      handles = open.toList();
+    }
+    Set<String> tables = new HashSet<>();
+    long count = 0;
+    for (Path handle : handles) {
+      try {
+        // The name of a deleted table ends with "(deleted)", so it counts.
+        String file = Files.readSymbolicLink(handle).toString();
+        count += file.endsWith(".sst") && tables.add(file) ? 0 : 1;
+      } catch (IOException closedOrHidden) {
+        count++;
+      }
+    }
+    return count;
   }
 
   private static double field(List<String> status, String name) {

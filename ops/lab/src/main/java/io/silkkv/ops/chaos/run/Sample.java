@@ -6,9 +6,10 @@ package io.silkkv.ops.chaos.run;
  * @param second since the start of the run
  * @param node its id
  * @param start which process of the node it is, counted from 0
- * @param replicas that the node has
+ * @param replicas of Raft groups that the node has
  * @param threads of the process
- * @param files open file handles, with sockets
+ * @param files open file handles, with sockets, but for one per table: those grow with shards and
+ *     data
  * @param rssBytes resident memory
  * @param heapBytes heap in use
  * @param directBytes memory outside of the heap that the JVM counts as buffers

@@ -16,7 +16,7 @@ record Standings(Map<Long, Map<String, Standing>> shards) {
   /**
    * One replica.
    *
-   * @param applied index of the last entry that it applied
+   * @param applied position of the last entry that it applied, by the shard's clock
    * @param sequence of the last mutation in its engine
    */
   record Standing(long applied, long sequence) {}
@@ -30,7 +30,7 @@ record Standings(Map<Long, Map<String, Standing>> shards) {
           for (ReplicaStatus replica : status.getReplicasList()) {
             shards
                 .computeIfAbsent(replica.getShardId(), shard -> new TreeMap<>())
-                .put(node, new Standing(replica.getAppliedIndex(), replica.getSequence()));
+                .put(node, new Standing(replica.getShardAppliedIndex(), replica.getSequence()));
           }
         });
     return new Standings(shards);

@@ -56,8 +56,18 @@ class ChaosPageTest {
         "3 processes",
         ORIGIN,
         List.of(
-            new Strike("kill", at(2), at(5), "n1 <killed>"),
-            new Strike("pause", at(12), at(14), "n2 frozen")),
+            new Strike(
+                "kill",
+                at(2),
+                at(5),
+                "n1 <killed>",
+                List.of(new Strike.Completed("split", true), new Strike.Completed("split", false))),
+            new Strike(
+                "pause",
+                at(12),
+                at(14),
+                "n2 frozen",
+                List.of(new Strike.Completed("merge", false)))),
         List.of(
             new Judged(0, at(0), at(6), 900, 100, 50, 400, 10, List.of(), List.of()),
             new Judged(1, at(6), at(11), 500, 0, 0, 250, 0, List.of(), List.of()),
@@ -68,6 +78,12 @@ class ChaosPageTest {
         List.of(new Pulse.Gap(2 * SECOND, 5 * SECOND), new Pulse.Gap(13 * SECOND, 14 * SECOND)),
         Map.of(ErrorReason.DEADLINE_EXCEEDED, 4),
         samples);
+  }
+
+  @Test
+  void completedOperationsAreCountedByKind() {
+    assertThat(ChaosText.of(result(List.of())))
+        .contains("merges 1 (0 with kill -9), splits 2 (1 with kill -9)");
   }
 
   @Test

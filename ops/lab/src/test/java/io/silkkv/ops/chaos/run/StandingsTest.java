@@ -13,7 +13,7 @@ class StandingsTest {
         .addReplicas(
             ReplicaStatus.newBuilder()
                 .setShardId(shard)
-                .setAppliedIndex(applied)
+                .setShardAppliedIndex(applied)
                 .setSequence(sequence))
         .build();
   }

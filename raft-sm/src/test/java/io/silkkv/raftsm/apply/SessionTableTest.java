@@ -9,6 +9,7 @@ import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.CommandResult.TooManyClients;
 import io.silkkv.raftsm.command.EntryFormatException;
+import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import java.time.Duration;
 import java.util.Arrays;
@@ -306,6 +307,79 @@ class SessionTableTest {
     assertThatThrownBy(() -> SessionTable.decode(bytes, SessionOptions.DEFAULT))
         .hasMessageContaining("format version 9")
         .hasMessageContaining("use a newer SilkKV");
+  }
+
+  @Test
+  void aMergedTableAnswersTheRetriesOfBoth() {
+    run(table, stamp(ALICE, 1, 1), new Applied(1));
+    run(table, stamp(ALICE, 2, 1), new Applied(2));
+    SessionTable right = copy(table);
+    run(table, stamp(ALICE, 3, 1), new Applied(3));
+    run(right, stamp(ALICE, 5, 2), new Applied(5));
+    run(right, stamp(BOB, 1, 1), new ConditionFailed(0, 4));
+    SessionTable stored = copy(right);
+    SessionTable merged = SessionTable.merged(table, right);
+    assertThat(right.encode()).isEqualTo(stored.encode());
+    assertThat(merged.encode()).isEqualTo(SessionTable.merged(copy(table), stored).encode());
+    assertThat(merged.resultCount()).isEqualTo(4);
+    assertThat(merged.begin(stamp(ALICE, 1, 1))).isInstanceOf(SessionExpired.class);
+    for (long sequence : new long[] {2, 3, 5}) {
+      assertThat(merged.begin(stamp(ALICE, sequence, 1))).isEqualTo(new Applied(sequence));
+    }
+    assertThat(merged.begin(stamp(ALICE, 4, 2))).isNull();
+    assertThat(merged.begin(stamp(BOB, 1, 1))).isEqualTo(new ConditionFailed(0, 4));
+  }
+
+  @Test
+  void mergedSessionsKeepTheirAge() {
+    run(table, stamp(ALICE, 1, 1), new Applied(1));
+    SessionTable right = new SessionTable(SessionOptions.DEFAULT);
+    long now = pass(right, 0, Duration.ofHours(5));
+    run(right, stamp(BOB, 1, 1), new Applied(2));
+    pass(right, now, Duration.ofMinutes(50));
+    SessionTable merged = copy(SessionTable.merged(table, right));
+    now = pass(merged, 1L << 40, Duration.ofMinutes(9));
+    assertThat(merged.size()).isEqualTo(2);
+    pass(merged, now, Duration.ofMinutes(1));
+    assertThat(merged.size()).isEqualTo(1);
+    assertThat(merged.begin(stamp(ALICE, 1, 1))).isEqualTo(new Applied(1));
+  }
+
+  @Test
+  void aMergeExpiresWhatIsClosedInOneTableOrHasTwoOutcomes() {
+    run(table, stamp(ALICE, 1, 1), new Applied(1));
+    SessionTable right = copy(table);
+    pass(table, 0, Duration.ofMinutes(30));
+    run(right, stamp(ALICE, 2, 1), new Applied(2));
+    right.close(new SessionClose(ALICE, false));
+    run(table, stamp(BOB, 1, 1), new Applied(3));
+    run(right, stamp(BOB, 1, 1), new Applied(4));
+    SessionTable merged = copy(SessionTable.merged(table, right));
+    pass(merged, 0, Duration.ofMinutes(59));
+    assertThat(merged.begin(stamp(ALICE, 2, 1))).isInstanceOf(SessionExpired.class);
+    assertThat(merged.begin(stamp(BOB, 1, 1))).isInstanceOf(SessionExpired.class);
+  }
+
+  @Test
+  void aMergeOfFullTablesAppliesNoRetryAgain() {
+    SessionOptions small = new SessionOptions(Duration.ofHours(1), 1, 4, 4);
+    SessionTable left = new SessionTable(small);
+    SessionTable right = new SessionTable(small);
+    for (int i = 1; i <= 4; i++) {
+      run(left, stamp(ALICE, i, 1), new Applied(i));
+      run(right, stamp(BOB, i, 1), new Applied(i));
+    }
+    SessionTable merged = SessionTable.merged(left, right);
+    assertThat(merged.resultCount()).isEqualTo(4);
+    for (int i = 1; i <= 4; i++) {
+      assertThat(merged.begin(stamp(ALICE, i, 1))).isIn(new Applied(i), new SessionExpired());
+      assertThat(merged.begin(stamp(BOB, i, 1))).isIn(new Applied(i), new SessionExpired());
+    }
+    assertThat(merged.begin(stamp(new UUID(3, 3), 1, 1))).isInstanceOf(TooManyClients.class);
+  }
+
+  private static SessionTable copy(SessionTable table) {
+    return SessionTable.decode(table.encode(), SessionOptions.DEFAULT);
   }
 
   /** Lets time pass, as entries of one leader do. */

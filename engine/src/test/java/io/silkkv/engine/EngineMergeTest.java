@@ -1,0 +1,252 @@
+package io.silkkv.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.engine.api.EngineIoException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.ReadView;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
+import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Seeded;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Merged engines against sorted maps. Each part also holds keys and tombstones of the other. */
+class EngineMergeTest {
+  private static final int KEYS = 200;
+  private static final Slice MIDDLE = Slice.utf8("m");
+  private static final Slice END = Slice.wrap(new byte[] {-1, -1, -1, -1, -1});
+  private static final Path TARGET = Path.of("/data/merged");
+  private static final byte[] ATTACHMENT = {1, 2, 3};
+
+  @RegisterExtension final Seeded seeded = new Seeded();
+
+  private final MemFileSystem disk = new MemFileSystem();
+  private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(disk);
+  private final EngineFixture node = nodeOn(files);
+  private int directories;
+
+  @AfterEach
+  void close() {
+    node.close();
+  }
+
+  @Test
+  void keysAndVersionsSurviveSplitsMergesAndCompactions() {
+    RandomGenerator random = seeded.random();
+    Shard left = newShard();
+    for (int round = 0; round < 80; round++) {
+      Shard right =
+          random.nextInt(3) == 0 ? newShard() : new Shard(left.checkpoint(), left.expected);
+      Slice key = EngineModel.randomKey(random, KEYS);
+      Slice at = key.isEmpty() ? MIDDLE : key;
+      if (random.nextBoolean()) {
+        left.write(new WriteBatch().deleteRange(at, END));
+        right.write(new WriteBatch().deleteRange(Slice.EMPTY, at));
+      }
+      left.churn(random.nextInt(40));
+      right.churn(random.nextInt(40));
+      Merge merge = plan(left, at, right);
+      Path target = newDirectory();
+      merge.write(node, target);
+      merge.verify(node, target);
+      left = new Shard(target, merge.expected);
+      left.churn(random.nextInt(20));
+      if (random.nextBoolean()) {
+        node.jobs.runAll();
+      }
+      assertHolds(left.engine, left.expected);
+    }
+    left.engine.close();
+    assertThat(node.told.failures).isEmpty();
+  }
+
+  @Test
+  void enginesThatWereNeverWrittenGiveAnEmptyOne() {
+    Merge merge = plan(newShard(), MIDDLE, newShard());
+    merge.write(node, TARGET);
+    merge.verify(node, TARGET);
+  }
+
+  @Test
+  void onlyTablesThatCrossABoundAreRewritten() throws IOException {
+    Merge merge = threeTablesEach();
+    long links = files.count(Operation.LINK);
+    merge.write(node, TARGET);
+    assertThat(files.count(Operation.LINK) - links).isEqualTo(2);
+    assertThat(files.list(TARGET)).filteredOn(name -> name.endsWith(".sst")).hasSize(4);
+    merge.verify(node, TARGET);
+  }
+
+  @Test
+  void aCrashLeavesAllOrNoCurrentFile() throws IOException {
+    Merge merge = threeTablesEach();
+    boolean done = false;
+    for (int step = 1; !done; step++) {
+      MemFileSystem copy = disk.crashCloneLosingAll();
+      FaultInjectingFileSystem faulty = new FaultInjectingFileSystem(copy);
+      faulty.crashAtMutation(step);
+      try (EngineFixture crashing = nodeOn(faulty)) {
+        merge.write(crashing, TARGET);
+        done = true;
+      } catch (EngineIoException e) {
+        assertThat(faulty.crashed()).isTrue();
+      }
+      for (MemFileSystem left :
+          List.of(copy.crashCloneLosingAll(), copy.crashClone(seeded.random()))) {
+        try (EngineFixture restarted = nodeOn(left)) {
+          if (done || left.exists(TARGET.resolve("CURRENT"))) {
+            merge.verify(restarted, TARGET);
+          }
+          Path again = newDirectory();
+          merge.write(restarted, again);
+          merge.verify(restarted, again);
+        }
+      }
+    }
+  }
+
+  @Test
+  void badInputAndFailuresLeaveNothingAndHarmNothing() throws IOException {
+    Merge merge = threeTablesEach();
+    Merge behind = new Merge(merge.parts, new LogPosition(1, 1, 1), merge.expected);
+    assertThatThrownBy(() -> behind.write(node, TARGET)).hasMessageContaining("smaller sequence");
+    Merge reversed =
+        new Merge(List.of(merge.parts.get(1), merge.parts.get(0)), merge.position, merge.expected);
+    assertThatThrownBy(() -> reversed.write(node, TARGET)).hasMessageContaining("must end before");
+    files.failWhen(call -> call.operation() == Operation.RENAME);
+    assertThatThrownBy(() -> merge.write(node, TARGET)).isInstanceOf(EngineIoException.class);
+    assertThat(files.exists(TARGET)).isFalse();
+    files.heal();
+    merge.write(node, TARGET);
+    assertThatThrownBy(() -> merge.write(node, TARGET)).isInstanceOf(EngineIoException.class);
+    merge.verify(node, TARGET);
+  }
+
+  private Merge threeTablesEach() {
+    List<Shard> shards = List.of(newShard(), newShard());
+    for (Shard shard : shards) {
+      for (String keys : List.of("ab", "bx", "xz")) {
+        Slice value = Slice.utf8(keys + shards.indexOf(shard));
+        shard.write(
+            new WriteBatch()
+                .put(Slice.utf8(keys.substring(0, 1)), value)
+                .put(Slice.utf8(keys.substring(1)), value));
+        shard.flush();
+      }
+    }
+    return plan(shards.get(0), MIDDLE, shards.get(1));
+  }
+
+  /** Closes both. */
+  private static Merge plan(Shard left, Slice at, Shard right) {
+    var expected = new TreeMap<>(left.expected.headMap(at));
+    expected.putAll(right.expected.tailMap(at));
+    long sequence = Math.max(left.engine.applied().sequence(), right.engine.applied().sequence());
+    var parts =
+        List.of(
+            new EngineMerge.Part(left.checkpoint(), Slice.EMPTY, at),
+            new EngineMerge.Part(right.checkpoint(), at, END));
+    left.engine.close();
+    right.engine.close();
+    return new Merge(parts, new LogPosition(1, 5, sequence), expected);
+  }
+
+  private static EngineFixture nodeOn(FileSystem files) {
+    return new EngineFixture(files, EngineFixture.TINY, BackgroundJobs.manual(), 1);
+  }
+
+  private Path newDirectory() {
+    return Path.of("/data/" + directories++);
+  }
+
+  private Shard newShard() {
+    return new Shard(newDirectory(), new TreeMap<>());
+  }
+
+  private static void assertHolds(
+      StorageEngine engine, NavigableMap<Slice, VersionedValue> expected) {
+    try (ReadView view = engine.view()) {
+      EngineModel.assertShows(view, expected);
+    }
+  }
+
+  private record Merge(
+      List<EngineMerge.Part> parts,
+      LogPosition position,
+      NavigableMap<Slice, VersionedValue> expected) {
+    void write(EngineFixture node, Path target) {
+      EngineMerge.write(node.resources, node.options, parts, target, position, ATTACHMENT);
+    }
+
+    void verify(EngineFixture node, Path target) {
+      try (StorageEngine engine = LsmEngine.open(target, node.options, node.resources, node.told)) {
+        assertThat(engine.flushed()).isEqualTo(position);
+        assertThat(engine.attachment()).isEqualTo(ATTACHMENT);
+        assertHolds(engine, expected);
+      }
+    }
+  }
+
+  private final class Shard {
+    final StorageEngine engine;
+    final NavigableMap<Slice, VersionedValue> expected;
+
+    Shard(Path directory, NavigableMap<Slice, VersionedValue> content) {
+      engine = LsmEngine.open(directory, node.options, node.resources, node.told);
+      expected = new TreeMap<>(content);
+    }
+
+    void write(WriteBatch batch) {
+      LogPosition last = engine.applied();
+      LogPosition next = new LogPosition(1, last.index() + 1, last.sequence() + batch.count());
+      engine.write(batch, next);
+      EngineModel.apply(new EngineModel.Entry(batch, next), expected);
+    }
+
+    void churn(int writes) {
+      RandomGenerator random = seeded.random();
+      for (int i = 0; i < writes; i++) {
+        write(EngineModel.randomBatch(random, KEYS));
+        switch (random.nextInt(8)) {
+          case 0, 1 -> flush();
+          case 2 -> node.jobs.runOne(Lane.L0);
+          case 3 -> node.jobs.runOne(Lane.DEEP);
+          default -> {
+            Slice key = EngineModel.randomKey(random, KEYS);
+            assertThat(engine.get(key)).isEqualTo(expected.get(key));
+          }
+        }
+      }
+    }
+
+    void flush() {
+      var flushed = engine.rotate(new byte[0]);
+      node.jobs.runOne(Lane.FLUSH);
+      assertThat(flushed).isCompleted();
+    }
+
+    Path checkpoint() {
+      flush();
+      Path directory = newDirectory();
+      assertThat(engine.checkpoint(directory)).isEqualTo(engine.applied());
+      return directory;
+    }
+  }
+}

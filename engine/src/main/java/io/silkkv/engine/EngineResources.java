@@ -35,7 +35,8 @@ public final class EngineResources implements AutoCloseable {
    */
   public static final long MIN_MEMTABLE_BUDGET_BYTES = 8L << 20;
 
-  private static final int SLAB_BYTES = 1 << 20;
+  /** A written memtable holds one or two slabs at least, and a node may have a thousand. */
+  private static final int SLAB_BYTES = 32 << 10;
 
   private final IoScheduler io;
   private final SlabPool slabs;

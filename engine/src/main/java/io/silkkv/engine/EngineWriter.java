@@ -93,8 +93,9 @@ final class EngineWriter {
     MemTable fresh = memtables.get();
     state.rotate(fresh);
     active = fresh;
+    CompletableFuture<LogPosition> done = queue.add(full, mark);
     memory.rotated();
-    return queue.add(full, mark);
+    return done;
   }
 
   MemTable active() {

@@ -12,6 +12,8 @@ import io.silkkv.engine.scheduler.IoJob;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.VersionSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -21,6 +23,9 @@ import java.util.function.Consumer;
  * back. One rotation a run, so that the engines of a node take turns. Thread-safe.
  */
 final class FlushLane {
+  /** Most memory of flushes that may go ahead of others: a few milliseconds of writing. */
+  private static final long EXPRESS_BYTES = 2L << 20;
+
   private final FlushQueue queue;
   private final TableStore store;
   private final VersionSet versions;
@@ -31,6 +36,9 @@ final class FlushLane {
   private final BackgroundJobs.Slot slot;
   private final AtomicLong count = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
+
+  /** The newest rotation that the owner waits for. Written by the engine's writer. */
+  private volatile Future<?> awaited = CompletableFuture.completedFuture(LogPosition.NONE);
 
   /**
    * The engine whose memtables are flushed.
@@ -57,12 +65,24 @@ final class FlushLane {
     this.resources = resources;
     this.io = io;
     this.engine = engine;
-    this.slot = resources.jobs().slot(Lane.FLUSH, this::flushNext, queue::waitingMemtables);
+    this.slot =
+        resources
+            .jobs()
+            .slot(Lane.FLUSH, this::flushNext, queue::waitingMemtables, this::isExpress);
   }
 
   /** Flushes soon what waits. The caller holds no lock. */
   void request() {
     slot.request();
+  }
+
+  /** Until a rotation is durable, small flushes do not wait for those of other engines. */
+  void hurry(Future<?> rotation) {
+    awaited = rotation;
+  }
+
+  private boolean isExpress() {
+    return !awaited.isDone() && queue.waitingBytes() <= EXPRESS_BYTES;
   }
 
   /** Flushes since the start. */
@@ -94,7 +114,9 @@ final class FlushLane {
     queue.removeFirst();
     engine.flushed().accept(next.flushed().position());
     next.done().complete(next.flushed().position());
-    slot.request();
+    if (queue.peek() != null) {
+      slot.request();
+    }
     resources.budget().check();
   }
 
@@ -102,7 +124,11 @@ final class FlushLane {
     FlushJob job = new FlushJob(store, versions, resources.wallClock(), engine.stopped());
     return io.run(
         new IoJob.Description(
-            IoClass.FLUSH, next.bytes(), next.bytes(), queue::waitingMemtables, engine.stopped()),
+            IoClass.FLUSH,
+            next.bytes(),
+            next.bytes(),
+            () -> isExpress() ? Double.MAX_VALUE : queue.waitingMemtables(),
+            engine.stopped()),
         () ->
             job.run(
                 next, state.liveSequences(), version -> state.install(version, next.memtable())));

@@ -190,7 +190,7 @@ public final class LsmEngine implements StorageEngine {
   private void start() {
     writer.memory().open();
     io.open();
-    compactions.request();
+    compactions.requestIfDue();
     resources.heartbeat().add(heartbeat);
   }
 
@@ -219,10 +219,7 @@ public final class LsmEngine implements StorageEngine {
   private Upkeep newUpkeep() {
     var deletes =
         new Reclaimer.Engine(
-            writer::active,
-            compactions::idleSeconds,
-            () -> writer.memory().askIfOlder(0),
-            compactions::reclaim);
+            writer::active, compactions::idleSeconds, writer.memory()::ask, compactions::reclaim);
     return new Upkeep(
         name,
         resources,
@@ -231,7 +228,7 @@ public final class LsmEngine implements StorageEngine {
         obsoleteFiles,
         io,
         new Upkeep.Engine(
-            this::isStopped, this::fail, this::note, compactions::request, this::flushOld));
+            this::isStopped, this::fail, this::note, compactions::requestIfDue, this::flushOld));
   }
 
   private void flushOld() {
@@ -283,9 +280,15 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public CompletableFuture<LogPosition> rotate(byte[] attachment) {
     checkWritable();
+    // A rotation that the engine has not asked for has somebody waiting for it.
+    boolean awaited = !writer.wantsRotation();
     CompletableFuture<LogPosition> done =
         writer.rotate(attachment, () -> versions.durable().flushed());
     if (!done.isDone()) {
+      io.changed();
+      if (awaited) {
+        flushes.hurry(done);
+      }
       flushes.request();
     }
     return done;
@@ -391,6 +394,7 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private void flushed(LogPosition position) {
+    io.changed();
     notices.flushed(position);
     if (wantsRotation()) {
       // It filled up while the flush queue was full, and no further write may come.
@@ -402,6 +406,7 @@ public final class LsmEngine implements StorageEngine {
 
   private void installCompacted(Version next) {
     state.install(next, null);
+    io.changed();
     stalls.note(stallCause());
   }
 

@@ -6,26 +6,37 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which engine of the node has to flush when memtable memory becomes scarce: the one whose
- * oldest write waits longest for a file, because it also holds back the most of the log. Flushes
- * are asked for until what they will free brings the use below the limit. Thread-safe; its lock is
- * a leaf.
+ * Decides which engines of the node have to flush when memtable memory becomes scarce. Flushes are
+ * asked for, a few at a time, until what they will free brings the use below the limit.
+ *
+ * <p>The victim is the memtable with the largest product of size and age. By age alone, tiny
+ * memtables would free too little for their fsyncs. By size alone, idle ones would keep their
+ * memory and leave none to a busy one. Close to a stall only size counts.
+ *
+ * <p>Thread-safe; its lock is a leaf.
  */
 final class MemoryBudget {
+  /** Keeps the flush threads busy. A later choice is a better one, and memtables grow meanwhile. */
+  static final int FLUSHES_AT_A_TIME = 8;
+
   private static final double ASK_AT = 0.8;
+  private static final double LARGEST_FIRST_AT = 0.9;
 
   private final SlabPool pool;
   private final LongSupplier nanoTime;
   private final long limitBytes;
-  private final ReentrantLock lock = new ReentrantLock();
+  private final Object lock = new Object();
 
   @GuardedBy("lock")
   private final Set<Account> accounts = new LinkedHashSet<>();
+
+  /** Those that were asked or have rotated, until they are seen to have flushed. */
+  @GuardedBy("lock")
+  private final Set<Account> flushing = new LinkedHashSet<>();
 
   /**
    * @param nanoTime a clock that never goes back, in nanoseconds
@@ -52,46 +63,67 @@ final class MemoryBudget {
     return pool.usedBytes() >= pool.budgetBytes();
   }
 
-  /** Asks for flushes if memory is scarce. Never waits longer than for this lock. */
+  /** Asks for flushes if memory is scarce. Looks at all engines only to choose a victim. */
   void check() {
     if (pool.usedBytes() < limitBytes) {
       return;
     }
     List<Account> asked = new ArrayList<>();
-    lock.lock();
-    try {
-      long toBeFreed = 0;
-      for (Account account : accounts) {
-        toBeFreed += account.waitingBytes.getAsLong();
-        toBeFreed += account.rotationWanted ? account.activeBytes.getAsLong() : 0;
+    synchronized (lock) {
+      for (Account victim = nextVictim(); victim != null; victim = nextVictim()) {
+        victim.rotationWanted = true;
+        flushing.add(victim);
+        asked.add(victim);
       }
-      Account oldest = oldest();
-      // With writes that wait, all are asked: some of those asked before may be in such a write.
-      boolean full = pool.isFull();
-      while (oldest != null && (full || pool.usedBytes() - toBeFreed >= limitBytes)) {
-        oldest.rotationWanted = true;
-        toBeFreed += oldest.activeBytes.getAsLong();
-        asked.add(oldest);
-        oldest = oldest();
-      }
-    } finally {
-      lock.unlock();
     }
     asked.forEach(account -> account.wanted.run());
   }
 
-  /** Among the engines with writes that were not asked yet. */
+  /** Null when enough flushes are under way, or all engines with writes were asked. */
   @GuardedBy("lock")
-  private @Nullable Account oldest() {
-    Account oldest = null;
+  private @Nullable Account nextVictim() {
+    if (!needsVictim()) {
+      return null;
+    }
+    boolean bySize = pool.usedBytes() >= pool.budgetBytes() * LARGEST_FIRST_AT;
+    long now = nanoTime.getAsLong();
+    Account victim = null;
+    double highest = -1;
     for (Account account : accounts) {
-      boolean candidate = account.hasWrites && !account.rotationWanted;
-      // Compared by difference: the clock may overflow.
-      if (candidate && (oldest == null || account.firstWrite - oldest.firstWrite < 0)) {
-        oldest = account;
+      if (account.mayBeAsked()) {
+        double age = bySize ? 1 : Math.max(1, now - account.firstWrite);
+        double score = age * account.activeBytes.getAsLong();
+        if (score > highest) {
+          highest = score;
+          victim = account;
+        }
       }
     }
-    return oldest;
+    return victim;
+  }
+
+  @GuardedBy("lock")
+  private boolean needsVictim() {
+    if (pool.isFull()) {
+      // With writes that wait, all are asked: some of those asked before may be in such a write.
+      return true;
+    }
+    // Owners that do not answer must not keep the others from ending a stall.
+    if (manyAreFlushing() && !exhausted()) {
+      return false;
+    }
+    long toBeFreed = 0;
+    for (Account account : flushing) {
+      toBeFreed += account.bytesToBeFreed();
+    }
+    return pool.usedBytes() - toBeFreed >= limitBytes;
+  }
+
+  private boolean manyAreFlushing() {
+    synchronized (lock) {
+      flushing.removeIf(account -> account.bytesToBeFreed() == 0);
+      return flushing.size() >= FLUSHES_AT_A_TIME;
+    }
   }
 
   /** What one engine holds. The writing methods have one caller at a time. */
@@ -100,10 +132,15 @@ final class MemoryBudget {
     private final LongSupplier waitingBytes;
     private final Runnable wanted;
 
-    // Written by the engine's writer, except the last, which the check above sets.
+    // Written by the engine's writer. Times are compared by difference: the clock may overflow.
     private volatile long firstWrite;
     private volatile boolean hasWrites;
+
+    /** Written under the lock. */
     private volatile boolean rotationWanted;
+
+    /** Size of the memtable at the last check. Confined to the engine's writer. */
+    private long checkedBytes;
 
     private Account(LongSupplier activeBytes, LongSupplier waitingBytes, Runnable wanted) {
       this.activeBytes = activeBytes;
@@ -113,11 +150,8 @@ final class MemoryBudget {
 
     /** From now on other threads look at the engine. */
     void open() {
-      lock.lock();
-      try {
+      synchronized (lock) {
         accounts.add(this);
-      } finally {
-        lock.unlock();
       }
     }
 
@@ -127,35 +161,62 @@ final class MemoryBudget {
         firstWrite = nanoTime.getAsLong();
         hasWrites = true;
       }
-      check();
-    }
-
-    /** Asks for a rotation if the oldest write is older than an age in nanoseconds. */
-    void askIfOlder(long age) {
-      // Compared by difference: the clock may overflow.
-      if (hasWrites && !rotationWanted && nanoTime.getAsLong() - firstWrite >= age) {
-        rotationWanted = true;
-        wanted.run();
+      long held = activeBytes.getAsLong();
+      if (held != checkedBytes) {
+        checkedBytes = held;
+        check();
       }
     }
 
-    /** The engine has an empty memtable now. */
+    /** Asks for a rotation if there are writes. */
+    void ask() {
+      synchronized (lock) {
+        if (!mayBeAsked() || !accounts.contains(this)) {
+          return;
+        }
+        rotationWanted = true;
+        flushing.add(this);
+      }
+      wanted.run();
+    }
+
+    /**
+     * Asks for a rotation if the oldest write is older than an age in nanoseconds. To be repeated:
+     * engines that were first written together take turns.
+     */
+    void askIfOlder(long age) {
+      if (mayBeAsked() && nanoTime.getAsLong() - firstWrite >= age && !manyAreFlushing()) {
+        ask();
+      }
+    }
+
+    /** The engine has queued its memtable and has an empty one now. */
     void rotated() {
-      hasWrites = false;
-      rotationWanted = false;
+      checkedBytes = 0;
+      synchronized (lock) {
+        hasWrites = false;
+        rotationWanted = false;
+        flushing.add(this);
+      }
     }
 
     boolean rotationWanted() {
       return rotationWanted;
     }
 
+    private boolean mayBeAsked() {
+      return hasWrites && !rotationWanted;
+    }
+
+    private long bytesToBeFreed() {
+      return waitingBytes.getAsLong() + (rotationWanted ? activeBytes.getAsLong() : 0);
+    }
+
     /** The engine is gone. */
     void close() {
-      lock.lock();
-      try {
+      synchronized (lock) {
         accounts.remove(this);
-      } finally {
-        lock.unlock();
+        flushing.remove(this);
       }
     }
   }

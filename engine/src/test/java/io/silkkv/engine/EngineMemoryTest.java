@@ -86,12 +86,13 @@ class EngineMemoryTest {
   }
 
   @Test
-  void engineWithTheOldestWriteIsAskedFirstHoweverSmall() {
+  void smallMemtableIsAskedFirstWhenItIsMuchOlder() {
     EngineOptions options = EngineOptions.DEFAULTS;
     try (Owner old = new Owner("old", options);
         Owner busy = new Owner("busy", options);
         Owner idle = new Owner("idle", options)) {
       old.writeSlab();
+      now.addAndGet(1000);
       while (slabs.usedBytes() < 8 * SLAB) {
         assertThat(old.told.flushesWanted + busy.told.flushesWanted).isZero();
         busy.writeSlab();

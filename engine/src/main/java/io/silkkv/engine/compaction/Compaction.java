@@ -29,7 +29,7 @@ public record Compaction(
   public enum Reason {
     /** The level has more tables or bytes than it should. */
     SIZE,
-    /** Too many tables on level 0, and the base level cannot take them yet. */
+    /** Too many tables on level 0, and the base level cannot or should not take them yet. */
     L0_COUNT,
     /** The tombstones of a table are many, or hide much. */
     TOMBSTONES,

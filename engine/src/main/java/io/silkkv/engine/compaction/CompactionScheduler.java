@@ -155,6 +155,27 @@ public final class CompactionScheduler {
     slots.forEach(BackgroundJobs.Slot::request);
   }
 
+  /** As {@link #request}, but a tree at rest wakes no thread. The caller holds no lock. */
+  public void requestIfDue() {
+    if (!isAtRest()) {
+      request();
+    }
+  }
+
+  private boolean isAtRest() {
+    Levels levels = versions.durable().version().levels();
+    if (levels.equals(Levels.EMPTY)) {
+      return true;
+    }
+    synchronized (lock) {
+      Situation now = situation(levels, callbacks.live().get());
+      CompactionOptions use = options.get();
+      return running.isEmpty()
+          && new LevelZeroPicker(use).pick(now).job().isEmpty()
+          && new DeepPicker(use).pick(now, false).isEmpty();
+    }
+  }
+
   /** A memtable has become a table. The caller holds no lock. */
   public void flushed() {
     flushedSeconds = clock.instant().getEpochSecond();

@@ -16,10 +16,13 @@ import java.util.Set;
  * above it, which is the base level from then on. What does not meet the damaged table goes down
  * from there, so all that stays above it is one version of the keys in its range.
  *
- * <p>Only when the oldest tables cannot go are the newest merged with each other, so that reads do
- * not meet ever more of them. Such a merge never takes the tables that the next job for the base
- * level begins with, and is bounded in size, so it delays no such job. A pure function of the
- * {@link Situation}.
+ * <p>Engines that share memory with many others flush small tables. These are merged with each
+ * other until they are worth a rewrite of the base level.
+ *
+ * <p>When the oldest tables cannot go, the newest are merged with each other, so that reads do not
+ * meet ever more of them. Such a merge never takes the tables that the next job for the base level
+ * begins with, and is bounded in size, so it delays no such job. A pure function of the {@link
+ * Situation}.
  */
 public final class LevelZeroPicker {
   /** Fewer tables are not worth a merge among themselves. */
@@ -27,6 +30,9 @@ public final class LevelZeroPicker {
 
   /** Most bytes of a merge among the newest, in sizes of the base level. */
   private static final int MAX_MERGED_BASES = 2;
+
+  /** Bytes of the base level that a byte of a small level 0 is worth rewriting. */
+  private static final int MAX_REWRITTEN_PER_BYTE = 10;
 
   private final CompactionOptions options;
 
@@ -69,7 +75,8 @@ public final class LevelZeroPicker {
         Reason reason = space ? Reason.SPACE : due ? Reason.SIZE : reasonOf(now, seed);
         Compaction toBase = toBase(now, reason, window, seed);
         if (!now.conflicts(toBase, busy)) {
-          return new Choice(Optional.of(toBase), List.of());
+          Compaction job = isTooSmall(now, toBase, busy) ? mergeAll(now) : toBase;
+          return new Choice(Optional.of(job), List.of());
         }
         blocked = blocked == null ? toBase : blocked;
       }
@@ -79,6 +86,21 @@ public final class LevelZeroPicker {
     }
     List<Compaction> inTheWay = now.inTheWay(blocked);
     return new Choice(mergeNewest(now, busy, inTheWay.isEmpty()), inTheWay);
+  }
+
+  /** Whether only the number of tables asks for a job, and it would rewrite much for little. */
+  private boolean isTooSmall(Situation now, Compaction toBase, Set<Long> busy) {
+    List<TableMetadata> tables = now.levels().tables(0);
+    long rewritten = Math.min(Levels.bytes(toBase.overlapped()), options.levelBaseBytes());
+    return toBase.reason() == Reason.SIZE
+        && tables.size() > 1
+        && Levels.bytes(tables) < rewritten / MAX_REWRITTEN_PER_BYTE
+        && tables.stream()
+            .noneMatch(table -> busy.contains(table.number()) || isWorthItAlone(now, table));
+  }
+
+  private static Compaction mergeAll(Situation now) {
+    return new Compaction(now.levels(), 0, 0, now.levels().tables(0), List.of(), Reason.L0_COUNT);
   }
 
   private boolean isWorthItAlone(Situation now, TableMetadata table) {

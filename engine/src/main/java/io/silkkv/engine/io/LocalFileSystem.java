@@ -142,7 +142,9 @@ public final class LocalFileSystem implements FileSystem {
     }
     // Also the parent of a directory that exists: the process that made it may have died before it
     // could sync.
-    syncParent(absolute);
+    if (missing.isEmpty()) {
+      syncParent(absolute);
+    }
     for (Path each : missing) {
       syncParent(each);
     }

@@ -5,6 +5,8 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -41,6 +43,8 @@ final class Arena {
   private int slabCount;
   private final Region nodes = new Region();
   private final Region values = new Region();
+  // Slabs of the pool, by the index that an oversized node took from them.
+  private final Map<Integer, ByteBuffer> displaced = new HashMap<>();
 
   // Written by the writer, read by all.
   private final AtomicLong usedBytes = new AtomicLong();
@@ -63,14 +67,34 @@ final class Arena {
     return heldBytes.get();
   }
 
-  /** Bytes that one allocation may have at most. */
+  /** Bytes that fit into any new slab. */
   int maxAllocationBytes() {
     return slabBytes - UNIT_BYTES;
   }
 
   /** Takes consecutive bytes for a node, with undefined content. */
   int allocateNode(int bytes) {
-    return nodes.allocate(bytes);
+    return bytes <= maxAllocationBytes() ? nodes.allocate(bytes) : allocateOversized(bytes);
+  }
+
+  /**
+   * A node that fits no slab gets a buffer that is not pooled. References only point near its
+   * start. Slabs of the same size stay unused, so that the budget counts it.
+   */
+  private int allocateOversized(int bytes) {
+    int last = addSlab();
+    for (int counted = slabBytes; counted < bytes; counted += slabBytes) {
+      last = addSlab();
+    }
+    ByteBuffer own = ByteBuffer.allocateDirect(UNIT_BYTES + bytes);
+    displaced.put(last, slabs[last]);
+    slabs[last] = own;
+    countUsed();
+    return (last << slabShift) + 1;
+  }
+
+  private void countUsed() {
+    usedBytes.setRelease((long) slabCount * slabBytes - nodes.roomBytes - values.roomBytes);
   }
 
   /** Takes consecutive bytes for a part of a value, with undefined content. */
@@ -101,7 +125,7 @@ final class Arena {
       int reference = next;
       next += padded >>> UNIT_SHIFT;
       roomBytes -= padded;
-      usedBytes.setRelease((long) slabCount * slabBytes - nodes.roomBytes - values.roomBytes);
+      countUsed();
       return reference;
     }
   }
@@ -150,7 +174,7 @@ final class Arena {
     ByteBuffer[] held = slabs;
     slabs = NO_SLABS;
     for (int i = 0; i < slabCount; i++) {
-      pool.release(held[i]);
+      pool.release(displaced.getOrDefault(i, held[i]));
     }
     slabCount = 0;
   }

@@ -71,7 +71,7 @@ public final class MemTable {
    * pool is in use.
    *
    * @throws IllegalArgumentException when the same key has an entry with this sequence already, or
-   *     the key does not fit into a slab
+   *     the key is longer than 1 MiB
    * @throws IllegalStateException when there is too little memory and no flush can free any
    * @throws io.silkkv.engine.api.EngineClosedException when the wait for memory was ended
    */

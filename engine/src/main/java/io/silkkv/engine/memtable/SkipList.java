@@ -42,6 +42,7 @@ final class SkipList {
   private static final int VALUE_LENGTH = 12;
   private static final int HEADER_BYTES = 16;
   private static final int EXTENT_HEADER_BYTES = 8;
+  private static final int MAX_KEY_BYTES = 1 << 20;
   private static final long MAX_SEQUENCE = (1L << 55) - 1;
 
   /** Up to this size a value lies in its node; larger ones would push the nodes apart. */
@@ -132,9 +133,9 @@ final class SkipList {
   private int writeNode(ValueKind kind, Slice key, long sequence, Slice value, int levels) {
     int towerBytes = (levels * Integer.BYTES + Arena.UNIT_BYTES - 1) & -Arena.UNIT_BYTES;
     int headBytes = towerBytes + HEADER_BYTES + key.length();
-    if (headBytes + MAX_INLINE_BYTES > arena.maxAllocationBytes()) {
+    if (key.length() > MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
-          "key of " + key.length() + " bytes does not fit into a memtable slab");
+          "key of " + key.length() + " bytes is longer than " + MAX_KEY_BYTES);
     }
     boolean inline = value.length() <= MAX_INLINE_BYTES;
     int tailBytes = inline ? value.length() : Integer.BYTES;

@@ -18,7 +18,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * and fails when none ever will. Thread-safe.
  */
 public final class SlabPool implements AutoCloseable {
-  /** Smallest size of a slab in bytes: it must hold a key of the largest size and its header. */
+  /** Smallest size of a slab in bytes. */
   public static final int MIN_SLAB_BYTES = 4096;
 
   private static final int HARD_LIMIT_FACTOR = 2;

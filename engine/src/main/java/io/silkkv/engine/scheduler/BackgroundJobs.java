@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToIntFunction;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Runs background work of all engines of a node. Work is announced through a {@link Slot}, one per
  * engine and kind: a slot is queued at most once and never runs twice at a time, so a queue is
  * never longer than the number of slots and needs no other bound. The most urgent slot of a lane
- * goes first, and among those the one that has waited longest.
+ * goes first, and among those the one that has waited longest. The flush lane has one more thread
+ * for <em>express</em> runs, which are short and must not wait for long ones.
  *
  * <p>Three modes: {@link #threads} for use; {@link #inline}, where the thread that asks does the
  * work; and {@link #manual}, where a test decides what runs next. Thread-safe. Its lock is a leaf
@@ -44,12 +46,16 @@ public final class BackgroundJobs implements AutoCloseable {
     CLOSED
   }
 
-  /** So many slots may go before another until it counts as one step more urgent. */
+  /** So many slots, or a whole queue, may go before another until it is one step more urgent. */
   private static final int PASSES_PER_STEP = 4;
 
   private final Mode mode;
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition changed = lock.newCondition();
+  private final Condition runEnded = lock.newCondition();
+
+  /** What the idle threads of each lane wait for. */
+  @GuardedBy("lock")
+  private final Map<Lane, Condition> queued = new EnumMap<>(Lane.class);
 
   @GuardedBy("lock")
   private final Map<Lane, Deque<Slot>> queues = new EnumMap<>(Lane.class);
@@ -71,17 +77,24 @@ public final class BackgroundJobs implements AutoCloseable {
     }
     for (Lane lane : Lane.values()) {
       for (int i = 0; i < threadsOf.applyAsInt(lane); i++) {
-        String name = "silkkv-" + lane.name().toLowerCase(Locale.ROOT) + "-" + i;
-        Runnable body =
-            () -> {
-              onStart.accept(lane);
-              work(lane);
-            };
-        Thread thread = new Thread(body, name);
-        thread.setDaemon(true);
-        threads.add(thread);
+        addThread(lane, Integer.toString(i), false, onStart);
       }
     }
+    if (mode == Mode.THREADS) {
+      addThread(Lane.FLUSH, "express", true, onStart);
+    }
+  }
+
+  private void addThread(Lane lane, String suffix, boolean expressOnly, Consumer<Lane> onStart) {
+    Runnable body =
+        () -> {
+          onStart.accept(lane);
+          work(lane, expressOnly);
+        };
+    Thread thread =
+        new Thread(body, "silkkv-" + lane.name().toLowerCase(Locale.ROOT) + "-" + suffix);
+    thread.setDaemon(true);
+    threads.add(thread);
   }
 
   /**
@@ -147,7 +160,17 @@ public final class BackgroundJobs implements AutoCloseable {
    * @param urgency whole steps count; asked under a lock, so it must neither wait nor take a lock
    */
   public Slot slot(Lane lane, Runnable body, DoubleSupplier urgency) {
-    return new Slot(lane, body, urgency);
+    return slot(lane, body, urgency, () -> false);
+  }
+
+  /**
+   * The same for work that is sometimes short and awaited.
+   *
+   * @param express whether the next run is; asked like the urgency. A request must follow when it
+   *     turns true
+   */
+  public Slot slot(Lane lane, Runnable body, DoubleSupplier urgency, BooleanSupplier express) {
+    return new Slot(lane, body, urgency, express);
   }
 
   /** Runs the slot of a lane that is next; false when none waits. */
@@ -155,7 +178,7 @@ public final class BackgroundJobs implements AutoCloseable {
     Slot next;
     lock.lock();
     try {
-      next = poll(lane);
+      next = poll(lane, false);
       if (next == null) {
         return false;
       }
@@ -188,8 +211,8 @@ public final class BackgroundJobs implements AutoCloseable {
     }
   }
 
-  private void work(Lane lane) {
-    for (Slot next = take(lane); next != null; next = take(lane)) {
+  private void work(Lane lane, boolean expressOnly) {
+    for (Slot next = take(lane, expressOnly); next != null; next = take(lane, expressOnly)) {
       try {
         run(next);
       } catch (RuntimeException | Error e) {
@@ -200,16 +223,16 @@ public final class BackgroundJobs implements AutoCloseable {
   }
 
   /** Waits for a slot to run; null when this is closed, which alone ends the thread. */
-  private @Nullable Slot take(Lane lane) {
+  private @Nullable Slot take(Lane lane, boolean expressOnly) {
     lock.lock();
     try {
       while (!closed) {
-        Slot next = poll(lane);
+        Slot next = poll(lane, expressOnly);
         if (next != null) {
           next.state = State.RUNNING;
           return next;
         }
-        changed.awaitUninterruptibly();
+        queued(lane).awaitUninterruptibly();
       }
       return null;
     } finally {
@@ -234,7 +257,7 @@ public final class BackgroundJobs implements AutoCloseable {
   private boolean finish(Slot slot) {
     lock.lock();
     try {
-      changed.signalAll();
+      runEnded.signalAll();
       if (slot.state != State.RUNNING_AND_WANTED || closed) {
         slot.state = slot.closing || closed ? State.CLOSED : State.IDLE;
         return false;
@@ -245,6 +268,7 @@ public final class BackgroundJobs implements AutoCloseable {
       }
       slot.state = State.QUEUED;
       queue(slot.lane).add(slot);
+      queued(slot.lane).signalAll();
       return false;
     } finally {
       lock.unlock();
@@ -256,12 +280,16 @@ public final class BackgroundJobs implements AutoCloseable {
    * engine beside busy ones would never have its turn.
    */
   @GuardedBy("lock")
-  private @Nullable Slot poll(Lane lane) {
+  private @Nullable Slot poll(Lane lane, boolean expressOnly) {
     Deque<Slot> queue = queue(lane);
+    int passesPerStep = Math.max(PASSES_PER_STEP, queue.size());
     Slot next = null;
+    long most = Long.MIN_VALUE;
     for (Slot slot : queue) {
-      if (next == null || slot.steps() > next.steps()) {
+      long steps = (long) slot.urgency.getAsDouble() + slot.passedOver / passesPerStep;
+      if (steps > most && (!expressOnly || slot.express.getAsBoolean())) {
         next = slot;
+        most = steps;
       }
     }
     if (next != null) {
@@ -283,6 +311,11 @@ public final class BackgroundJobs implements AutoCloseable {
     return queue;
   }
 
+  @GuardedBy("lock")
+  private Condition queued(Lane lane) {
+    return queued.computeIfAbsent(lane, unused -> lock.newCondition());
+  }
+
   /** Ends the threads after the jobs that run now; queued slots never run. Idempotent. */
   @Override
   public void close() {
@@ -290,7 +323,7 @@ public final class BackgroundJobs implements AutoCloseable {
     try {
       closed = true;
       queues.values().forEach(Deque::clear);
-      changed.signalAll();
+      queued.values().forEach(Condition::signalAll);
     } finally {
       lock.unlock();
     }
@@ -314,6 +347,7 @@ public final class BackgroundJobs implements AutoCloseable {
     private final Lane lane;
     private final Runnable body;
     private final DoubleSupplier urgency;
+    private final BooleanSupplier express;
 
     /** Guarded by the lock of the jobs, like {@link #closing}. */
     private State state = State.IDLE;
@@ -326,14 +360,11 @@ public final class BackgroundJobs implements AutoCloseable {
     /** The thread that runs the body now. */
     private volatile @Nullable Thread runner;
 
-    private Slot(Lane lane, Runnable body, DoubleSupplier urgency) {
+    private Slot(Lane lane, Runnable body, DoubleSupplier urgency, BooleanSupplier express) {
       this.lane = lane;
       this.body = body;
       this.urgency = urgency;
-    }
-
-    private long steps() {
-      return (long) urgency.getAsDouble() + passedOver / PASSES_PER_STEP;
+      this.express = express;
     }
 
     /**
@@ -355,7 +386,9 @@ public final class BackgroundJobs implements AutoCloseable {
         } else if (state == State.IDLE) {
           state = State.QUEUED;
           queue(lane).add(this);
-          changed.signalAll();
+        }
+        if (state == State.QUEUED) {
+          queued(lane).signalAll();
         }
       } finally {
         lock.unlock();
@@ -372,7 +405,7 @@ public final class BackgroundJobs implements AutoCloseable {
       try {
         cancel();
         while (state == State.RUNNING && runner != Thread.currentThread()) {
-          changed.awaitUninterruptibly();
+          runEnded.awaitUninterruptibly();
         }
       } finally {
         lock.unlock();

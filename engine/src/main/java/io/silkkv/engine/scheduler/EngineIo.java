@@ -31,6 +31,8 @@ public final class EngineIo implements AutoCloseable {
   @GuardedBy("lock")
   private double l0Amplification = DEFAULT_L0_AMPLIFICATION;
 
+  private volatile boolean open;
+
   EngineIo(IoScheduler scheduler, Supplier<EngineLoad> load) {
     this.scheduler = scheduler;
     this.load = load;
@@ -38,7 +40,24 @@ public final class EngineIo implements AutoCloseable {
 
   /** From now on the controller's thread asks for the load. */
   public void open() {
-    scheduler.add(this);
+    open = true;
+    changed();
+  }
+
+  /** The engine has another memtable to flush, or another tree: its load is asked for soon. */
+  public void changed() {
+    scheduler.changed(this);
+  }
+
+  boolean isOpen() {
+    return open;
+  }
+
+  /** Whether a flush or compaction is under way. */
+  boolean isWorking() {
+    synchronized (lock) {
+      return flush != null || compactionBytes > 0;
+    }
   }
 
   /**
@@ -51,6 +70,7 @@ public final class EngineIo implements AutoCloseable {
     IoJob job = scheduler.begin(description);
     try {
       started(job);
+      changed();
       return body.getAsLong();
     } finally {
       ended(job);
@@ -105,6 +125,7 @@ public final class EngineIo implements AutoCloseable {
   /** The engine is gone. */
   @Override
   public void close() {
-    scheduler.remove(this);
+    open = false;
+    changed();
   }
 }

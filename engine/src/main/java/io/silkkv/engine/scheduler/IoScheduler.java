@@ -155,15 +155,9 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
-  void add(EngineIo engine) {
+  void changed(EngineIo engine) {
     if (control != null) {
-      control.add(engine);
-    }
-  }
-
-  void remove(EngineIo engine) {
-    if (control != null) {
-      control.remove(engine);
+      control.changed(engine);
     }
   }
 
@@ -213,15 +207,10 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
-  /**
-   * Waits for the turn of a deletion, when that is the job of the calling thread. It costs one
-   * request: what freeing space costs a volume is known to nobody, but it is not for nothing.
-   */
-  void beforeDelete() {
+  /** Whether the job of the calling thread is to delete files. */
+  boolean isDeleting() {
     IoJob job = JOB.get();
-    if (job != null && job.description().why() == IoClass.DELETE) {
-      acquire(IoClass.DELETE, Direction.WRITE, IoRequest.MAX_BYTES);
-    }
+    return job != null && job.description().why() == IoClass.DELETE;
   }
 
   void wakeStopped() {

@@ -17,6 +17,12 @@ import org.jspecify.annotations.Nullable;
  * told to the scheduler, where it wants to know. Holds no lock.
  */
 final class ScheduledFileSystem extends ForwardingFileSystem {
+  /**
+   * What freeing space costs a volume is unknown. At this price, the hundredth of the volume that
+   * is reserved for deletions keeps up with all that is written, however small the files are.
+   */
+  private static final int FREED_PER_TOKEN = 128;
+
   private final IoScheduler scheduler;
   private final boolean limitsReads;
   private final @Nullable DeviceWatch watch;
@@ -59,7 +65,10 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
 
   @Override
   public void delete(Path path) throws IOException {
-    scheduler.beforeDelete();
+    if (scheduler.isDeleting()) {
+      long cost = Math.min(size(path) / FREED_PER_TOKEN + 1, IoRequest.MAX_BYTES);
+      scheduler.acquire(IoClass.DELETE, Direction.WRITE, (int) cost);
+    }
     super.delete(path);
   }
 

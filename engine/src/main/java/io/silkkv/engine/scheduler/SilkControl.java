@@ -8,7 +8,6 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -44,7 +43,7 @@ final class SilkControl implements AutoCloseable {
   private final IoLimiter<PriorityLedger> limiter;
   private final LongSupplier nanoTime;
   private final DeviceWatch watch = new DeviceWatch();
-  private final List<EngineIo> engines = new CopyOnWriteArrayList<>();
+  private final NodeDemand demand = new NodeDemand();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "silkkv-io-control");
 
@@ -119,12 +118,8 @@ final class SilkControl implements AutoCloseable {
     thread.start();
   }
 
-  void add(EngineIo engine) {
-    engines.add(engine);
-  }
-
-  void remove(EngineIo engine) {
-    engines.remove(engine);
+  void changed(EngineIo engine) {
+    demand.changed(engine);
   }
 
   void countTraffic(LongSupplier loggedBytes, LongSupplier replicatedBytes) {
@@ -195,23 +190,6 @@ final class SilkControl implements AutoCloseable {
 
   private BandwidthController.Sample sample() {
     long now = nanoTime.getAsLong();
-    double flushNeed = 0;
-    double l0Need = 0;
-    double unflushed = 0;
-    double written = 0;
-    double due = 0;
-    for (EngineIo engine : engines) {
-      EngineDemand demand = engine.look(now);
-      flushNeed += demand.flushNeed();
-      l0Need += demand.l0Need();
-      unflushed += demand.unflushedBytes();
-      written += demand.writeRate();
-      due += demand.dueBytes();
-    }
-    // Many engines share the memory: it may be full long before any of their memtables is.
-    flushNeed =
-        Math.max(
-            flushNeed, EngineDemand.flushNeed(unflushed, written, (double) memoryRoom.getAsLong()));
     long process = cpu.process().getAsLong();
     long busy = process < 0 ? 0 : process - deepCpuNanos.get();
     return new BandwidthController.Sample(
@@ -222,7 +200,7 @@ final class SilkControl implements AutoCloseable {
             + bytes(IoClass.REPLICATION, Direction.WRITE)
             + replicated.getAsLong(),
         busy,
-        new BandwidthController.Needs(flushNeed, l0Need, due),
+        demand.look(now, memoryRoom.getAsLong()),
         new BandwidthController.Verdicts(
             watch.look(Direction.READ, now), watch.look(Direction.WRITE, now)));
   }

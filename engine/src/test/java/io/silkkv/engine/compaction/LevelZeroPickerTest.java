@@ -48,6 +48,18 @@ class LevelZeroPickerTest {
   }
 
   @Test
+  void smallTablesAreMergedWithEachOtherUntilTheyAreWorthTheBaseLevel() {
+    tree.table(6, "a", "z", 900);
+    for (int i = 0; i < 4; i++) {
+      tree.table(0, "a", "z", 20);
+    }
+    assertThat(pick(now()).outputLevel()).isZero();
+    assertThat(pick(now()).inputs()).hasSize(4);
+    tree.table(0, "a", "z", 20);
+    assertThat(pick(now()).outputLevel()).isEqualTo(6);
+  }
+
+  @Test
   void resultGoesToTheBaseLevelOverLevelsThatAreEmpty() {
     for (int i = 0; i < 4; i++) {
       tree.table(0, "0", "9", 10);

@@ -129,7 +129,7 @@ class MemTableTest {
     assertThatThrownBy(() -> table.add(ValueKind.PUT, Slice.utf8("d"), 2, Slice.EMPTY))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(
-            () -> table.add(ValueKind.PUT, Slice.wrap(new byte[SLAB_BYTES]), 3, Slice.EMPTY))
+            () -> table.add(ValueKind.PUT, Slice.wrap(new byte[2 << 20]), 3, Slice.EMPTY))
         .isInstanceOf(IllegalArgumentException.class);
     table.add(ValueKind.PUT, Slice.utf8("e"), 4, Slice.EMPTY);
     table.add(ValueKind.PUT, Slice.utf8("c"), 5, Slice.EMPTY);
@@ -259,12 +259,28 @@ class MemTableTest {
   }
 
   @Test
-  void refusesAKeyThatFitsIntoNoSlab() {
+  void refusesAKeyAboveTheLimit() {
     MemTable table = newTable();
     assertThatThrownBy(
-            () -> table.add(ValueKind.PUT, Slice.wrap(new byte[SLAB_BYTES]), 1, Slice.EMPTY))
+            () -> table.add(ValueKind.PUT, Slice.wrap(new byte[(1 << 20) + 1]), 1, Slice.EMPTY))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("4096");
+        .hasMessageContaining("1048577");
+  }
+
+  @Test
+  void keysLargerThanASlabAreFoundAndCounted() {
+    MemTable table = newTable();
+    List<Integer> lengths = List.of(SLAB_BYTES, 1, SLAB_BYTES - 30, 5 * SLAB_BYTES, 2);
+    for (int length : lengths) {
+      table.add(ValueKind.PUT, Slice.wrap(new byte[length]), length, Slice.utf8("v" + length));
+    }
+    for (int length : lengths) {
+      assertThat(table.get(Slice.wrap(new byte[length]), length).value())
+          .isEqualTo(Slice.utf8("v" + length));
+    }
+    assertThat(pool.usedBytes()).isEqualTo(table.heldBytes()).isGreaterThan(7L * SLAB_BYTES);
+    table.release();
+    assertThat(pool.usedBytes()).isZero();
   }
 
   @Test

@@ -198,8 +198,10 @@ class PrototypeFaultsTest {
     try (IoScheduler unlimited = IoScheduler.unlimited("", new MemFileSystem())) {
       for (int i = 0; i < 50; i++) {
         // Each engine for itself has time: 1 MB waits, and 60 MB still fit.
-        control.add(
-            new EngineIo(unlimited, () -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0)));
+        EngineIo engine =
+            unlimited.forEngine(() -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0));
+        engine.open();
+        control.changed(engine);
       }
     }
     control.watchMemory(room::get);

@@ -68,6 +68,7 @@ class ScheduledFileSystemTest {
     files.delete(FILE.resolveSibling("other"));
     scheduler.end(job);
     assertThat(figures(IoClass.DELETE).requests()).isEqualTo(1);
+    assertThat(figures(IoClass.DELETE).bytes()).isLessThan(BYTES / 100);
     assertThat(files.list(FILE.getParent())).isEmpty();
   }
 

@@ -1,0 +1,92 @@
+package io.silkkv.engine.scheduler;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * What all engines together need of the volume. A look asks the engines that flush, compact or have
+ * changed, and a few of the others in turn, so it costs little however many there are. Confined to
+ * the controller's thread, except for {@link #changed}.
+ */
+final class NodeDemand {
+  /** Every engine is asked within so many looks: a second with the default period. */
+  static final int LOOKS_PER_ROUND = 100;
+
+  private static final int FEWEST_PER_LOOK = 4;
+
+  /** Engines to ask at the next look. */
+  private final Set<EngineIo> changed = ConcurrentHashMap.newKeySet();
+
+  /** The last answer of each open engine, oldest first. */
+  private final Map<EngineIo, Share> shares = new LinkedHashMap<>();
+
+  private Share total = Share.NONE;
+
+  /** The figures of {@link EngineDemand} as whole numbers, so that their sums do not drift. */
+  private record Share(long flushNeed, long l0Need, long unflushed, long writeRate, long due) {
+    static final Share NONE = new Share(0, 0, 0, 0, 0);
+
+    static Share of(EngineDemand demand) {
+      return new Share(
+          (long) demand.flushNeed(),
+          (long) demand.l0Need(),
+          (long) demand.unflushedBytes(),
+          (long) demand.writeRate(),
+          (long) demand.dueBytes());
+    }
+
+    Share replacing(Share before, Share after) {
+      return new Share(
+          flushNeed - before.flushNeed + after.flushNeed,
+          l0Need - before.l0Need + after.l0Need,
+          unflushed - before.unflushed + after.unflushed,
+          writeRate - before.writeRate + after.writeRate,
+          due - before.due + after.due);
+    }
+  }
+
+  /** An engine was opened or closed, or has other work than before. Any thread may call. */
+  void changed(EngineIo engine) {
+    changed.add(engine);
+  }
+
+  /**
+   * Takes a look.
+   *
+   * @param memoryRoom bytes that all memtables together may still take
+   */
+  BandwidthController.Needs look(long now, long memoryRoom) {
+    int turns = Math.max(FEWEST_PER_LOOK, shares.size() / LOOKS_PER_ROUND + 1);
+    for (int left = Math.min(turns, shares.size()); left > 0; left--) {
+      ask(shares.keySet().iterator().next(), now);
+    }
+    if (!changed.isEmpty()) {
+      List.copyOf(changed).forEach(engine -> ask(engine, now));
+    }
+    // Many engines share the memory: it may be full long before any of their memtables is.
+    double shared =
+        EngineDemand.flushNeed(
+            (double) total.unflushed, (double) total.writeRate, (double) memoryRoom);
+    return new BandwidthController.Needs(
+        Math.max((double) total.flushNeed, shared), (double) total.l0Need, (double) total.due);
+  }
+
+  private void ask(EngineIo engine, long now) {
+    // First, so that a change from now on is not lost.
+    changed.remove(engine);
+    boolean open = engine.isOpen();
+    boolean working = engine.isWorking();
+    Share after = open ? Share.of(engine.look(now)) : Share.NONE;
+    Share before = shares.remove(engine);
+    total = total.replacing(before == null ? Share.NONE : before, after);
+    if (open) {
+      shares.put(engine, after);
+    }
+    if (working) {
+      changed.add(engine);
+    }
+  }
+}

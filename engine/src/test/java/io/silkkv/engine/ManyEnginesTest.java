@@ -1,0 +1,143 @@
+package io.silkkv.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.testkit.MemFileSystem;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Many engines on the resources of one node. */
+@Timeout(60)
+class ManyEnginesTest {
+  private final EngineFixture node =
+      new EngineFixture(new MemFileSystem(), EngineOptions.DEFAULTS, BackgroundJobs.manual(), 1);
+  private final List<StorageEngine> engines = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    engines.forEach(StorageEngine::close);
+    node.close();
+  }
+
+  @Test
+  void aThousandWrittenEnginesFitASmallBudget() {
+    try (EngineResources resources =
+        EngineResources.create(new MemFileSystem(), 48 << 20, 1 << 20, () -> 0, 1)) {
+      open(1000, resources).forEach(engine -> write(engine, 10));
+      assertThat(engines).allMatch(engine -> engine.acceptsWrites() && !engine.wantsRotation());
+    }
+  }
+
+  @Test
+  void writesInTurnFlushLargeMemtablesAndNeverStall() {
+    open(40, node.resources);
+    for (int i = 0; i < 3000; i++) {
+      writeAdmitted(engines.get(i % engines.size()), 8 << 10);
+      node.jobs.runOne(Lane.FLUSH);
+    }
+    long flushes = engines.stream().mapToLong(engine -> engine.stats().flushes()).sum();
+    long evenShare = node.slabs.budgetBytes() / engines.size();
+    assertThat(flushes).isBetween(1L, 3000 * (8L << 10) / evenShare);
+  }
+
+  @Test
+  void aBusyEngineTakesTheMemoryOfIdleOnesWithoutAStall() {
+    open(380, node.resources).forEach(engine -> write(engine, 10));
+    node.nanoTime.addAndGet(TimeUnit.MINUTES.toNanos(10));
+    for (int i = 0; i < 450; i++) {
+      // Twice what the flush of an idle engine frees.
+      writeAdmitted(engines.get(0), 32 << 10);
+      node.jobs.runOne(Lane.FLUSH);
+      assertThat(node.jobs.waiting(Lane.FLUSH)).isLessThanOrEqualTo(MemoryBudget.FLUSHES_AT_A_TIME);
+    }
+    assertThat(engines).filteredOn(engine -> engine.stats().flushes() > 0).hasSizeGreaterThan(100);
+  }
+
+  @Test
+  void memtablesThatGrowOldTogetherAreFlushedInTurns() {
+    open(3 * MemoryBudget.FLUSHES_AT_A_TIME, node.resources).forEach(engine -> write(engine, 10));
+    node.nanoTime.addAndGet(TimeUnit.HOURS.toNanos(1));
+    for (int beat = 0; beat < 3; beat++) {
+      node.resources.heartbeat().beat();
+      rotateAsWanted();
+      assertThat(node.jobs.waiting(Lane.FLUSH)).isEqualTo(MemoryBudget.FLUSHES_AT_A_TIME);
+      node.jobs.runAll();
+    }
+    assertThat(node.slabs.usedBytes()).isZero();
+  }
+
+  @Test
+  void enginesAtRestWakeNoCompactionThread() {
+    open(3, node.resources);
+    node.put("key", "value");
+    node.rotate("");
+    node.jobs.runAll();
+    node.wallSeconds.addAndGet(60);
+    node.resources.heartbeat().beat();
+    assertThat(node.jobs.waiting(Lane.L0) + node.jobs.waiting(Lane.DEEP)).isZero();
+  }
+
+  @Test
+  void aSmallFlushThatTheOwnerAsksForPassesALongOne() {
+    var started = new CompletableFuture<Boolean>();
+    var mayEnd = new CompletableFuture<Boolean>();
+    try (var busy =
+        new EngineFixture(
+            new MemFileSystem(), EngineOptions.DEFAULTS, BackgroundJobs.threads(1), 1)) {
+      Runnable longFlush =
+          () -> {
+            started.complete(true);
+            mayEnd.join();
+          };
+      busy.jobs.slot(Lane.FLUSH, longFlush).request();
+      started.join();
+      try {
+        busy.put("key", "value");
+        assertThat(busy.rotate("")).succeedsWithin(50, TimeUnit.SECONDS);
+      } finally {
+        mayEnd.complete(true);
+      }
+    }
+  }
+
+  private List<StorageEngine> open(int count, EngineResources resources) {
+    for (int i = 0; i < count; i++) {
+      engines.add(LsmEngine.open(Path.of("/data/" + i), node.options, resources, node.told));
+    }
+    return engines;
+  }
+
+  private void writeAdmitted(StorageEngine engine, int bytes) {
+    node.nanoTime.addAndGet(TimeUnit.MILLISECONDS.toNanos(1));
+    assertThat(engine.acceptsWrites()).isTrue();
+    write(engine, bytes);
+    rotateAsWanted();
+  }
+
+  private void rotateAsWanted() {
+    for (StorageEngine engine : engines) {
+      if (engine.wantsRotation()) {
+        var unused = engine.rotate(new byte[0]);
+      }
+    }
+  }
+
+  private static void write(StorageEngine engine, int bytes) {
+    LogPosition last = engine.applied();
+    engine.write(
+        new WriteBatch().put(Slice.utf8("key"), Slice.wrap(new byte[bytes])),
+        new LogPosition(1, last.index() + 1, last.sequence() + 1));
+  }
+}

@@ -45,27 +45,27 @@ public final class ProposalException extends RuntimeException {
     this.leaderPeerId = leaderPeerId;
   }
 
-  static ProposalException of(Reason reason, String message) {
+  public static ProposalException of(Reason reason, String message) {
     return new ProposalException(reason, message, 0, null, null);
   }
 
-  static ProposalException of(Reason reason, String message, Throwable cause) {
+  public static ProposalException of(Reason reason, String message, Throwable cause) {
     return new ProposalException(reason, message, 0, null, cause);
   }
 
-  static ProposalException retryAfter(Reason reason, long millis, String message) {
+  public static ProposalException retryAfter(Reason reason, long millis, String message) {
     return new ProposalException(reason, message, millis, null, null);
   }
 
   /** Another replica leads, or none is known to. */
-  static ProposalException notLeader(String shard, @Nullable String leaderPeerId) {
+  public static ProposalException notLeader(String shard, @Nullable String leaderPeerId) {
     return leaderPeerId == null
         ? new ProposalException(Reason.NO_LEADER, shard + " has no known leader", 50, null, null)
         : new ProposalException(
             Reason.NOT_LEADER, shard + " is led by " + leaderPeerId, 0, leaderPeerId, null);
   }
 
-  static ProposalException unknownOutcome(
+  public static ProposalException unknownOutcome(
       String message, @Nullable String leaderPeerId, @Nullable Throwable cause) {
     return new ProposalException(Reason.UNKNOWN_OUTCOME, message, 0, leaderPeerId, cause);
   }

@@ -3,7 +3,7 @@ package io.silkkv.raftsm;
 /**
  * How commands share log entries.
  *
- * @param entriesInFlight log entries of one shard that are under way at once, from 1 on; all but
+ * @param entriesInFlight log entries of one group that are under way at once, from 1 on; all but
  *     the first are full ones
  * @param largeEntriesInFlight entries with one large command each that are under way at once, from
  *     1 on, besides the others: what a small command may have to wait for
@@ -14,7 +14,7 @@ package io.silkkv.raftsm;
  * @param commandBytes largest command, encoded; with {@link
  *     io.silkkv.raftsm.command.EntryCodec#ENTRY_OVERHEAD_BYTES} and Raft's own fields (about 200
  *     bytes) it must fit into Raft's largest entry, because the leader steps down over a larger one
- * @param queuedCommands most commands of one shard that wait for an entry, for the small and for
+ * @param queuedCommands most commands of one group that wait for an entry, for the small and for
  *     the large ones each
  * @param queuedBytes most bytes of such commands, encoded, for each of both too
  * @param returnWaitMicros how long an entry may wait for callers that were just answered, 0 to

@@ -8,7 +8,8 @@ import java.util.Map;
  * Something rare that happened to a replica and that an operator looks for afterwards.
  *
  * @param kind what happened
- * @param shardId to the replica of which shard
+ * @param shardId to the replica of which shard; the group's number for what concerns Raft or the
+ *     roster
  * @param details names and values in a fixed order
  */
 public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details) {
@@ -49,7 +50,9 @@ public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details)
     /** The replica was taken out of this node and its files were deleted. */
     REMOVED,
     /** The replica starts without something that it had, and does not vote: {@code cause}. */
-    VOTE_BANNED
+    VOTE_BANNED,
+    /** The shards that a group carries changed: {@code change}. */
+    ROSTER_CHANGED
   }
 
   public ReplicaEvent {
@@ -61,7 +64,7 @@ public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details)
    *
    * @param details name, value, name, value, ...
    */
-  static ReplicaEvent of(Kind kind, long shardId, String... details) {
+  public static ReplicaEvent of(Kind kind, long shardId, String... details) {
     Map<String, String> map = new LinkedHashMap<>();
     for (int i = 0; i + 1 < details.length; i += 2) {
       map.put(details[i], details[i + 1]);

@@ -3,15 +3,25 @@ package io.silkkv.raftsm;
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
-import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.apply.EngineOpener;
-import io.silkkv.raftsm.apply.ReplicaStore;
+import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.host.GroupEnvironment;
+import io.silkkv.raftsm.host.KvStateMachine;
+import io.silkkv.raftsm.host.RaftHost;
+import io.silkkv.raftsm.host.RaftMember;
+import io.silkkv.raftsm.host.ReplicaFiles;
+import io.silkkv.raftsm.host.ReplicaThreads;
+import io.silkkv.raftsm.host.StartingGroups;
 import io.silkkv.raftsm.log.LogBudget;
+import io.silkkv.raftsm.propose.ProposalThreads;
+import io.silkkv.raftsm.repair.FetchedCopies;
+import io.silkkv.raftsm.shard.LsmOpener;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.shard.StoreSetup;
 import io.silkkv.raftsm.transfer.CheckpointFetcher;
 import io.silkkv.raftsm.transfer.CheckpointService;
 import io.silkkv.raftsm.transfer.CheckpointSource;
-import io.silkkv.raftsm.transfer.Directories;
 import io.silkkv.raftsm.transport.RaftTransport;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.ShardMap;
@@ -21,17 +31,14 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.statemachine.StateMachine;
@@ -42,72 +49,60 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link #start} brings back the groups that are on the disk; {@link #open} gives access to them
  * and adds new ones. Before {@link #close} the node hands over leadership with {@link
- * ShardReplica#transferLeadership}.
+ * GroupReplica#transferLeadership}.
  */
 public final class ReplicaServer implements AutoCloseable {
-  /** Tasks that wait for a thread; beyond it tasks are refused, which callers are told. */
-  private static final int QUEUED_TASKS = 4_096;
-
-  private static final int TRANSFER_THREADS = 2;
-  private static final long STOP_SECONDS = 5;
-
   private final ReplicaServerOptions options;
   private final FileSystem files;
-  private final EngineOpener opener;
   private final ReplicaListener listener;
-  private final RaftTransport transport;
-  private final ExecutorService readers;
-  private final ExecutorService fetchers;
-  private final ExecutorService repairs;
-  private final ExecutorService proposers;
-  private final ScheduledThreadPoolExecutor proposeTimer;
-  private final ExecutorService reclaimers;
   private final LongSupplier nanoTime;
+  private final RaftTransport transport;
+  private final ReplicaThreads threads;
   private final LogBudget logBudget;
+  private final ShardStores stores;
   private final CheckpointService checkpoints;
   private final CheckpointFetcher fetcher;
+  private final OpenReplicas open;
 
-  /** The newest state machine of each shard; the Raft library may make a second one. */
+  /** The newest state machine of each group; the Raft library may make a second one. */
   private final ConcurrentMap<Long, KvStateMachine> machines = new ConcurrentHashMap<>();
 
   /** Not a sum over the machines: a counter must not go back when one leaves. */
   private final LongAdder loggedBytes = new LongAdder();
-
-  private final ConcurrentMap<Long, ShardReplica> replicas = new ConcurrentHashMap<>();
 
   /** Set right after construction, before this object is handed out. */
   private @Nullable RaftHost host;
 
   private ReplicaServer(
       ReplicaServerOptions options,
-      FileSystem files,
-      EngineOpener opener,
+      LsmOpener engines,
       ReplicaListener listener,
       PeerChannels channels,
       LongSupplier room,
       LongSupplier nanoTime) {
     this.options = options;
-    this.files = files;
-    this.opener = opener;
+    this.files = engines.resources().files();
     this.listener = listener;
     this.nanoTime = nanoTime;
     this.logBudget = options.raft().logBudget(room, nanoTime);
     this.transport = RaftHost.transport(options, files, listener, nanoTime);
-    this.readers = threads("checkpoint-read", TRANSFER_THREADS);
-    this.fetchers = threads("checkpoint-fetch", TRANSFER_THREADS);
-    // One thread: one replica at a time.
-    this.repairs = threads("repair", 1);
-    this.reclaimers = threads("log-reclaim", 1);
-    this.proposers =
-        threads("propose", Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())));
-    // Holds one task per lane of a shard at most.
-    this.proposeTimer = new ScheduledThreadPoolExecutor(1, thread("propose-timer"));
+    this.threads = new ReplicaThreads(options.peerId());
+    this.open = new OpenReplicas(nanoTime);
+    this.stores =
+        new ShardStores(
+            new StoreSetup(
+                files,
+                options.shardsDirectory(),
+                engines,
+                engines,
+                options.replicas().sessions(),
+                listener::fatal));
     this.fetcher =
         new CheckpointFetcher(
             files,
             channels::channel,
             options.transfer(),
-            fetchers,
+            threads.of(ReplicaThreads.Work.CHECKPOINT_FETCH),
             transport.meter(),
             room,
             nanoTime);
@@ -117,10 +112,11 @@ public final class ReplicaServer implements AutoCloseable {
                 files,
                 options.shardsDirectory(),
                 options.transfer(),
-                readers,
+                threads.of(ReplicaThreads.Work.CHECKPOINT_READ),
                 transport.meter(),
                 nanoTime),
-            this::checkpointSource);
+            this::checkpointSource,
+            this::offerRoster);
   }
 
   /**
@@ -146,27 +142,9 @@ public final class ReplicaServer implements AutoCloseable {
       LongSupplier room,
       LongSupplier nanoTime)
       throws IOException {
-    return start(
-        options,
-        resources.files(),
-        new LsmOpener(engineSettings, resources, options.shardDirectory(ShardMap.META_SHARD_ID)),
-        listener,
-        channels,
-        room,
-        nanoTime);
-  }
-
-  static ReplicaServer start(
-      ReplicaServerOptions options,
-      FileSystem files,
-      EngineOpener opener,
-      ReplicaListener listener,
-      PeerChannels channels,
-      LongSupplier room,
-      LongSupplier nanoTime)
-      throws IOException {
-    ReplicaServer server =
-        new ReplicaServer(options, files, opener, listener, channels, room, nanoTime);
+    LsmOpener engines =
+        new LsmOpener(engineSettings, resources, options.shardDirectory(ShardMap.META_SHARD_ID));
+    ReplicaServer server = new ReplicaServer(options, engines, listener, channels, room, nanoTime);
     boolean started = false;
     try {
       server.start();
@@ -185,119 +163,193 @@ public final class ReplicaServer implements AutoCloseable {
     checkpoints.removeStale();
     RaftHost started = RaftHost.start(options, transport, this::newMachine, listener);
     started.everyTick(checkpoints::tick);
-    started.everyTick(() -> machines.values().forEach(each -> each.tick(reclaimers)));
-    started.everyTick(() -> replicas.values().forEach(ShardReplica::tick));
+    started.everyTick(() -> machines.values().forEach(KvStateMachine::tick));
+    started.everyTick(open::tick);
     host = started;
     // Their first elections are a timeout away.
     machines.values().forEach(machine -> machine.member().enforce());
   }
 
   private StateMachine newMachine(RaftGroupId group) {
-    long shardId = group.getUuid().getLeastSignificantBits();
+    long number = group.getUuid().getLeastSignificantBits();
     KvStateMachine machine =
         new KvStateMachine(
-            shardId,
+            number,
             ReplicaFiles.of(files, options, group.getUuid()),
             new RaftMember(group, transport, listener, nanoTime),
-            new KvStateMachine.Environment(
+            new GroupEnvironment(
                 files,
-                opener,
+                stores,
                 options.replicas(),
                 listener,
-                new Checkpoints(),
-                repairs,
+                new FetchedCopies(fetcher),
+                checkpoints::serves,
+                threads::of,
+                nanoTime,
                 loggedBytes));
-    machines.put(shardId, machine);
+    machine.whenChanged(open::followRosters);
+    KvStateMachine before = machines.put(number, machine);
+    if (before != null) {
+      before.releaseStores();
+    }
     return machine;
   }
 
   private @Nullable CheckpointSource checkpointSource(long shardId) {
-    KvStateMachine machine = machines.get(shardId);
-    return machine == null
+    ReplicaStore store = stores.find(shardId);
+    ShardReplica replica = open.shard(shardId);
+    return store == null
         ? null
         : new CheckpointSource(
-            machine.store().engine(),
-            machine.repair()::active,
-            machine.member()::missesVoters,
-            machine.store()::flush);
+            store.engine(),
+            () -> store.damage() != null,
+            () -> replica != null && replica.group().missesVoters(),
+            store::flush);
+  }
+
+  private byte @Nullable [] offerRoster(long number, long minIndex) {
+    GroupReplica group = open.group(number);
+    Roster roster = group == null ? null : group.hosted().state().offer(minIndex);
+    return roster == null ? null : roster.encode();
   }
 
   /**
-   * The replica of a shard. A shard that is not on this node yet gets an empty replica with the
+   * The replica of a group. A group that is not on this node yet gets an empty replica with the
    * given peers; for one that is, the peers in its log count.
    *
    * @throws UncheckedIOException when the replica cannot be started
    */
-  public synchronized ShardReplica open(ShardSpec spec) {
-    ShardReplica known = replicas.get(spec.shardId());
+  public synchronized GroupReplica open(GroupSpec spec) {
+    GroupReplica known = open.group(spec.number());
     if (known != null) {
       return known;
     }
     try {
-      if (!machines.containsKey(spec.shardId())) {
+      if (!machines.containsKey(spec.number())) {
         new StartingGroups(files, options).prepare(spec);
       }
       var division = requireHost().open(spec);
-      KvStateMachine machine = machines.get(spec.shardId());
-      if (machine == null) {
-        throw new IllegalStateException("shard " + spec.shardId() + " has no state machine");
-      }
-      machine.logIsOpen(division.getRaftLog());
-      machine.startPurging(division, logBudget);
+      KvStateMachine machine = Objects.requireNonNull(machines.get(spec.number()));
+      machine.logIsOpen(division, logBudget);
       machine.member().enforce();
-      ShardReplica replica =
-          new ShardReplica(
-              spec.shardId(),
+      GroupReplica group =
+          new GroupReplica(
               machine,
               division,
               transport.gate(RaftGroupId.valueOf(spec.groupId())),
               options.replicas().proposals(),
               InstantSource.system(),
-              new ProposalThreads(proposers, this::afterMicros, nanoTime, this::sessionBytes));
-      replicas.put(spec.shardId(), replica);
-      return replica;
+              new ProposalThreads(
+                  threads.of(ReplicaThreads.Work.PROPOSE),
+                  threads::afterMicros,
+                  nanoTime,
+                  this::sessionBytes));
+      open.add(group);
+      return group;
     } catch (IOException e) {
-      throw new UncheckedIOException("shard " + spec.shardId() + " cannot be opened", e);
+      throw new UncheckedIOException("group " + spec.number() + " cannot be opened", e);
     }
   }
 
   /**
-   * Takes the replica of a shard off this node, with its log and its files. To be called only when
-   * the shard's group does not count on it any more.
+   * Opens the group that has a shard's number, and returns the shard's replica.
+   *
+   * @throws IllegalStateException when the shard has left that group
+   */
+  public ShardReplica open(ShardSpec spec) {
+    GroupReplica group = open(new GroupSpec(spec.groupId(), spec.peers()));
+    ShardReplica replica = open.shard(spec.shardId());
+    if (replica == null) {
+      throw new IllegalStateException(
+          "group " + group.number() + " does not carry its first shard any more; open a GroupSpec");
+    }
+    return replica;
+  }
+
+  /**
+   * Takes the replica of a group off this node, with its log; {@link #sweep} deletes its shards. To
+   * be called only when the group does not count on it any more.
    *
    * @throws UncheckedIOException when something of it is left; calling again goes on
    */
-  public synchronized void remove(long shardId, UUID groupId) {
-    ShardReplica replica = replicas.get(shardId);
-    if (replica != null) {
-      replica.close();
-    }
-    KvStateMachine machine = machines.get(shardId);
-    if (machine != null) {
-      machine.beginClose();
-    }
+  public synchronized void removeGroup(UUID groupId) {
+    long number = groupId.getLeastSignificantBits();
+    Optional.ofNullable(open.group(number)).ifPresent(GroupReplica::close);
+    Optional<KvStateMachine> machine = Optional.ofNullable(machines.get(number));
+    machine.ifPresent(KvStateMachine::beginClose);
     try {
       requireHost().remove(RaftGroupId.valueOf(groupId));
-      replicas.remove(shardId);
-      machines.remove(shardId);
-      checkpoints.forget(shardId);
-      Directories.deleteShard(files, options.shardDirectory(shardId));
-      Directories.delete(files, options.witnessDirectory(groupId));
-      if (files.exists(options.witnessesDirectory())) {
-        files.syncDirectory(options.witnessesDirectory());
+      open.remove(number);
+      machines.remove(number);
+      machine.ifPresent(KvStateMachine::releaseStores);
+      ReplicaFiles.of(files, options, groupId).delete(files);
+    } catch (IOException e) {
+      throw new UncheckedIOException("group " + number + " cannot be removed", e);
+    }
+  }
+
+  /** {@link #removeGroup}, and deletes the data of a shard that it carried. */
+  public synchronized void remove(long shardId, UUID groupId) {
+    removeGroup(groupId);
+    sweep(other -> other != shardId);
+  }
+
+  /**
+   * Deletes the data of the shards that no group on this node needs.
+   *
+   * @param wanted shards that stay in any case: a group may not have applied yet that it has them
+   * @throws UncheckedIOException when the disk does not answer
+   */
+  public synchronized void sweep(LongPredicate wanted) {
+    try {
+      for (long shardId : stores.unclaimed()) {
+        if (!wanted.test(shardId)) {
+          stores.deleteUnclaimed(shardId, hadData -> swept(shardId, hadData));
+        }
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("shard " + shardId + " cannot be removed", e);
+      throw new UncheckedIOException("cannot list " + options.shardsDirectory(), e);
     }
-    listener.event(ReplicaEvent.of(ReplicaEvent.Kind.REMOVED, shardId));
+  }
+
+  private void swept(long shardId, boolean hadData) throws IOException {
+    checkpoints.forget(shardId);
+    Path directory = options.shardDirectory(shardId);
+    if (!machines.containsKey(shardId)
+        && files.exists(directory)
+        && files.list(directory).isEmpty()) {
+      files.delete(directory);
+      files.syncDirectory(options.shardsDirectory());
+    }
+    if (hadData) {
+      listener.event(ReplicaEvent.of(ReplicaEvent.Kind.REMOVED, shardId));
+    }
   }
 
   /**
    * Says, before it is opened, that a voter may have run here. If no file of it is left, it has
    * lost them, and is no new one.
    */
-  public synchronized void expect(ShardSpec spec) throws IOException {
+  public synchronized void expect(GroupSpec spec) throws IOException {
     new StartingGroups(files, options).expect(spec);
+  }
+
+  /** The same for the group that has a shard's number. */
+  public void expect(ShardSpec spec) throws IOException {
+    expect(new GroupSpec(spec.groupId(), spec.peers()));
+  }
+
+  /**
+   * The groups that have a log or a witness on this node, open or not.
+   *
+   * @throws UncheckedIOException when the disk does not answer
+   */
+  public Set<UUID> runningGroups() {
+    try {
+      return new StartingGroups(files, options).onDisk();
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot list " + options.raftDirectory(), e);
+    }
   }
 
   /**
@@ -322,14 +374,23 @@ public final class ReplicaServer implements AutoCloseable {
     requireHost().introduce(peers);
   }
 
-  /** The open replica of a shard; null when {@link #open} was not called for it. */
-  public @Nullable ShardReplica replica(long shardId) {
-    return replicas.get(shardId);
+  /** The replica of a group; null unless it was opened. */
+  public @Nullable GroupReplica group(long number) {
+    return open.group(number);
   }
 
-  /** All open replicas. */
+  public Collection<GroupReplica> groups() {
+    return open.groups();
+  }
+
+  /** The replica of a shard; null when no open group has it in its roster. */
+  public @Nullable ShardReplica replica(long shardId) {
+    return open.shard(shardId);
+  }
+
+  /** The shards of all open groups. */
   public Collection<ShardReplica> replicas() {
-    return List.copyOf(replicas.values());
+    return open.shards();
   }
 
   /** The service {@code silkkv.v1.Transfer}, to be bound by the node's gRPC server. */
@@ -363,76 +424,22 @@ public final class ReplicaServer implements AutoCloseable {
     if (host != null) {
       host.beginClose();
     }
-    replicas.values().forEach(ShardReplica::close);
-    machines.values().forEach(KvStateMachine::beginClose);
-    repairs.shutdownNow();
+    open.groups().forEach(GroupReplica::close);
     fetcher.close();
-    fetchers.shutdownNow();
     try {
+      machines.values().forEach(KvStateMachine::beginClose);
       if (host != null) {
         host.close();
       }
     } finally {
-      proposeTimer.shutdownNow();
-      proposers.shutdownNow();
-      readers.shutdownNow();
-      reclaimers.shutdownNow();
-      awaitEnd();
+      // Before the threads are interrupted, which may be swapping a checkpoint in.
+      stores.close();
+      threads.close();
     }
   }
 
-  private void awaitEnd() {
-    try {
-      for (ExecutorService pool :
-          List.of(repairs, fetchers, proposers, proposeTimer, readers, reclaimers)) {
-        boolean unused = pool.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private ExecutorService threads(String name, int count) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            count,
-            count,
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUED_TASKS),
-            thread(name));
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
-  }
-
-  private ThreadFactory thread(String name) {
-    return task -> {
-      Thread thread = new Thread(task, options.peerId() + "-" + name);
-      thread.setDaemon(true);
-      return thread;
-    };
-  }
-
-  /** Every replica's share of the node's memory for sessions. */
+  /** Every shard's share of the node's memory for sessions. */
   private long sessionBytes() {
-    return options.replicas().sessionBytes() / Math.max(1, machines.size());
-  }
-
-  private void afterMicros(int micros, Runnable task) {
-    var unused = proposeTimer.schedule(task, micros, TimeUnit.MICROSECONDS);
-  }
-
-  /** What the state machines see of the transfer of checkpoints. */
-  private final class Checkpoints implements CheckpointInstaller {
-    @Override
-    public CompletableFuture<LogPosition> fetch(
-        long shardId, String fromPeerId, long minIndex, Path incoming, boolean urgent) {
-      return fetcher.fetch(shardId, fromPeerId, minIndex, incoming, urgent);
-    }
-
-    @Override
-    public boolean serves(long shardId) {
-      return checkpoints.serves(shardId);
-    }
+    return options.replicas().sessionBytes() / Math.max(1, open.shardCount());
   }
 }

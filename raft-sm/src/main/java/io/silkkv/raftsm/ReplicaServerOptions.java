@@ -15,7 +15,7 @@ import java.util.UUID;
  * @param raft how Raft runs
  * @param replicas how replicas work; the session bounds in it are equal on all nodes
  * @param transfer limits of checkpoint transfers
- * @param expectedShards shards that a new node gets at once; more may come and go later
+ * @param expectedShards groups that a new node gets at once; more may come and go later
  */
 public record ReplicaServerOptions(
     String peerId,
@@ -48,31 +48,31 @@ public record ReplicaServerOptions(
   }
 
   /** Where the Raft logs are. */
-  Path raftDirectory() {
+  public Path raftDirectory() {
     return dataDirectory.resolve("raft");
   }
 
   /** Where the logs of groups go that were removed from this node. */
-  Path removedDirectory() {
+  public Path removedDirectory() {
     return dataDirectory.resolve("raft-removed");
   }
 
-  /** What belongs to one shard, apart from its log. */
-  Path shardDirectory(long shardId) {
+  /** What belongs to the shard and to the group of a number, apart from the log. */
+  public Path shardDirectory(long shardId) {
     return shardsDirectory().resolve(Long.toString(shardId));
   }
 
   /** What a replica had, see {@link io.silkkv.raftsm.log.Witness}. */
-  Path witnessDirectory(UUID group) {
+  public Path witnessDirectory(UUID group) {
     return witnessesDirectory().resolve(group.toString());
   }
 
-  Path witnessesDirectory() {
+  public Path witnessesDirectory() {
     return dataDirectory.resolve("witness");
   }
 
   /** The parent of all shard directories. */
-  Path shardsDirectory() {
+  public Path shardsDirectory() {
     return dataDirectory.resolve("shards");
   }
 }

@@ -1,149 +1,98 @@
 package io.silkkv.raftsm;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.CorruptionException;
-import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.EntryCodec;
-import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.Seat;
 import io.silkkv.raftsm.read.FollowerReads;
+import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transport.ReadGate;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's replica of one shard: what the rest of the node uses. Thread-safe; nothing here
+ * This node's replica of one shard: what calls use. It follows its shard from group to group;
+ * leader, members and lanes are those of its present {@link #group}. Thread-safe; nothing here
  * blocks except {@link #flush}, which waits for the entry that is being applied.
  */
 public final class ShardReplica implements AutoCloseable {
-  private static final long RETRY_MILLIS = 10;
-
   /** A replica that is further behind than this does not answer in the leader's place. */
   private static final Duration READ_WAIT = Duration.ofMillis(500);
 
-  private final long shardId;
-  private final KvStateMachine machine;
-  private final RaftServer.Division division;
-  private final ReadGate gate;
+  private final ReplicaStore store;
+  private final String name;
   private final FollowerReads reads;
-  private final ProposalOptions options;
-  private final ProposalBatcher batcher;
-  private final GroupMember member;
-  private final LongSupplier nanoTime;
-  private final ProposalSink log;
-  private final InstantSource clock;
-  private final LongSupplier sessionBytes;
+  private final LongAdder proposedCommands = new LongAdder();
 
-  /**
-   * First key that was proposed to be given away here, until the outcome is known. Others may have
-   * applied the split and serve its keys while this leader has not.
-   */
-  private volatile @Nullable Slice leaving;
+  /** Written by the server, when a roster has changed. */
+  private volatile GroupReplica group;
 
-  /** Waits of {@link #readBarrier}, however they ended; its monitor is a leaf. */
-  @GuardedBy("barriers")
-  private final WaitMeter barriers;
+  /** Never false again. */
+  private volatile boolean closed;
 
-  ShardReplica(
-      long shardId,
-      KvStateMachine machine,
-      RaftServer.Division division,
-      ReadGate gate,
-      ProposalOptions options,
-      InstantSource clock,
-      ProposalThreads threads) {
-    this.shardId = shardId;
-    this.machine = machine;
-    this.member = machine.member();
-    this.division = division;
-    this.gate = gate;
-    this.nanoTime = threads.nanoTime();
-    this.barriers = new WaitMeter(threads.now());
-    this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, threads.nanoTime());
-    machine.tellApplied(reads::applied);
-    this.options = options;
-    this.clock = clock;
-    this.sessionBytes = threads.sessionBytes();
-    this.log =
-        new ApplyWatchdog(
-            new RaftLogSink(name(), division),
-            () -> division.getRaftLog().getLastCommittedIndex(),
-            this::appliedIndex,
-            clock,
-            threads);
-    this.batcher = new ProposalBatcher(name(), options, this::overloaded, log, clock, threads);
+  ShardReplica(ReplicaStore store, GroupReplica group, LongSupplier nanoTime) {
+    this.store = store;
+    this.group = group;
+    this.name = "shard " + store.shardId();
+    this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, nanoTime);
+    store.tellApplied(reads::applied);
   }
 
   public long shardId() {
-    return shardId;
+    return store.shardId();
+  }
+
+  /** The last group on this node that took the shard. */
+  public GroupReplica group() {
+    return group;
   }
 
   /**
-   * Puts a command into the shard's log.
+   * Puts a command into the log of the shard's group.
    *
    * @return completes when the command is applied here, on the thread that applies: continue
    *     elsewhere with anything that takes long or blocks. Fails with a {@link ProposalException}
    */
   public CompletableFuture<CommandResult> propose(Command command) {
-    ProposalException refusal = notServing();
+    GroupReplica now = group;
+    ProposalException refusal =
+        closed
+            ? ProposalException.of(Reason.CLOSED, name + " is closed on this node")
+            : now.notLeading(name);
     if (refusal == null && command.comparesVersions() && !engine().keepsVersions()) {
       refusal =
           ProposalException.of(
-              ProposalException.Reason.NO_VERSIONS,
-              name() + " keeps no versions of keys; compare values instead");
+              Reason.NO_VERSIONS, name + " keeps no versions of keys; compare values instead");
     }
-    return refusal == null ? batcher.propose(command) : CompletableFuture.failedFuture(refusal);
-  }
-
-  /**
-   * Gives keys to a new shard: from the entry on that says so, this shard refuses them, and every
-   * replica has made that of the new shard beside its own ({@link ReplicaListener#event}). Reads
-   * here wait until it is applied. Flush before, or writes wait for it too. Completes and fails
-   * like {@link #propose}; may be repeated.
-   */
-  public CompletableFuture<CommandResult> split(Split split) {
-    ProposalException refusal = notServing();
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
-    leaving = split.at();
-    long now = Math.max(0, clock.millis());
-    long bytes = sessionBytes.getAsLong();
-    byte[] encoded = EntryCodec.split(now, bytes, split);
-    Proposal.Waiting caller =
-        new Proposal.Waiting(Command.of(new WriteBatch()), encoded, nanoTime.getAsLong());
-    log.append(new Proposal(encoded, new LogEntry(now, bytes, split), List.of(caller), () -> {}));
-    return caller
-        .future()
-        .whenComplete(
-            (done, failure) -> {
-              if (failure instanceof ProposalException refused && !refused.maybeApplied()) {
-                leaving = null;
-              }
-            });
+    CompletableFuture<CommandResult> result = now.propose(shardId(), command);
+    if (!result.isCompletedExceptionally()) {
+      proposedCommands.increment();
+    }
+    return result;
   }
 
-  /** Whether a split was proposed here that may be in force elsewhere and is not yet here. */
-  private boolean isSplitting() {
-    Slice first = leaving;
-    Slice end = end();
-    return first != null && (end == null || end.compareTo(first) > 0);
+  /**
+   * Splits the shard of a solo group: every replica lays down the data of a new solo group ({@link
+   * ReplicaListener#event}). A founded group answers {@code Moved}; see {@link
+   * GroupReplica#change}. Completes and fails like {@link #propose}; may be repeated.
+   */
+  public CompletableFuture<CommandResult> split(Split split) {
+    return group.splitSolo(split);
   }
 
   /**
@@ -151,19 +100,17 @@ public final class ShardReplica implements AutoCloseable {
    * after a read: what was found from here on counts for nothing.
    */
   public @Nullable Slice end() {
-    return machine.store().end();
+    return store.end();
   }
 
-  /** Whether this replica believes to lead; cheap, and only a hint: propose and read decide. */
+  /** See {@link GroupReplica#leads}. */
   public boolean leads() {
-    DivisionInfo info = division.getInfo();
-    return info.isAlive() && info.isLeader();
+    return group.leads();
   }
 
-  /** Who leads, as far as this replica knows; null when it knows nobody. Cheap. */
+  /** See {@link GroupReplica#leaderPeerId}. */
   public @Nullable String leaderPeerId() {
-    RaftPeerId leader = division.getInfo().getLeaderId();
-    return leader == null ? null : leader.toString();
+    return group.leaderPeerId();
   }
 
   /**
@@ -171,55 +118,38 @@ public final class ShardReplica implements AutoCloseable {
    * whose lease is held; when false, {@link #readBarrier} may still succeed.
    */
   public boolean canReadNow() {
-    return gate.leaseHeld() && !isSplitting();
+    GroupReplica now = group;
+    return now.gate().leaseHeld() && now.serves(shardId());
   }
 
   /**
-   * Completes when a read of {@link #engine()} is linearizable: a majority has confirmed, after
-   * this call, that this replica leads. Fails with a {@link ProposalException}, also at a replica
-   * that does not lead. Concurrent callers share a round. May complete on a network thread.
+   * Completes when a read of {@link #engine()} is linearizable; see {@link
+   * GroupReplica#readBarrier()}.
    */
   public CompletableFuture<Void> readBarrier() {
-    if (isSplitting()) {
-      return CompletableFuture.failedFuture(
-          ProposalException.retryAfter(Reason.NOT_READY, RETRY_MILLIS, name() + " is being split"));
-    }
-    long start = nanoTime.getAsLong();
-    return gate.confirm()
-        .thenCompose(
-            outcome -> {
-              barrierEnded(start);
-              return answer(outcome);
+    GroupReplica now = group;
+    return now.readBarrier(name)
+        .thenRun(
+            () -> {
+              if (!now.serves(shardId())) {
+                throw GroupReplica.notServed(shardId());
+              }
             });
   }
 
-  private void barrierEnded(long start) {
-    long now = nanoTime.getAsLong();
-    synchronized (barriers) {
-      barriers.add(now - start, now);
-    }
-  }
-
-  private Waits barrierWaits() {
-    long now = nanoTime.getAsLong();
-    synchronized (barriers) {
-      return barriers.figures(now);
-    }
-  }
-
-  /** How far readers of {@link #engine()} see the log. */
+  /** The last entry of this shard that readers see, on the shard's own clock. */
   public long appliedIndex() {
-    return machine.store().applied().index();
+    return store.applied().index();
   }
 
-  /** Bytes of entries that were written to the log here since the start, and applied. */
+  /** This shard's part of the entries that were written here since the start, and applied. */
   public long loggedBytes() {
-    return machine.replayed().loggedBytes();
+    return store.loggedBytes().get();
   }
 
-  /** At the leader: lets the others know how far the log is committed, if they do not. */
+  /** See {@link GroupReplica#tellCommitted}. */
   public void tellCommitted() {
-    gate.tellCommitted();
+    group.tellCommitted();
   }
 
   /** For reads here that the leader does not answer itself. */
@@ -232,170 +162,92 @@ public final class ShardReplica implements AutoCloseable {
    * Knows it from the lease or the last round of the leader, or from what the leader told.
    */
   public boolean fresherThan(Duration maxAge) {
+    GroupReplica now = group;
+    ReadGate gate = now.gate();
     long nanos = maxAge.toNanos();
-    boolean known =
-        gate.leaseHeld()
-            || gate.ageNanos() <= nanos
-            || gate.unlessSuspended(reads.ageNanos()) <= nanos;
-    return known && !isSplitting();
+    return ((gate.leaseHeld() || gate.ageNanos() <= nanos) && now.serves(shardId()))
+        || gate.unlessSuspended(reads.ageNanos()) <= nanos;
   }
 
   /**
-   * The engine, for reads; the same object for the life of the replica. While a checkpoint replaces
-   * its content, and after the replica is closed, its methods throw {@link EngineClosedException}.
+   * The engine, for reads; the same object for the life of the replica. While it has no content or
+   * a checkpoint replaces it, and after the replica is closed, its methods throw {@link
+   * io.silkkv.engine.api.EngineClosedException}.
    */
   public StorageEngine engine() {
-    return machine.store().engine();
+    return store.engine();
   }
 
-  /** How commands wait for the log here. */
+  /** See {@link GroupReplica#lanes}. */
   public WriteLanes lanes() {
-    return batcher.lanes();
+    return group.lanes();
   }
 
-  /** What the replica knows of itself. */
+  /** What the replica knows of itself. Indexes are those of its group's log. */
   public ReplicaState state() {
-    DivisionInfo info = division.getInfo();
-    ProposalBatcher.Counts counts = batcher.counts();
-    LogPosition applied = machine.store().applied();
-    RaftLog log = division.getRaftLog();
-    return new ReplicaState(
-        role(info),
-        info.isAlive() && info.isLeader() && info.isLeaderReady(),
-        info.getCurrentTerm(),
-        leaderPeerId(),
-        log.getLastCommittedIndex(),
-        applied.index(),
-        machine.positions().durable().index(),
-        log.getStartIndex(),
-        machine.positions().unreportedBytes(),
-        applied.sequence(),
-        machine.store().sessionCount(),
-        machine.replayed().replayedEntries(),
-        machine.installedCheckpoints(),
-        counts.commands(),
-        counts.entries(),
-        barrierWaits(),
-        machine.repair().status());
+    GroupReplica now = group;
+    Roster roster = now.hosted().state().roster();
+    return now.state(
+        inLog(roster, store::applied),
+        inLog(roster, store::flushed),
+        store.applied().sequence(),
+        store.sessionCount(),
+        proposedCommands.sum(),
+        now.hosted().repair().status(shardId()));
   }
 
-  /**
-   * Asks another replica to lead. New commands are refused meanwhile. Fails with a {@link
-   * ProposalException} when it did not take over in some seconds; this replica then still leads, or
-   * somebody else does.
-   */
+  /** Entries of other shards count as soon as the shard's own last one does. */
+  private long inLog(Roster roster, Supplier<LogPosition> reached) {
+    long passed = roster.index();
+    Seat seat = roster.seat(shardId());
+    long index = reached.get().index();
+    return seat == null || index >= seat.last().index()
+        ? passed
+        : Math.max(-1, index - seat.offset().index());
+  }
+
+  /** See {@link GroupReplica#transferLeadership}. */
   public CompletableFuture<Void> transferLeadership(String peerId) {
-    return member.transferLeadership(peerId);
+    return group.transferLeadership(peerId);
   }
 
-  /** Peers that can take over the lead now, the best first; empty at a replica that follows. */
+  /** See {@link GroupReplica#successors}. */
   public List<String> successors() {
-    return member.successors();
+    return group.successors();
   }
 
-  /** Who votes in the shard's group, as far as this replica knows. */
+  /** See {@link GroupReplica#members}. */
   public GroupMembers members() {
-    return member.members();
+    return group.members();
   }
 
-  /**
-   * Makes the group consist of other voters; at the leader. See {@link GroupMember#changeMembers}.
-   */
+  /** See {@link GroupReplica#changeMembers}. */
   public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
-    return member.changeMembers(expected, voters);
+    return group.changeMembers(expected, voters);
   }
 
-  /** The replica has applied all that a leader had committed after this process started. */
+  /** See {@link GroupReplica#caughtUp}. */
   public void caughtUp() {
-    machine.caughtUp();
+    group.caughtUp();
   }
 
   /** A read met damaged data: the replica is to be healed. */
   public void damaged(CorruptionException cause) {
-    machine.repair().damaged(String.valueOf(cause.getMessage()));
+    store.damaged(cause);
   }
 
-  /** Makes everything that is applied now durable in files; completes with its position. */
+  /** Makes everything that is applied now durable in files; completes with the shard's clock. */
   public CompletableFuture<LogPosition> flush() {
-    return machine.flush();
+    return store.flush();
   }
 
-  /** Gives up reads that have waited too long. Call every 100 ms or so. */
-  void tick() {
-    reads.tick();
+  void moveTo(GroupReplica next) {
+    group = next;
   }
 
-  /** Refuses new commands and those that have not left; the Raft server ends the rest. */
+  /** Refuses new commands. */
   @Override
   public void close() {
-    batcher.close();
-  }
-
-  private @Nullable ProposalException notServing() {
-    DivisionInfo info = division.getInfo();
-    if (!info.isAlive()) {
-      return ProposalException.of(Reason.CLOSED, name() + " is closed on this node");
-    }
-    return info.isLeader() ? null : notLeader(info);
-  }
-
-  private @Nullable ProposalException overloaded() {
-    try {
-      return engine().acceptsWrites()
-          ? null
-          : ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              options.retryMillis(),
-              name() + ": flushes or compactions are behind; retry later");
-    } catch (EngineClosedException replaced) {
-      return ProposalException.retryAfter(
-          Reason.NOT_READY, RETRY_MILLIS, name() + " is being replaced");
-    }
-  }
-
-  private CompletableFuture<Void> answer(ReadGate.Outcome outcome) {
-    return switch (outcome) {
-      case CONFIRMED -> CompletableFuture.completedFuture(null);
-      case NOT_LEADER -> CompletableFuture.failedFuture(notLeader(division.getInfo()));
-      case NOT_READY ->
-          CompletableFuture.failedFuture(
-              ProposalException.retryAfter(
-                  Reason.NOT_READY, RETRY_MILLIS, name() + ": the new leader is not ready yet"));
-      case TIMED_OUT ->
-          CompletableFuture.failedFuture(
-              ProposalException.retryAfter(
-                  Reason.NO_LEADER,
-                  options.retryMillis(),
-                  name() + ": no majority confirms that this replica still leads"));
-      case OVERLOADED ->
-          CompletableFuture.failedFuture(
-              ProposalException.retryAfter(
-                  Reason.OVERLOADED,
-                  options.retryMillis(),
-                  name() + ": too many reads wait for a majority"));
-    };
-  }
-
-  private ProposalException notLeader(DivisionInfo info) {
-    RaftPeerId leader = info.getLeaderId();
-    boolean known = leader != null && !leader.equals(division.getId());
-    return ProposalException.notLeader(name(), known ? leader.toString() : null);
-  }
-
-  private static ReplicaState.Role role(DivisionInfo info) {
-    if (!info.isAlive()) {
-      return ReplicaState.Role.STOPPED;
-    }
-    return switch (info.getCurrentRole()) {
-      case LEADER -> ReplicaState.Role.LEADER;
-      case FOLLOWER -> ReplicaState.Role.FOLLOWER;
-      case CANDIDATE -> ReplicaState.Role.CANDIDATE;
-      case LISTENER -> ReplicaState.Role.LISTENER;
-      default -> ReplicaState.Role.STOPPED;
-    };
-  }
-
-  private String name() {
-    return "shard " + shardId;
+    closed = true;
   }
 }

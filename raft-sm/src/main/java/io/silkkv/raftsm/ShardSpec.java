@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A shard that this node replicates.
+ * A shard that this node replicates in the group of the same number.
  *
  * @param shardId number of the shard in the cluster
  * @param groupId identifies its Raft group; the low 8 bytes are the shard id

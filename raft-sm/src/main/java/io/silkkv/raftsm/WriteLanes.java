@@ -1,7 +1,7 @@
 package io.silkkv.raftsm;
 
 /**
- * The two lanes in which commands of a shard wait for the log.
+ * The two lanes in which commands of a group wait for the log.
  *
  * @param small commands that share entries
  * @param large commands in entries of their own

@@ -9,31 +9,31 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.Condition;
-import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Decides what the commands of an entry do and writes it to the engine as one batch. The outcome
- * depends on the entries so far and on nothing else. Not thread-safe: guarded by the mutex of
- * {@link ReplicaStore}.
+ * depends on the entries so far and on nothing else. Not thread-safe: guarded by the mutex of the
+ * shard's store.
  */
-final class CommandApplier {
+public final class CommandApplier {
   private final StorageEngine engine;
   private final ShardState state;
   private final SessionTable sessions;
 
-  CommandApplier(StorageEngine engine, ShardState state) {
+  public CommandApplier(StorageEngine engine, ShardState state) {
     this.engine = engine;
     this.state = state;
     this.sessions = state.sessions();
   }
 
   /** One result per command, in order; one for a split. */
-  List<CommandResult> apply(LogEntry entry, long term, long index) {
+  public List<CommandResult> apply(ShardEntry entry, long term, long index) {
     sessions.advance(term, entry.leaderMillis());
     sessions.limit(entry.sessionBytes());
     PendingWrites pending = new PendingWrites(engine);
@@ -60,7 +60,7 @@ final class CommandApplier {
   }
 
   /** Notes an entry that holds no commands of ours. */
-  void skip(long term, long index) {
+  public void skip(long term, long index) {
     engine.write(new WriteBatch(), new LogPosition(term, index, engine.applied().sequence()));
   }
 

@@ -17,29 +17,47 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * state = session table                                    (it was never split)
  *       | version:u8 (2)  length:varint  end  session table
+ *       | version:u8 (4)  length:varint  end  session table   (it outlived its solo group;
+ *                                                              an empty end is none)
  * </pre>
  *
- * <p>A session table begins with its own version, which is never 2. Not thread-safe: guarded by the
- * mutex of {@link ReplicaStore}.
+ * <p>A session table begins with its own version, which is never 2 or 4. Not thread-safe: guarded
+ * by the mutex of the shard's store.
  */
-final class ShardState {
+public final class ShardState {
   static final int VERSION = 2;
+  static final int SHARED_VERSION = 4;
 
   private final SessionTable sessions;
   private @Nullable Slice end;
+  private boolean shared;
 
   private ShardState(SessionTable sessions, @Nullable Slice end) {
     this.sessions = sessions;
     this.end = end;
   }
 
-  SessionTable sessions() {
+  public SessionTable sessions() {
     return sessions;
   }
 
   /** The first key that the shard has given away; null when it never did. */
-  @Nullable Slice end() {
+  public @Nullable Slice end() {
     return end;
+  }
+
+  /** The state of a shard that takes the place of two neighbours. */
+  public static ShardState merged(ShardState left, ShardState right) {
+    return new ShardState(SessionTable.merged(left.sessions, right.sessions), right.end);
+  }
+
+  /** Whether the group with the shard's number was founded, and so needs its stored roster. */
+  public boolean shared() {
+    return shared;
+  }
+
+  public void share() {
+    shared = true;
   }
 
   /** From now on keys from here on belong to another shard. */
@@ -79,12 +97,14 @@ final class ShardState {
   }
 
   /** Equal states give equal bytes. */
-  byte[] encode() {
+  public byte[] encode() {
     byte[] table = sessions.encode();
-    if (end == null) {
+    if (end == null && !shared) {
       return table;
     }
-    ByteWriter out = new ByteWriter(table.length + end.length() + 11).u8(VERSION).bytes(end);
+    Slice bound = end == null ? Slice.EMPTY : end;
+    ByteWriter out = new ByteWriter(table.length + bound.length() + 11);
+    out.u8(shared ? SHARED_VERSION : VERSION).bytes(bound);
     return out.raw(table, 0, table.length).finish();
   }
 
@@ -94,14 +114,16 @@ final class ShardState {
    * @param bytes what {@link #encode} gave; no bytes at all are a new shard
    * @throws EntryFormatException when the bytes are damaged or of a newer format
    */
-  static ShardState decode(byte[] bytes, SessionOptions options) {
-    if (bytes.length == 0 || bytes[0] != VERSION) {
+  public static ShardState decode(byte[] bytes, SessionOptions options) {
+    if (bytes.length == 0 || (bytes[0] != VERSION && bytes[0] != SHARED_VERSION)) {
       return new ShardState(SessionTable.decode(bytes, options), null);
     }
     ByteReader in = new ByteReader("state of a shard", bytes, bytes.length);
-    in.version(VERSION);
+    int version = in.version(SHARED_VERSION);
     Slice end = in.bytes().copy();
     byte[] table = Arrays.copyOfRange(bytes, bytes.length - in.remaining(), bytes.length);
-    return new ShardState(SessionTable.decode(table, options), end);
+    var state = new ShardState(SessionTable.decode(table, options), end.length() == 0 ? null : end);
+    state.shared = version == SHARED_VERSION;
+    return state;
   }
 }

@@ -1,8 +1,6 @@
 /**
- * Turns log entries into engine writes. Everything here decides by the log alone, so that replicas
- * that have applied the same entries are equal. Entries come from {@code raftsm} through {@link
- * io.silkkv.raftsm.apply.ReplicaStore}; commands come decoded from {@code raftsm.command}; batches
- * go to the engine. Knows no Raft library.
+ * What commands do to one shard: conditions, sessions and mutations. The outcome depends on the
+ * entries so far and on nothing else.
  */
 @NullMarked
 package io.silkkv.raftsm.apply;

@@ -19,6 +19,11 @@ import java.util.zip.CRC32C;
  *             new-shard:varint  key key  crc32c:u32     (split: first key, end of the new shard)
  *           | version:u8 (3)  leader-millis:varint  session-bytes:varint
  *             count:varint  (command | close)*  crc32c:u32   (only with a close; feature level 1)
+ *           | version:u8 (4)  leader-millis:varint  session-bytes:varint
+ *             count:varint  (shard (command | close))*  crc32c:u32              (feature level 2)
+ *           | version:u8 (5)  leader-millis:varint  session-bytes:varint
+ *             map-version:varint  change  crc32c:u32       ({@link ChangeCodec}; feature level 2)
+ * shard     = id:varint     (versions 1 to 3 are for the shard that has the group's number)
  * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*
  * session   = client-id:16 bytes  sequence:varint  acknowledged-below:varint
@@ -46,8 +51,11 @@ public final class EntryCodec {
   /** The same for entries that close a session. */
   static final int CLOSE_VERSION = 3;
 
-  /** An entry is at most this much longer than its commands. */
-  public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 10 + 4;
+  static final int SHARDS_VERSION = 4;
+  static final int CHANGE_VERSION = 5;
+
+  /** An entry of one command is at most this much longer than the command. */
+  public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 1 + 9 + 4;
 
   private static final String WHAT = "log entry";
   private static final int SMALLEST_ENTRY_BYTES = 1 + 1 + 1 + 1 + 4;
@@ -91,31 +99,55 @@ public final class EntryCodec {
     return out.finish();
   }
 
-  /** Joins encoded commands to an entry. */
-  public static byte[] entry(long leaderMillis, long sessionBytes, List<byte[]> commands) {
-    int size = 1 + varintSize(leaderMillis) + varintSize(sessionBytes);
-    size += varintSize(commands.size()) + 4;
+  /**
+   * An entry of commands, in the lowest version that can hold it.
+   *
+   * @param encoded what {@link #encode} made of each of its commands
+   */
+  public static byte[] entry(long group, LogEntry.Commands entry, List<byte[]> encoded) {
+    int size = varintSize(encoded.size());
+    int shardBytes = 0;
     int version = VERSION;
-    for (byte[] command : commands) {
-      size = Math.addExact(size, command.length);
-      if ((command[0] & FLAG_CLOSE) != 0) {
-        version = CLOSE_VERSION;
+    for (int i = 0; i < encoded.size(); i++) {
+      ShardCommand each = entry.commands().get(i);
+      size = Math.addExact(size, encoded.get(i).length);
+      shardBytes += varintSize(each.shardId());
+      if (each.shardId() != group) {
+        version = SHARDS_VERSION;
+      } else if (each.command().close() != null) {
+        version = Math.max(version, CLOSE_VERSION);
       }
     }
-    ByteWriter out = new ByteWriter(size).u8(version).varint(leaderMillis).varint(sessionBytes);
-    out.varint(commands.size());
-    for (byte[] command : commands) {
-      out.raw(command, 0, command.length);
+    size += version == SHARDS_VERSION ? shardBytes : 0;
+    ByteWriter out = begin(version, entry.leaderMillis(), entry.sessionBytes(), size);
+    out.varint(encoded.size());
+    for (int i = 0; i < encoded.size(); i++) {
+      if (version == SHARDS_VERSION) {
+        out.varint(entry.commands().get(i).shardId());
+      }
+      out.raw(encoded.get(i), 0, encoded.get(i).length);
     }
-    return out.u32(checksum(out.buffer(), out.size())).finish();
+    return end(out);
   }
 
-  /** The entry of a split. */
-  public static byte[] split(long leaderMillis, long sessionBytes, Split split) {
-    int size = ENTRY_OVERHEAD_BYTES + 20 + split.at().length() + split.end().length();
-    ByteWriter out = new ByteWriter(size).u8(SPLIT_VERSION);
-    out.varint(leaderMillis).varint(sessionBytes);
-    out.varint(split.newShardId()).bytes(split.at()).bytes(split.end());
+  public static byte[] entry(LogEntry.SoloSplit entry) {
+    ByteWriter out = begin(SPLIT_VERSION, entry.leaderMillis(), entry.sessionBytes(), 0);
+    ChangeCodec.encode(entry.split(), out);
+    return end(out);
+  }
+
+  public static byte[] entry(LogEntry.Change entry) {
+    ByteWriter out = begin(CHANGE_VERSION, entry.leaderMillis(), entry.sessionBytes(), 0);
+    ChangeCodec.encode(entry.change(), out.varint(entry.mapVersion()));
+    return end(out);
+  }
+
+  private static ByteWriter begin(int version, long leaderMillis, long sessionBytes, int body) {
+    int size = 1 + varintSize(leaderMillis) + varintSize(sessionBytes) + body + 4;
+    return new ByteWriter(size).u8(version).varint(leaderMillis).varint(sessionBytes);
+  }
+
+  private static byte[] end(ByteWriter out) {
     return out.u32(checksum(out.buffer(), out.size())).finish();
   }
 
@@ -124,13 +156,13 @@ public final class EntryCodec {
    *
    * @throws EntryFormatException when the bytes are damaged or of a newer format
    */
-  public static LogEntry decode(byte[] bytes) {
+  public static LogEntry decode(long group, byte[] bytes) {
     if (bytes.length < SMALLEST_ENTRY_BYTES) {
       throw EntryFormatException.corrupt(WHAT, 0, bytes.length + " bytes are too few");
     }
     ByteReader in = new ByteReader(WHAT, bytes, bytes.length - 4);
     // The version decides how everything else is laid out, the checksum included.
-    int version = in.version(CLOSE_VERSION);
+    int version = in.version(CHANGE_VERSION);
     ByteReader tail = new ByteReader(WHAT, bytes, bytes.length);
     tail.skip(bytes.length - 4);
     if (tail.u32() != checksum(bytes, bytes.length - 4)) {
@@ -138,23 +170,32 @@ public final class EntryCodec {
     }
     long leaderMillis = in.varint();
     long sessionBytes = in.varint();
-    if (version == SPLIT_VERSION) {
-      Split split = decodeSplit(in);
-      in.end();
-      return new LogEntry(leaderMillis, sessionBytes, split);
-    }
-    int count = in.count(SMALLEST_COMMAND_BYTES);
-    List<Command> commands = new ArrayList<>(count);
-    for (int i = 0; i < count; i++) {
-      commands.add(decodeCommand(in, version));
-    }
+    LogEntry entry =
+        switch (version) {
+          case SPLIT_VERSION ->
+              new LogEntry.SoloSplit(leaderMillis, sessionBytes, ChangeCodec.decodeSplit(in));
+          case CHANGE_VERSION ->
+              new LogEntry.Change(leaderMillis, sessionBytes, in.varint(), ChangeCodec.decode(in));
+          default ->
+              new LogEntry.Commands(leaderMillis, sessionBytes, decodeCommands(in, version, group));
+        };
     in.end();
-    return new LogEntry(leaderMillis, sessionBytes, commands);
+    return entry;
+  }
+
+  private static List<ShardCommand> decodeCommands(ByteReader in, int version, long group) {
+    int count = in.count(SMALLEST_COMMAND_BYTES);
+    List<ShardCommand> commands = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      long shardId = version == SHARDS_VERSION ? in.varint() : group;
+      commands.add(new ShardCommand(shardId, decodeCommand(in, version)));
+    }
+    return commands;
   }
 
   private static Command decodeCommand(ByteReader in, int version) {
     int flags = in.u8();
-    if (version == CLOSE_VERSION && (flags & ~FLAG_SETTLED) == FLAG_CLOSE) {
+    if (version >= CLOSE_VERSION && (flags & ~FLAG_SETTLED) == FLAG_CLOSE) {
       return Command.closing(new SessionClose(in.uuid(), (flags & FLAG_SETTLED) != 0));
     }
     if ((flags & ~FLAG_SESSION) != 0) {
@@ -180,13 +221,7 @@ public final class EntryCodec {
     return new Command(session, conditions, mutations);
   }
 
-  private static Split decodeSplit(ByteReader in) {
-    long newShardId = in.varint();
-    WriteBatch.DeleteRange keys = decodeRange(in);
-    return new Split(newShardId, keys.start(), keys.end());
-  }
-
-  private static WriteBatch.DeleteRange decodeRange(ByteReader in) {
+  static WriteBatch.DeleteRange decodeRange(ByteReader in) {
     Slice start = in.bytes();
     Slice end = in.bytes();
     if (start.compareTo(end) >= 0) {
@@ -212,7 +247,7 @@ public final class EntryCodec {
   }
 
   /** Exactly what {@link #encode} makes: a large value must not be copied once more at the end. */
-  static int encodedBytes(Command command) {
+  public static int encodedBytes(Command command) {
     if (command.close() != null) {
       return 1 + 16;
     }

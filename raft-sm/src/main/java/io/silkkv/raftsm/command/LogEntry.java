@@ -1,27 +1,24 @@
 package io.silkkv.raftsm.command;
 
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
-/**
- * The decoded content of one Raft log entry.
- *
- * @param leaderMillis the leader's clock when it closed the entry, in milliseconds since the epoch;
- *     the only time that replicas may base decisions on
- * @param sessionBytes how much memory the session table may take from this entry on, as the
- *     leader's node says; 0 for no bound in bytes
- * @param commands in the order in which they are applied
- * @param split travels in an entry of its own, without commands; else null
- */
-public record LogEntry(
-    long leaderMillis, long sessionBytes, List<Command> commands, @Nullable Split split) {
-  /** An entry of commands. */
-  public LogEntry(long leaderMillis, long sessionBytes, List<Command> commands) {
-    this(leaderMillis, sessionBytes, commands, null);
-  }
+/** The decoded content of one entry of a group's log. {@link ShardEntry} explains the numbers. */
+public sealed interface LogEntry {
+  /** One of Raft's own, which holds nothing for us. */
+  record Blank() implements LogEntry {}
 
-  /** An entry that splits the shard. */
-  public LogEntry(long leaderMillis, long sessionBytes, Split split) {
-    this(leaderMillis, sessionBytes, List.of(), split);
-  }
+  /** Commands of any shards of the group, in the order in which they are applied. */
+  record Commands(long leaderMillis, long sessionBytes, List<ShardCommand> commands)
+      implements LogEntry {}
+
+  /** The split of a solo group's shard. The new shard gets a solo group of its own. */
+  record SoloSplit(long leaderMillis, long sessionBytes, Split split) implements LogEntry {}
+
+  /**
+   * A change of the shards that the group carries.
+   *
+   * @param mapVersion of the shard map that the proposer acted on
+   */
+  record Change(long leaderMillis, long sessionBytes, long mapVersion, RosterChange change)
+      implements LogEntry {}
 }

@@ -278,6 +278,11 @@ public final class FollowerReads {
 
   /** Refuses reads that have waited too long. Call every 100 ms or so. */
   public void tick() {
+    synchronized (this) {
+      if (waitingReads == 0 && applying.isEmpty()) {
+        return;
+      }
+    }
     // A checkpoint that was swapped in moves the log without applying it.
     applied(appliedIndex.getAsLong());
     List<Waiting> unanswered = new ArrayList<>();

@@ -1,17 +1,23 @@
 package io.silkkv.raftsm.transfer;
 
 import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.v1.GetRosterRequest;
+import io.silkkv.v1.TransferGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Pulls checkpoints from other nodes. A stream that breaks or stalls is opened again at the offset
@@ -85,6 +91,23 @@ public final class CheckpointFetcher implements AutoCloseable {
       result.completeExceptionally(new TransferException("this node is stopping", e));
     }
     return result;
+  }
+
+  /** The bytes of a peer's roster; null when its release has none. Blocks. */
+  public byte @Nullable [] roster(long group, String fromPeerId, long minIndex) throws IOException {
+    try {
+      return TransferGrpc.newBlockingStub(channels.apply(fromPeerId))
+          .withDeadlineAfter(options.stallLimit().toNanos(), TimeUnit.NANOSECONDS)
+          .getRoster(GetRosterRequest.newBuilder().setGroup(group).setMinIndex(minIndex).build())
+          .getRoster()
+          .toByteArray();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
+        return null;
+      }
+      throw new IOException(
+          fromPeerId + " gives no roster of group " + group + ": " + e.getStatus(), e);
+    }
   }
 
   /** Ends the pauses between attempts; the executor's owner interrupts what is under way. */

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.transfer;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -12,6 +13,8 @@ import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.v1.CheckpointFile;
 import io.silkkv.v1.FileChunk;
+import io.silkkv.v1.GetRosterRequest;
+import io.silkkv.v1.GetRosterResponse;
 import io.silkkv.v1.OpenCheckpointRequest;
 import io.silkkv.v1.OpenCheckpointResponse;
 import io.silkkv.v1.ReadFileRequest;
@@ -68,11 +71,12 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   private final Environment environment;
   private final FileSystem files;
   private final LongFunction<@Nullable CheckpointSource> shards;
+  private final RosterSource rosters;
 
   @GuardedBy("this")
   private final Map<String, Pin> pins = new HashMap<>();
 
-  /** When a checkpoint of a shard was asked for or released last, by the nano clock. */
+  /** When a checkpoint or roster of a number was asked for or released last, by the nano clock. */
   @GuardedBy("this")
   private final Map<Long, Long> servedAt = new HashMap<>();
 
@@ -84,7 +88,10 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
    * @param shards finds a shard of this node by its id; null for an unknown one
    */
   public CheckpointService(
-      Environment environment, LongFunction<@Nullable CheckpointSource> shards) {
+      Environment environment,
+      LongFunction<@Nullable CheckpointSource> shards,
+      RosterSource rosters) {
+    this.rosters = rosters;
     this.environment = environment;
     this.files = environment.files();
     this.shards = shards;
@@ -114,6 +121,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     List<Pin> idle = new ArrayList<>();
     synchronized (this) {
       pins.values().removeIf(pin -> pin.idleSince(now, limit) && idle.add(pin));
+      servedAt.values().removeIf(last -> now - last >= MOMENT.toNanos());
     }
     for (Pin pin : idle) {
       LOG.info("checkpoint {} ends: nobody reads it", pin.id());
@@ -136,18 +144,49 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   }
 
   /** The shard leaves this node: nobody can read its checkpoints any more. */
-  public void forget(long shardId) {
+  public void forget(long shardId) throws IOException {
     List<Pin> gone = new ArrayList<>();
     synchronized (this) {
       pins.values().removeIf(pin -> pin.shardId() == shardId && gone.add(pin));
-      servedAt.remove(shardId);
     }
     gone.forEach(this::remove);
+    Directories.delete(
+        files, environment.shardsDirectory().resolve(Long.toString(shardId)).resolve(CHECKPOINTS));
   }
 
   /** How many checkpoints are pinned. */
   public synchronized int pinned() {
     return pins.size();
+  }
+
+  @Override
+  public void getRoster(GetRosterRequest request, StreamObserver<GetRosterResponse> observer) {
+    long group = request.getGroup();
+    try {
+      execute(
+          () -> {
+            byte[] roster = rosters.offer(group, request.getMinIndex());
+            if (roster == null) {
+              observer.onError(
+                  status(
+                      Status.FAILED_PRECONDITION,
+                      "group "
+                          + group
+                          + " is not applied up to index "
+                          + request.getMinIndex()
+                          + " here"));
+              return;
+            }
+            synchronized (this) {
+              servedAt.put(group, environment.nanoTime().getAsLong());
+            }
+            observer.onNext(
+                GetRosterResponse.newBuilder().setRoster(ByteString.copyFrom(roster)).build());
+            observer.onCompleted();
+          });
+    } catch (RejectedExecutionException stopping) {
+      observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
+    }
   }
 
   @Override

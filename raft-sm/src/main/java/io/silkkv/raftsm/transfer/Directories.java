@@ -23,28 +23,4 @@ public final class Directories {
       files.delete(directory.resolve(name));
     }
   }
-
-  /**
-   * Removes everything of a shard: directories of files, and pinned checkpoints one level deeper.
-   * Does nothing when there is nothing.
-   */
-  public static void deleteShard(FileSystem files, Path shard) throws IOException {
-    if (!files.exists(shard)) {
-      return;
-    }
-    Path checkpoints = shard.resolve(CheckpointService.CHECKPOINTS);
-    if (files.exists(checkpoints)) {
-      for (String id : files.list(checkpoints)) {
-        delete(files, checkpoints.resolve(id));
-      }
-    }
-    for (String name : files.list(shard)) {
-      delete(files, shard.resolve(name));
-    }
-    files.delete(shard);
-    Path parent = shard.getParent();
-    if (parent != null) {
-      files.syncDirectory(parent);
-    }
-  }
 }

@@ -1,0 +1,415 @@
+package io.silkkv.raftsm;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.host.HostedGroup;
+import io.silkkv.raftsm.host.KvStateMachine;
+import io.silkkv.raftsm.host.RaftLogSink;
+import io.silkkv.raftsm.propose.ApplyWatchdog;
+import io.silkkv.raftsm.propose.Proposal;
+import io.silkkv.raftsm.propose.ProposalBatcher;
+import io.silkkv.raftsm.propose.ProposalSink;
+import io.silkkv.raftsm.propose.ProposalThreads;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.transport.ReadGate;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's replica of a Raft group: one log, one lease and two proposal lanes for all the shards
+ * that it carries. Thread-safe; nothing here blocks.
+ */
+public final class GroupReplica {
+  private static final long RETRY_MILLIS = 10;
+
+  private final KvStateMachine machine;
+  private final GroupState state;
+  private final RaftServer.Division division;
+  private final ReadGate gate;
+  private final ProposalOptions options;
+  private final ProposalThreads threads;
+  private final InstantSource clock;
+  private final ProposalSink log;
+  private final ProposalBatcher batcher;
+
+  /**
+   * Shards of which keys were proposed to go to another group, and how often. That group may serve
+   * them before this leader has applied the entry. If the proposal fails, the entry never reached
+   * the log or this replica's term as leader is over.
+   */
+  private final ConcurrentMap<Long, Integer> leaving = new ConcurrentHashMap<>();
+
+  /** Waits of {@link #readBarrier}, however they ended; its monitor is a leaf. */
+  @GuardedBy("barriers")
+  private final WaitMeter barriers;
+
+  GroupReplica(
+      KvStateMachine machine,
+      RaftServer.Division division,
+      ReadGate gate,
+      ProposalOptions options,
+      InstantSource clock,
+      ProposalThreads threads) {
+    this.machine = machine;
+    this.state = machine.group().state();
+    this.division = division;
+    this.gate = gate;
+    this.options = options;
+    this.threads = threads;
+    this.clock = clock;
+    this.barriers = new WaitMeter(threads.now());
+    this.log =
+        new ApplyWatchdog(
+            new RaftLogSink(name(), division),
+            () -> division.getRaftLog().getLastCommittedIndex(),
+            state::passed,
+            clock,
+            threads);
+    this.batcher = new ProposalBatcher(number(), options, this::overloaded, log, clock, threads);
+  }
+
+  public long number() {
+    return state.roster().group();
+  }
+
+  /** Whether it is past {@link RosterChange.Found}, and so may carry any shards. */
+  public boolean founded() {
+    return state.roster().founded();
+  }
+
+  /** The shards that it carries and has not released, by id. */
+  public List<Long> shards() {
+    return served().map(Seat::shardId).sorted().toList();
+  }
+
+  /** Of those, the ones that are up to date here and need no log but this group's. */
+  public List<Long> held() {
+    return served().filter(this::isHeld).map(Seat::shardId).sorted().toList();
+  }
+
+  private Stream<Seat> served() {
+    return state.roster().seats().stream().filter(seat -> !seat.released());
+  }
+
+  private boolean isHeld(Seat seat) {
+    ReplicaStore store = state.stores().find(seat.shardId());
+    return store != null && state.serves(seat.shardId()) && store.hasFlushed(seat.since());
+  }
+
+  /** Whether this replica has all data up to its applied index, and knows of no damage. */
+  public boolean whole() {
+    return state.roster().index() >= 0 && state.isCurrent() && state.unsound().isEmpty();
+  }
+
+  /** The shards that it has released and not dropped. */
+  public List<ReleasedShard> released() {
+    return state.roster().seats().stream()
+        .filter(Seat::released)
+        .map(GroupReplica::released)
+        .toList();
+  }
+
+  private static ReleasedShard released(Seat seat) {
+    return new ReleasedShard(
+        seat.shardId(),
+        seat.handoverId(),
+        new RosterChange.Adopt(seat.shardId(), seat.last().term(), seat.last().index()));
+  }
+
+  /**
+   * Changes the shards that the group carries, at its leader. Flush a shard before it is divided or
+   * merged, or calls wait for that too. May be repeated.
+   *
+   * @param mapVersion of the shard map that asks for it
+   * @return false for a repeat, and when the group has made a change of a newer map. Fails with a
+   *     {@link ProposalException}
+   */
+  public CompletableFuture<Boolean> change(long mapVersion, RosterChange change) {
+    var entry = new LogEntry.Change(now(), threads.sessionBytes().getAsLong(), mapVersion, change);
+    byte[] bytes = EntryCodec.entry(entry);
+    CompletableFuture<CommandResult> result =
+        change instanceof RosterChange.Release release
+            ? giveAway(release.shardId(), entry, bytes)
+            : append(entry, bytes);
+    return result.thenApply(
+        outcome -> {
+          tellCommitted();
+          return outcome instanceof CommandResult.Applied;
+        });
+  }
+
+  CompletableFuture<CommandResult> splitSolo(Split split) {
+    var entry = new LogEntry.SoloSplit(now(), threads.sessionBytes().getAsLong(), split);
+    return giveAway(number(), entry, EntryCodec.entry(entry));
+  }
+
+  private long now() {
+    return Math.max(0, clock.millis());
+  }
+
+  private CompletableFuture<CommandResult> giveAway(long shardId, LogEntry entry, byte[] bytes) {
+    leaving.merge(shardId, 1, Integer::sum);
+    CompletableFuture<CommandResult> result =
+        append(entry, bytes)
+            .whenComplete(
+                (done, failure) ->
+                    leaving.computeIfPresent(
+                        shardId, (id, count) -> count == 1 ? null : count - 1));
+    // A caller's timeout must not keep that from running.
+    return result.copy();
+  }
+
+  private CompletableFuture<CommandResult> append(LogEntry entry, byte[] bytes) {
+    ProposalException refusal = notLeading(name());
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    CompletableFuture<CommandResult> result = new CompletableFuture<>();
+    log.append(new Proposal(bytes, entry, List.of(result), () -> {}));
+    return result;
+  }
+
+  CompletableFuture<CommandResult> propose(long shardId, Command command) {
+    return batcher.propose(shardId, command);
+  }
+
+  /** Whether a leader's proof holds for a shard's store; to be asked after the proof. */
+  boolean serves(long shardId) {
+    return !leaving.containsKey(shardId) && state.serves(shardId);
+  }
+
+  /** Whether this replica believes to lead; cheap, and only a hint: propose and read decide. */
+  public boolean leads() {
+    DivisionInfo info = division.getInfo();
+    return info.isAlive() && info.isLeader();
+  }
+
+  /** Who leads, as far as this replica knows; null when it knows nobody. Cheap. */
+  public @Nullable String leaderPeerId() {
+    RaftPeerId leader = division.getInfo().getLeaderId();
+    return leader == null ? null : leader.toString();
+  }
+
+  /**
+   * Completes when a majority has confirmed, after this call, that this replica leads. Fails with a
+   * {@link ProposalException}. Concurrent callers share a round. May complete on a network thread.
+   */
+  public CompletableFuture<Void> readBarrier() {
+    return readBarrier(name());
+  }
+
+  CompletableFuture<Void> readBarrier(String name) {
+    long start = threads.now();
+    return gate.confirm()
+        .thenCompose(
+            outcome -> {
+              long now = threads.now();
+              synchronized (barriers) {
+                barriers.add(now - start, now);
+              }
+              ProposalException refusal = refusal(name, outcome);
+              return refusal == null
+                  ? CompletableFuture.completedFuture(null)
+                  : CompletableFuture.failedFuture(refusal);
+            });
+  }
+
+  /** Bytes of entries that were written to the log here since the start, and applied. */
+  public long loggedBytes() {
+    return machine.replayed().loggedBytes();
+  }
+
+  /** At the leader: lets the others know how far the log is committed, if they do not. */
+  public void tellCommitted() {
+    gate.tellCommitted();
+  }
+
+  /** How commands wait for the log here. */
+  public WriteLanes lanes() {
+    return batcher.lanes();
+  }
+
+  /** What the replica knows of itself. Sequence and sessions belong to shards, and are 0. */
+  public ReplicaState state() {
+    return state(
+        state.roster().index(),
+        state.snapshots().durable().index(),
+        0,
+        0,
+        batcher.counts().commands(),
+        machine.group().repair().status());
+  }
+
+  ReplicaState state(
+      long applied, long flushed, long sequence, int sessions, long commands, RepairStatus repair) {
+    DivisionInfo info = division.getInfo();
+    RaftLog raftLog = division.getRaftLog();
+    Waits barrierWaits;
+    long now = threads.now();
+    synchronized (barriers) {
+      barrierWaits = barriers.figures(now);
+    }
+    return new ReplicaState(
+        role(info),
+        leads() && info.isLeaderReady(),
+        info.getCurrentTerm(),
+        leaderPeerId(),
+        raftLog.getLastCommittedIndex(),
+        applied,
+        flushed,
+        raftLog.getStartIndex(),
+        state.snapshots().unflushedBytes(),
+        sequence,
+        sessions,
+        machine.replayed().replayedEntries(),
+        machine.installedCheckpoints(),
+        commands,
+        batcher.counts().entries(),
+        barrierWaits,
+        repair);
+  }
+
+  /**
+   * Asks another replica to lead. New commands are refused meanwhile. Fails with a {@link
+   * ProposalException} when it did not take over in some seconds; this replica then still leads, or
+   * somebody else does.
+   */
+  public CompletableFuture<Void> transferLeadership(String peerId) {
+    return machine.member().transferLeadership(peerId);
+  }
+
+  /** Peers that can take over the lead now, the best first; empty at a replica that follows. */
+  public List<String> successors() {
+    return machine.member().successors();
+  }
+
+  /** Who votes, as far as this replica knows. */
+  public GroupMembers members() {
+    return machine.member().members();
+  }
+
+  /**
+   * Makes the group consist of other voters; at the leader. See {@link
+   * io.silkkv.raftsm.group.GroupMember#changeMembers}.
+   */
+  public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
+    return machine.member().changeMembers(expected, voters);
+  }
+
+  /** The replica has applied all that a leader had committed after this process started. */
+  public void caughtUp() {
+    machine.group().caughtUp();
+  }
+
+  HostedGroup hosted() {
+    return machine.group();
+  }
+
+  ReadGate gate() {
+    return gate;
+  }
+
+  boolean missesVoters() {
+    return machine.member().missesVoters();
+  }
+
+  /** Refuses new commands and those that have not left; the Raft server ends the rest. */
+  void close() {
+    batcher.close();
+  }
+
+  @Nullable ProposalException notLeading(String name) {
+    DivisionInfo info = division.getInfo();
+    if (!info.isAlive()) {
+      return ProposalException.of(Reason.CLOSED, name + " is closed on this node");
+    }
+    return info.isLeader() ? null : notLeader(name);
+  }
+
+  static ProposalException notServed(long shardId) {
+    return ProposalException.retryAfter(
+        Reason.NOT_READY,
+        RETRY_MILLIS,
+        "shard " + shardId + " is being split, merged, handed over or repaired");
+  }
+
+  /** A shard that is behind refuses its own writes, before they could stall the group. */
+  private @Nullable ProposalException overloaded(long shardId) {
+    ReplicaStore store = state.stores().find(shardId);
+    if (store == null || !state.serves(shardId)) {
+      return notServed(shardId);
+    }
+    try {
+      return store.engine().acceptsWrites()
+          ? null
+          : ProposalException.retryAfter(
+              Reason.OVERLOADED,
+              options.retryMillis(),
+              "shard " + shardId + ": flushes or compactions are behind; retry later");
+    } catch (EngineClosedException replaced) {
+      return notServed(shardId);
+    }
+  }
+
+  private @Nullable ProposalException refusal(String name, ReadGate.Outcome outcome) {
+    return switch (outcome) {
+      case CONFIRMED -> null;
+      case NOT_LEADER -> notLeader(name);
+      case NOT_READY ->
+          ProposalException.retryAfter(
+              Reason.NOT_READY, RETRY_MILLIS, name + ": the new leader is not ready yet");
+      case TIMED_OUT ->
+          ProposalException.retryAfter(
+              Reason.NO_LEADER,
+              options.retryMillis(),
+              name + ": no majority confirms that this replica still leads");
+      case OVERLOADED ->
+          ProposalException.retryAfter(
+              Reason.OVERLOADED,
+              options.retryMillis(),
+              name + ": too many reads wait for a majority");
+    };
+  }
+
+  private ProposalException notLeader(String name) {
+    RaftPeerId leader = division.getInfo().getLeaderId();
+    boolean known = leader != null && !leader.equals(division.getId());
+    return ProposalException.notLeader(name, known ? leader.toString() : null);
+  }
+
+  private static ReplicaState.Role role(DivisionInfo info) {
+    if (!info.isAlive()) {
+      return ReplicaState.Role.STOPPED;
+    }
+    return switch (info.getCurrentRole()) {
+      case LEADER -> ReplicaState.Role.LEADER;
+      case FOLLOWER -> ReplicaState.Role.FOLLOWER;
+      case CANDIDATE -> ReplicaState.Role.CANDIDATE;
+      case LISTENER -> ReplicaState.Role.LISTENER;
+      default -> ReplicaState.Role.STOPPED;
+    };
+  }
+
+  private String name() {
+    return machine.toString();
+  }
+}

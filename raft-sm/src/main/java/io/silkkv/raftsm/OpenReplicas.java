@@ -1,0 +1,98 @@
+package io.silkkv.raftsm;
+
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The open groups of a node, and a replica for each shard in their rosters. Thread-safe. */
+final class OpenReplicas {
+  private static final long GONE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final LongSupplier nanoTime;
+
+  // Changed under the monitor, which is a leaf; read without it.
+  private final Map<Long, GroupReplica> groups = new ConcurrentHashMap<>();
+  private final Map<Long, ShardReplica> shards = new ConcurrentHashMap<>();
+
+  /** Replicas that are gone, for as long as reads may wait in them: the time at which they went. */
+  private final Map<ShardReplica, Long> gone = new ConcurrentHashMap<>();
+
+  private record Home(GroupReplica group, Seat seat, ReplicaStore store) {}
+
+  OpenReplicas(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  @Nullable GroupReplica group(long number) {
+    return groups.get(number);
+  }
+
+  List<GroupReplica> groups() {
+    return List.copyOf(groups.values());
+  }
+
+  @Nullable ShardReplica shard(long shardId) {
+    return shards.get(shardId);
+  }
+
+  List<ShardReplica> shards() {
+    return List.copyOf(shards.values());
+  }
+
+  int shardCount() {
+    return shards.size();
+  }
+
+  synchronized void add(GroupReplica group) {
+    groups.put(group.number(), group);
+    followRosters();
+  }
+
+  synchronized void remove(long number) {
+    groups.remove(number);
+    followRosters();
+  }
+
+  /** A shard in several rosters belongs to the group that took it last. */
+  synchronized void followRosters() {
+    Map<Long, Home> homes = new HashMap<>();
+    for (GroupReplica group : groups.values()) {
+      GroupState state = group.hosted().state();
+      for (Seat seat : state.roster().seats()) {
+        ReplicaStore store = state.stores().find(seat.shardId());
+        if (store != null) {
+          homes.merge(
+              seat.shardId(),
+              new Home(group, seat, store),
+              (one, other) -> one.seat().since() >= other.seat().since() ? one : other);
+        }
+      }
+    }
+    homes.forEach(
+        (shardId, home) ->
+            shards
+                .computeIfAbsent(
+                    shardId, id -> new ShardReplica(home.store(), home.group(), nanoTime))
+                .moveTo(home.group()));
+    for (ShardReplica replica : shards.values()) {
+      if (!homes.containsKey(replica.shardId())) {
+        shards.remove(replica.shardId());
+        gone.put(replica, nanoTime.getAsLong());
+      }
+    }
+  }
+
+  /** Gives up reads that have waited too long. Call every 100 ms or so. */
+  void tick() {
+    shards.values().forEach(replica -> replica.reads().tick());
+    gone.keySet().forEach(replica -> replica.reads().tick());
+    gone.values().removeIf(since -> nanoTime.getAsLong() - since > GONE_NANOS);
+  }
+}

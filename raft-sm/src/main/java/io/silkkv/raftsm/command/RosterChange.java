@@ -1,0 +1,46 @@
+package io.silkkv.raftsm.command;
+
+import io.silkkv.engine.api.Slice;
+import java.util.List;
+
+/** A change of the shards that a group carries. Propose one only at feature level 2. */
+public sealed interface RosterChange {
+  /**
+   * Ends the time in which the group is solo, and comes before all other changes. The shard with
+   * the group's number keeps its data if it is listed, and is dropped if not. The others begin
+   * empty.
+   */
+  record Found(List<Long> shardIds) implements RosterChange {
+    public Found {
+      shardIds = List.copyOf(shardIds);
+    }
+  }
+
+  /** Splits a shard. The new one stays in the group. */
+  record Divide(long shardId, Split split) implements RosterChange {}
+
+  /** A new shard takes the place of the neighbours {@code [start, at)} and {@code [at, end)}. */
+  record Merge(long left, long right, long newShardId, Slice start, Slice at, Slice end)
+      implements RosterChange {}
+
+  /**
+   * The group stops serving a shard, for good.
+   *
+   * @param handoverId tells this handover from others of the shard; positive
+   */
+  record Release(long shardId, long handoverId) implements RosterChange {
+    public Release {
+      if (handoverId < 1) {
+        throw new IllegalArgumentException("handover ids start at 1, not at " + handoverId);
+      }
+    }
+  }
+
+  /**
+   * The group goes on with a shard that another released, at this position of the shard's clock.
+   */
+  record Adopt(long shardId, long term, long index) implements RosterChange {}
+
+  /** The group forgets a released shard, of which a majority of its new group has the files. */
+  record Drop(long shardId) implements RosterChange {}
+}

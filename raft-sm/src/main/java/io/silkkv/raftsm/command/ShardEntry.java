@@ -1,0 +1,27 @@
+package io.silkkv.raftsm.command;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one shard applies of a {@link LogEntry}.
+ *
+ * @param leaderMillis the leader's clock when it closed the entry, in milliseconds since the epoch;
+ *     the only time that replicas may base decisions on
+ * @param sessionBytes how much memory the session table may take from this entry on, as the
+ *     leader's node says; 0 for no bound in bytes
+ * @param commands in the order in which they are applied
+ * @param split travels in an entry of its own, without commands; else null
+ */
+public record ShardEntry(
+    long leaderMillis, long sessionBytes, List<Command> commands, @Nullable Split split) {
+  /** An entry of commands. */
+  public ShardEntry(long leaderMillis, long sessionBytes, List<Command> commands) {
+    this(leaderMillis, sessionBytes, commands, null);
+  }
+
+  /** An entry that splits the shard. */
+  public ShardEntry(long leaderMillis, long sessionBytes, Split split) {
+    this(leaderMillis, sessionBytes, List.of(), split);
+  }
+}

@@ -1,0 +1,263 @@
+package io.silkkv.raftsm.group;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.shard.NewShards;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves a roster through the log, and offers each shard its steps. A store that cannot take one is
+ * left behind; the others go on. A store moves before its seat, so that readers never find it
+ * behind by mistake. Not thread-safe.
+ */
+final class EntryApplier {
+  private static final CommandResult MOVED = new CommandResult.Moved();
+  private static final CommandResult DONE = new CommandResult.Applied(0);
+
+  private final Roster roster;
+  private final ShardStores.Claims stores;
+  private final Owner owner;
+
+  /** Who runs an applier. */
+  interface Owner {
+    /** A store did not take a step. It can once it reaches an index. */
+    void missed(long shardId, long needs);
+
+    /** Whether nobody waits, so that tables may be rewritten. */
+    boolean hasTime();
+
+    /** A new shard has its data on this node. */
+    void split(long shardId, long newShardId);
+  }
+
+  EntryApplier(Roster roster, ShardStores.Claims stores, Owner owner) {
+    this.roster = roster;
+    this.stores = stores;
+    this.owner = owner;
+  }
+
+  /**
+   * Applies the entry that follows the roster.
+   *
+   * @param loggedBytes its size, when it is to be counted as written; else 0
+   * @return a result for each command, or one for the entry: {@code Moved} for what the roster
+   *     refuses, null where a store did not take its step now
+   */
+  List<@Nullable CommandResult> apply(LogEntry entry, Position at, long loggedBytes)
+      throws IOException {
+    List<@Nullable CommandResult> results = Collections.emptyList();
+    if (entry instanceof LogEntry.Commands commands) {
+      results = commands(commands, at, loggedBytes);
+    } else if (entry instanceof LogEntry.SoloSplit split) {
+      results = Collections.singletonList(roster.founded() ? MOVED : soloSplit(split, at));
+    } else if (entry instanceof LogEntry.Change change) {
+      boolean accepted = roster.accepts(change.mapVersion(), change.change());
+      if (accepted) {
+        change(change, at);
+        roster.changed(change.mapVersion(), at.index());
+      }
+      results = Collections.singletonList(accepted ? DONE : MOVED);
+    }
+    if (!roster.founded() && seat(roster.group()).last().index() < at.index()) {
+      skip(seat(roster.group()), at);
+    }
+    roster.passed(at);
+    return results;
+  }
+
+  private List<@Nullable CommandResult> commands(
+      LogEntry.Commands entry, Position at, long loggedBytes) {
+    Map<Long, List<Command>> parts = new HashMap<>();
+    if (!roster.founded()) {
+      // Also an empty entry moves the sessions' clock, as it does on nodes below level 2.
+      parts.put(roster.group(), new ArrayList<>());
+    }
+    for (ShardCommand each : entry.commands()) {
+      parts.computeIfAbsent(each.shardId(), id -> new ArrayList<>()).add(each.command());
+    }
+    Map<Long, Iterator<CommandResult>> outcomes = new HashMap<>();
+    parts.forEach(
+        (shardId, commands) -> {
+          Seat seat = roster.served(shardId);
+          List<CommandResult> outcome;
+          if (seat == null) {
+            outcome = Collections.nCopies(commands.size(), MOVED);
+          } else {
+            outcome =
+                offer(
+                    seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), commands), at);
+            boolean all = parts.size() == 1 || loggedBytes == 0;
+            stores.get(shardId).loggedBytes().addAndGet(all ? loggedBytes : bytes(commands));
+          }
+          if (outcome != null) {
+            outcomes.put(shardId, outcome.iterator());
+          }
+        });
+    List<@Nullable CommandResult> results = new ArrayList<>(entry.commands().size());
+    for (ShardCommand each : entry.commands()) {
+      Iterator<CommandResult> outcome = outcomes.get(each.shardId());
+      results.add(outcome == null ? null : outcome.next());
+    }
+    return results;
+  }
+
+  private static long bytes(List<Command> commands) {
+    long bytes = 0;
+    for (Command command : commands) {
+      bytes += EntryCodec.encodedBytes(command);
+    }
+    return bytes;
+  }
+
+  private @Nullable CommandResult soloSplit(LogEntry.SoloSplit entry, Position at)
+      throws IOException {
+    Seat seat = seat(roster.group());
+    Split split = entry.split();
+    ReplicaStore parent = stores.get(seat.shardId());
+    boolean first = parent.holds(split.at());
+    if (first && !stores.newShards().layDown(parent, seat.last().index(), split.newShardId())) {
+      passed(seat, at);
+      return null;
+    }
+    List<CommandResult> result =
+        offer(seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at);
+    if (first) {
+      parent.flushSoon();
+      owner.split(seat.shardId(), split.newShardId());
+    }
+    return result == null ? null : result.get(0);
+  }
+
+  private void change(LogEntry.Change entry, Position at) throws IOException {
+    RosterChange change = entry.change();
+    if (change instanceof RosterChange.Found found) {
+      found(found.shardIds(), at);
+    } else if (change instanceof RosterChange.Divide divide) {
+      divide(entry, seat(divide.shardId()), divide.split(), at);
+    } else if (change instanceof RosterChange.Merge merge) {
+      merge(merge, at);
+    } else if (change instanceof RosterChange.Release release) {
+      Seat seat = seat(release.shardId());
+      skip(
+          new Seat(seat.shardId(), seat.offset(), seat.since(), seat.last(), release.handoverId()),
+          at);
+      stores.get(seat.shardId()).flushSoon();
+    } else if (change instanceof RosterChange.Adopt adopt) {
+      Position released = new Position(adopt.term(), adopt.index());
+      skip(
+          new Seat(
+              adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
+          at);
+    } else {
+      roster.remove(((RosterChange.Drop) change).shardId());
+    }
+  }
+
+  private void found(List<Long> shardIds, Position at) {
+    Seat founder = seat(roster.group());
+    ReplicaStore store = stores.get(founder.shardId());
+    store.share(founder.step(at));
+    store.flushSoon();
+    passed(founder, at);
+    if (!shardIds.contains(founder.shardId())) {
+      roster.remove(founder.shardId());
+    }
+    for (long shardId : shardIds) {
+      if (shardId != founder.shardId()) {
+        stores.get(shardId).open(true);
+        roster.put(Seat.of(shardId, Position.NONE));
+      }
+    }
+  }
+
+  /** The parent gives up the keys only once the child has them durably. */
+  private void divide(LogEntry.Change entry, Seat seat, Split split, Position at)
+      throws IOException {
+    long before = seat.last().index();
+    ReplicaStore child = stores.get(split.newShardId());
+    if (child.applied().index() < before) {
+      stores.newShards().copy(stores.get(seat.shardId()), before, child);
+    }
+    boolean made = child.applied().index() >= before;
+    if (made) {
+      offer(seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at);
+    } else {
+      passed(seat, at);
+    }
+    Command trim = Command.of(new WriteBatch().deleteRange(Slice.EMPTY, split.at()));
+    offer(
+        new Seat(split.newShardId(), seat.offset(), before, seat.last(), 0),
+        new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), List.of(trim)),
+        at);
+    if (made) {
+      owner.split(seat.shardId(), split.newShardId());
+    }
+  }
+
+  private void merge(RosterChange.Merge merge, Position at) throws IOException {
+    ReplicaStore child = stores.get(merge.newShardId());
+    if (owner.hasTime() && !child.reaches(at.index())) {
+      stores
+          .newShards()
+          .merge(
+              parent(merge.left(), merge.start(), merge.at()),
+              parent(merge.right(), merge.at(), merge.end()),
+              child,
+              at.term(),
+              at.index());
+    }
+    roster.remove(merge.left());
+    roster.remove(merge.right());
+    roster.put(new Seat(merge.newShardId(), Position.ZERO, at.index(), at, 0));
+    if (!owner.hasTime() && !child.reaches(at.index())) {
+      owner.missed(merge.newShardId(), -1);
+    }
+  }
+
+  private NewShards.Parent parent(long shardId, Slice start, Slice end) {
+    return new NewShards.Parent(stores.get(shardId), seat(shardId).last().index(), start, end);
+  }
+
+  @CanIgnoreReturnValue
+  private @Nullable List<CommandResult> offer(Seat seat, ShardEntry entry, Position at) {
+    List<CommandResult> results = stores.get(seat.shardId()).apply(entry, seat.step(at));
+    passed(seat, at);
+    return results;
+  }
+
+  private void skip(Seat seat, Position at) {
+    stores.get(seat.shardId()).skip(seat.step(at));
+    passed(seat, at);
+  }
+
+  private void passed(Seat seat, Position at) {
+    Seat next = seat.after(at);
+    if (!stores.get(seat.shardId()).reaches(next.last().index())) {
+      owner.missed(seat.shardId(), seat.last().index());
+    }
+    roster.put(next);
+  }
+
+  private Seat seat(long shardId) {
+    return Objects.requireNonNull(roster.seat(shardId));
+  }
+}

@@ -1,0 +1,13 @@
+package io.silkkv.raftsm.group;
+
+/** What a {@link GroupState} tells its node. Calls come from any thread, and must be quick. */
+public interface GroupListener {
+  /** Shards may have come, gone or been released. */
+  void changed(String how);
+
+  /** A new shard has its data on this node. */
+  void split(long shardId, long newShardId);
+
+  /** The replica cannot go on. */
+  void failed(String what, Throwable cause);
+}

@@ -1,0 +1,356 @@
+package io.silkkv.raftsm.group;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A group's replica without Raft: its roster as of the last applied entry, and the stores of its
+ * shards. Applying never waits for a repair. Who serves a shard asks {@link #serves} first.
+ *
+ * <p>Thread-safe. The lock covers one entry or one copy of the roster; stores are locked inside it.
+ */
+public final class GroupState implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
+
+  private final ShardStores.Claims stores;
+  private final LogTail log;
+  private final GroupListener listener;
+  private final Snapshots snapshots;
+  private final Replays replays;
+  private final Chore replaying;
+  private final Chore snapshotting;
+  private final Object lock = new Object();
+
+  /** Held, outside of the lock, while files of the group are written. */
+  private final Object storing = new Object();
+
+  @GuardedBy("lock")
+  private EntryApplier applier;
+
+  /** Claimed shards without a seat, and an index from which on they had none. */
+  @GuardedBy("lock")
+  private final Map<Long, Long> left = new HashMap<>();
+
+  /** What peers were given last. */
+  @GuardedBy("lock")
+  private @Nullable Roster offered;
+
+  // Written under the lock, read without it.
+  private volatile Roster roster;
+  private volatile boolean closed;
+
+  /** The last entry that Raft has passed. Beyond the roster only when entries before were lost. */
+  private volatile long passed;
+
+  /**
+   * What the groups of a node share.
+   *
+   * @param unflushedLogBytes log after which shards are flushed however little they hold
+   * @param replays for work that may take seconds
+   * @param snapshots for some fsyncs
+   */
+  public record Setup(
+      long unflushedLogBytes, Executor replays, Executor snapshots, LongSupplier nanoTime) {}
+
+  /**
+   * @param passed the entry after which the log goes on
+   */
+  public GroupState(
+      StartingRoster start, long passed, LogTail log, GroupListener listener, Setup setup) {
+    this.stores = start.stores();
+    this.log = log;
+    this.listener = listener;
+    this.roster = start.roster();
+    this.passed = passed;
+    this.snapshots = new Snapshots(start, stores, setup.unflushedLogBytes(), setup.nanoTime());
+    this.replays = new Replays(stores, snapshots, log, this::settledIndex, listener);
+    this.applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
+    this.replaying = new Chore(setup.replays());
+    this.snapshotting = new Chore(setup.snapshots());
+  }
+
+  /** A shard that was never written to needs no files from anybody. */
+  static void openStores(Roster roster, ShardStores.Claims stores) {
+    roster.seats().forEach(seat -> stores.get(seat.shardId()).open(seat.last().index() < 0));
+  }
+
+  /**
+   * Applies the next entry of the log.
+   *
+   * @param bytes its size
+   * @param replayed whether it was written before this process started
+   * @return a result for each command, or one for the entry; null or missing where it is not known
+   */
+  public List<@Nullable CommandResult> apply(
+      LogEntry entry, Position at, long bytes, boolean replayed) throws IOException {
+    List<@Nullable CommandResult> results = Collections.emptyList();
+    boolean changed = false;
+    synchronized (lock) {
+      if (!closed && at.index() == roster.index() + 1) {
+        if (entry instanceof LogEntry.Change) {
+          snapshots.store();
+          // A replay for this change begins right before it.
+          snapshots.mark(roster);
+        }
+        results = applier.apply(entry, at, replayed ? 0 : bytes);
+        snapshots.applied(roster, bytes);
+        changed = roster.changedAt() == at.index();
+        if (changed) {
+          noteWhoLeft();
+        }
+      }
+      passed = Math.max(passed, at.index());
+    }
+    if (changed && entry instanceof LogEntry.Change change) {
+      listener.changed(
+          change.change() instanceof RosterChange.Found found
+              ? "Found[" + found.shardIds().size() + " shards]"
+              : change.change().toString());
+      replayIfDue();
+    }
+    return results;
+  }
+
+  /** As of now; it changes while it is read. */
+  public Roster roster() {
+    return roster;
+  }
+
+  /** As of now, between two entries. */
+  public Roster copy() {
+    synchronized (lock) {
+      return roster.copy();
+    }
+  }
+
+  public ShardStores.Claims stores() {
+    return stores;
+  }
+
+  public Snapshots snapshots() {
+    return snapshots;
+  }
+
+  /** The last entry that Raft has passed. */
+  public long passed() {
+    return passed;
+  }
+
+  /** Whether the roster has seen all entries that Raft has passed. */
+  public boolean isCurrent() {
+    return passed <= roster.index();
+  }
+
+  /** Whether the group serves a shard, and its store has all that is applied. */
+  public boolean serves(long shardId) {
+    Seat seat = isCurrent() ? roster.served(shardId) : null;
+    return seat != null && isUpToDate(seat);
+  }
+
+  /** Whether the store of a seat has taken its last step. */
+  public boolean isUpToDate(Seat seat) {
+    ReplicaStore store = stores.find(seat.shardId());
+    return store != null && store.reaches(seat.last().index());
+  }
+
+  /** The stores that are damaged or behind. */
+  public List<ReplicaStore> unsound() {
+    List<ReplicaStore> found = new ArrayList<>();
+    for (Seat seat : roster.seats()) {
+      ReplicaStore store = stores.find(seat.shardId());
+      if (store != null && (store.damage() != null || !store.reaches(seat.last().index()))) {
+        found.add(store);
+      }
+    }
+    return found;
+  }
+
+  /** Whether stores are catching up from the log. */
+  public boolean isReplaying() {
+    return replaying.isUnderWay();
+  }
+
+  /**
+   * A roster for a peer that catches up: the same one for as long as it is of use, so that the
+   * shards which an interrupted attempt has fetched still count.
+   *
+   * @return null when this replica has not applied that far
+   */
+  public @Nullable Roster offer(long minIndex) {
+    synchronized (lock) {
+      long least = Math.max(minIndex, Math.max(roster.changedAt(), snapshots.durable().index()));
+      if (offered == null || offered.index() < least) {
+        offered = roster.copy();
+      }
+      return isCurrent() && offered.index() >= minIndex ? offered : null;
+    }
+  }
+
+  /** Goes on from a peer's roster, of which all shards are flushed here. */
+  public void install(Roster received) throws IOException {
+    synchronized (storing) {
+      if (closed) {
+        throw new IOException("group " + received.group() + " is closed");
+      }
+      openStores(received, stores);
+      snapshots.install(received);
+      synchronized (lock) {
+        if (received.index() > roster.index()) {
+          roster = received.copy();
+          applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
+        }
+        releaseWhoLeft();
+      }
+    }
+    listener.changed("Installed[index=" + received.index() + "]");
+    while (!closed && !isCurrentBetweenEntries()) {
+      long index = roster.index() + 1;
+      LogTail.Entry entry = log.entry(index);
+      var unused = apply(entry.content(), new Position(entry.term(), index), 0, true);
+    }
+  }
+
+  private boolean isCurrentBetweenEntries() {
+    synchronized (lock) {
+      return isCurrent();
+    }
+  }
+
+  /** Offers a store, which has all steps up to a roster, those since; returns how many entries. */
+  public long catchUp(long shardId, Roster from) {
+    try {
+      return replays.runFor(shardId, from);
+    } catch (IOException | RuntimeException | Error failure) {
+      replayFailed(failure);
+      return 0;
+    }
+  }
+
+  /**
+   * Begins the replays, flushes and snapshots that are due. Call it every 100 ms or so; never
+   * waits.
+   *
+   * @param mayAdvance whether the log before a new snapshot may go; may block
+   */
+  public void tick(BooleanSupplier mayAdvance) {
+    replayIfDue();
+    if (snapshots.isFlushed(roster)
+        || snapshots.next(roster.index()) != null
+        || !snapshots.overdue().isEmpty()) {
+      snapshotting.begin(
+          () -> {
+            snapshots.flushOverdue();
+            if (mayAdvance.getAsBoolean()) {
+              snapshot();
+            }
+          });
+    }
+  }
+
+  /** Moves the snapshot as far as the shards have flushed. */
+  public void snapshot() {
+    synchronized (storing) {
+      if (closed) {
+        return;
+      }
+      synchronized (lock) {
+        if (snapshots.isFlushed(roster)) {
+          snapshots.mark(roster);
+        }
+      }
+      Snapshots.Mark next = snapshots.next(roster.index());
+      try {
+        if (next != null) {
+          snapshots.advance(next);
+        }
+      } catch (IOException e) {
+        LOG.warn(
+            "group {}: its log stays, the roster cannot be stored: {}",
+            roster.group(),
+            e.toString());
+      }
+      synchronized (lock) {
+        releaseWhoLeft();
+      }
+    }
+  }
+
+  private void replayIfDue() {
+    if (replays.isDue()) {
+      replaying.begin(
+          () -> {
+            try {
+              replays.runDue();
+            } catch (IOException | RuntimeException | Error failure) {
+              replayFailed(failure);
+            }
+          });
+    }
+  }
+
+  private void replayFailed(Throwable failure) {
+    if (!closed) {
+      listener.failed("group " + roster.group() + " cannot apply its log again", failure);
+    }
+  }
+
+  private long settledIndex() {
+    synchronized (lock) {
+      return closed ? -1 : roster.index();
+    }
+  }
+
+  @GuardedBy("lock")
+  private void noteWhoLeft() {
+    for (ReplicaStore store : stores.all()) {
+      if (roster.seat(store.shardId()) == null) {
+        left.putIfAbsent(store.shardId(), roster.index());
+      } else {
+        left.remove(store.shardId());
+      }
+    }
+  }
+
+  /** A restart replays the log after the snapshot, and needs every shard that it names. */
+  @GuardedBy("lock")
+  private void releaseWhoLeft() {
+    noteWhoLeft();
+    for (long shardId : List.copyOf(left.keySet())) {
+      if (left.getOrDefault(shardId, Long.MAX_VALUE) <= snapshots.durable().index()) {
+        left.remove(shardId);
+        stores.release(shardId);
+      }
+    }
+  }
+
+  public boolean isClosed() {
+    return closed;
+  }
+
+  /** From now on nothing is applied: what is committed is in the log, for the next start. */
+  @Override
+  public void close() {
+    synchronized (storing) {
+      synchronized (lock) {
+        closed = true;
+      }
+    }
+    replays.close();
+  }
+}

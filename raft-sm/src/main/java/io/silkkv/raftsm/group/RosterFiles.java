@@ -1,0 +1,80 @@
+package io.silkkv.raftsm.group;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.engine.io.WritableFile;
+import io.silkkv.raftsm.command.EntryFormatException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The roster that a restart begins with, in the file {@code roster} of several directories. Without
+ * it a group's only replica could use none of its shards. Not thread-safe.
+ */
+public record RosterFiles(FileSystem files, long group, List<Path> directories) {
+  private static final Logger LOG = LoggerFactory.getLogger(RosterFiles.class);
+  private static final String NAME = "roster";
+  private static final String NEXT = "roster.next";
+  private static final long LARGEST_BYTES = 16L << 20;
+
+  /** The newest sound copy; null when there is none. */
+  public @Nullable Roster read() throws IOException {
+    Roster newest = null;
+    for (Path directory : directories) {
+      Roster found = read(directory.resolve(NAME));
+      if (found != null && (newest == null || found.index() > newest.index())) {
+        newest = found;
+      }
+    }
+    return newest;
+  }
+
+  private @Nullable Roster read(Path file) throws IOException {
+    if (!files.exists(file)) {
+      return null;
+    }
+    ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(LARGEST_BYTES, files.size(file)));
+    try (ReadableFile in = files.open(file)) {
+      in.read(0, bytes, IoClass.RECOVERY);
+      return Roster.decode(group, bytes.array());
+    } catch (EntryFormatException damaged) {
+      LOG.warn("{} cannot be used: {}", file, damaged.getMessage());
+      return null;
+    }
+  }
+
+  /** Durable when it returns. Each attempt writes new files, so no failed fsync is repeated. */
+  public void write(Roster roster) throws IOException {
+    byte[] bytes = roster.encode();
+    for (Path directory : directories) {
+      Path next = directory.resolve(NEXT);
+      files.createDirectories(directory);
+      deleteIfThere(next);
+      try (WritableFile out = files.create(next, IoClass.LOG)) {
+        out.write(ByteBuffer.wrap(bytes));
+        out.sync();
+      }
+      files.rename(next, directory.resolve(NAME));
+      files.syncDirectory(directory);
+    }
+  }
+
+  public void delete() throws IOException {
+    for (Path directory : directories) {
+      deleteIfThere(directory.resolve(NEXT));
+      deleteIfThere(directory.resolve(NAME));
+    }
+  }
+
+  private void deleteIfThere(Path file) throws IOException {
+    if (files.exists(file)) {
+      files.delete(file);
+    }
+  }
+}

@@ -1,0 +1,230 @@
+package io.silkkv.raftsm.group;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How much of a group's log is still needed. A snapshot is a past roster of which every shard has
+ * flushed its last step; a restart begins there. Shards flush by themselves and one that is not
+ * written to holds nothing back. Only when the log gets long are those flushed that hold its oldest
+ * part, a few at a time.
+ *
+ * <p>Thread-safe. The monitor is a leaf; the file lock is taken outside of it.
+ */
+public final class Snapshots {
+  private static final int MOST_MARKS = 32;
+  private static final int MARKS_PER_LIMIT = 16;
+  private static final long MARK_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final int FLUSHES_AT_ONCE = 4;
+
+  /**
+   * Files of a shard that has left stay until a snapshot is past that; so one follows this soon.
+   */
+  private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private final ShardStores.Claims stores;
+  private final RosterFiles files;
+  private final long limitBytes;
+  private final LongSupplier nanoTime;
+  private final Object fileLock = new Object();
+
+  /** Flushes that were asked for here and have not ended, by shard. */
+  private final Set<Long> flushing = ConcurrentHashMap.newKeySet();
+
+  /** Rosters that may become the snapshot, oldest first. */
+  @GuardedBy("this")
+  private final List<Mark> marks = new ArrayList<>();
+
+  /** The last change, with the time of the first that no snapshot has passed. */
+  @GuardedBy("this")
+  private @Nullable Mark change;
+
+  /** Of log, applied since the start. */
+  @GuardedBy("this")
+  private long bytes;
+
+  // Written under the file lock, read without it.
+  private volatile Mark durable;
+  private volatile boolean stored;
+
+  /** A roster that nobody changes, after so many bytes of log. */
+  record Mark(Roster roster, long bytes, long nanos) {}
+
+  /**
+   * @param limitBytes log after which shards are flushed however little they hold
+   */
+  Snapshots(
+      StartingRoster start, ShardStores.Claims stores, long limitBytes, LongSupplier nanoTime) {
+    this.stores = stores;
+    this.files = start.files();
+    this.stored = start.stored();
+    this.limitBytes = limitBytes;
+    this.nanoTime = nanoTime;
+    this.durable = new Mark(start.roster().copy(), 0, nanoTime.getAsLong());
+  }
+
+  /** The roster that a restart begins with, or an earlier one. */
+  public Roster durable() {
+    return durable.roster();
+  }
+
+  /** Bytes of log that were applied since the snapshot. */
+  public synchronized long unflushedBytes() {
+    return bytes - durable.bytes();
+  }
+
+  /** An entry was applied to a roster. */
+  synchronized void applied(Roster live, long entryBytes) {
+    bytes += entryBytes;
+    Mark last = newest();
+    if (live.changedAt() == live.index()) {
+      Mark now = mark(live);
+      change = change == null ? now : new Mark(now.roster(), bytes, change.nanos());
+    } else if (bytes - last.bytes() >= limitBytes / MARKS_PER_LIMIT
+        || nanoTime.getAsLong() - last.nanos() >= MARK_NANOS) {
+      mark(live);
+    }
+  }
+
+  /** Remembers a roster, which nobody changes meanwhile. */
+  @CanIgnoreReturnValue
+  synchronized Mark mark(Roster live) {
+    if (marks.size() == MOST_MARKS) {
+      marks.remove(
+          (int)
+              Collections.min(
+                  IntStream.range(1, MOST_MARKS - 1).boxed().toList(),
+                  Comparator.comparingLong(this::bytesAround)));
+    }
+    Mark mark = new Mark(live.copy(), bytes, nanoTime.getAsLong());
+    marks.add(mark);
+    return mark;
+  }
+
+  private synchronized long bytesAround(int mark) {
+    return marks.get(mark + 1).bytes() - marks.get(mark - 1).bytes();
+  }
+
+  synchronized Mark newest() {
+    return marks.isEmpty() ? durable : marks.get(marks.size() - 1);
+  }
+
+  /** Whether a roster could become the snapshot. Never waits. */
+  boolean isFlushed(Roster roster) {
+    if (roster.index() <= durable().index()) {
+      return false;
+    }
+    for (Seat seat : roster.seats()) {
+      ReplicaStore store = stores.find(seat.shardId());
+      if (store == null || !store.hasFlushed(seat.last().index())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** The newest that can become the snapshot, up to an index; null when there is none. */
+  synchronized @Nullable Mark next(long applied) {
+    ReplicaStore solo = stored ? null : stores.find(files.group());
+    if (solo != null) {
+      Roster flushed = Roster.solo(files.group(), Position.of(solo.flushed()));
+      if (!solo.shared() && flushed.index() <= applied && isFlushed(flushed)) {
+        return new Mark(flushed, bytes, nanoTime.getAsLong());
+      }
+    }
+    Mark found = null;
+    for (Mark mark : marks) {
+      if (isFlushed(mark.roster())) {
+        found = mark;
+      }
+    }
+    return found == null && change != null && isFlushed(change.roster()) ? change : found;
+  }
+
+  /** Makes a roster the snapshot, unless a later one is. All its shards are flushed. */
+  void advance(Mark next) throws IOException {
+    synchronized (fileLock) {
+      if (next.roster().index() > durable().index()) {
+        if (stored || next.roster().founded() || stores.get(files.group()).shared()) {
+          files.write(next.roster());
+          stored = true;
+        }
+        durable = next;
+      }
+    }
+    synchronized (this) {
+      marks.removeIf(mark -> mark.roster().index() <= next.roster().index());
+      if (change != null && change.roster().index() <= next.roster().index()) {
+        change = null;
+      }
+    }
+  }
+
+  /** The same for a roster that a peer gave. */
+  void install(Roster roster) throws IOException {
+    advance(new Mark(roster, durable.bytes() + unflushedBytes(), nanoTime.getAsLong()));
+  }
+
+  /**
+   * From now on the roster has its files: the engine of a solo group is about to stop telling it.
+   */
+  void store() throws IOException {
+    if (!stored) {
+      synchronized (fileLock) {
+        files.write(durable());
+        stored = true;
+      }
+    }
+  }
+
+  /** The stores to flush now. Never waits. */
+  List<ReplicaStore> overdue() {
+    Roster due = due();
+    List<ReplicaStore> found = new ArrayList<>();
+    for (Seat seat : due == null ? List.<Seat>of() : due.seats()) {
+      ReplicaStore store = stores.find(seat.shardId());
+      long last = seat.last().index();
+      if (found.size() + flushing.size() < FLUSHES_AT_ONCE
+          && store != null
+          && store.reaches(last)
+          && store.flushed().index() < last
+          && !flushing.contains(seat.shardId())) {
+        found.add(store);
+      }
+    }
+    return found;
+  }
+
+  void flushOverdue() {
+    for (ReplicaStore store : overdue()) {
+      flushing.add(store.shardId());
+      var unused = store.flush().whenComplete((done, failure) -> flushing.remove(store.shardId()));
+    }
+  }
+
+  /** The oldest roster that should be flushed by now and is not. */
+  private synchronized @Nullable Roster due() {
+    for (Mark mark : marks) {
+      if (bytes - mark.bytes() >= limitBytes - limitBytes / MARKS_PER_LIMIT
+          && !isFlushed(mark.roster())) {
+        return mark.roster();
+      }
+    }
+    return change != null && nanoTime.getAsLong() - change.nanos() >= SETTLE_NANOS
+        ? change.roster()
+        : null;
+  }
+}

@@ -1,0 +1,77 @@
+package io.silkkv.raftsm.group;
+
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.shard.Step;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+
+/**
+ * The roster that a replica starts with, and how it fits the stores on the disk.
+ *
+ * @param stored whether it came from its files, and not from the engine of a solo group
+ */
+public record StartingRoster(
+    Roster roster, boolean stored, RosterFiles files, ShardStores.Claims stores) {
+  /** Reads the roster and opens its stores. When it is lost, it is that before the first entry. */
+  public static StartingRoster read(RosterFiles files, ShardStores.Claims stores)
+      throws IOException {
+    Roster roster = files.read();
+    boolean stored = roster != null;
+    if (roster == null) {
+      ReplicaStore solo = stores.get(files.group());
+      Position flushed = Position.of(solo.flushed());
+      roster = Roster.solo(files.group(), solo.shared() ? Position.NONE : flushed);
+    }
+    GroupState.openStores(roster, stores);
+    return new StartingRoster(roster, stored, files, stores);
+  }
+
+  /** Whether the files of a founded roster are missing, as far as its first shard tells. */
+  public boolean isLost() {
+    return !stored && stores.get(roster.group()).shared();
+  }
+
+  /** The served shards whose stores lack what they had flushed. */
+  public List<Seat> lostShards() {
+    return roster.seats().stream()
+        .filter(
+            seat -> !seat.released() && !stores.get(seat.shardId()).reaches(seat.last().index()))
+        .sorted(Comparator.comparingLong(Seat::shardId))
+        .toList();
+  }
+
+  /** For a replica that has the log from the first entry on, and builds lost shards from it. */
+  public StartingRoster fromTheBeginning() {
+    Roster first = Roster.solo(roster.group(), Position.NONE);
+    GroupState.openStores(first, stores);
+    return new StartingRoster(first, stored, files, stores);
+  }
+
+  /**
+   * Gives up what is lost: each store goes on with what it has. The roster moves to the store that
+   * is furthest if the log ends before that, since new entries must not be taken for old ones.
+   *
+   * @param logEnd the last entry that can be applied after the roster
+   * @param alone whether no peer could give a lost shard
+   */
+  public void acceptLoss(long logEnd, boolean alone) throws IOException {
+    List<Seat> served = roster.seats().stream().filter(seat -> !seat.released()).toList();
+    for (Seat seat : served) {
+      Position reached = Position.of(stores.get(seat.shardId()).applied()).minus(seat.offset());
+      if (reached.index() > Math.max(logEnd, roster.index())) {
+        roster.passed(reached);
+      }
+    }
+    for (Seat seat : roster.seats()) {
+      ReplicaStore store = stores.get(seat.shardId());
+      if (alone && !store.reaches(seat.last().index())) {
+        store.share(new Step(-1, seat.last().term(), seat.last().index()));
+        LogPosition unused = store.flush().join();
+      }
+    }
+    files.write(roster);
+  }
+}

@@ -1,0 +1,39 @@
+package io.silkkv.raftsm.host;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.raftsm.ReplicaOptions;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.repair.PeerCopies;
+import io.silkkv.raftsm.shard.ShardStores;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+
+/**
+ * What the groups of a node share.
+ *
+ * @param served whether a peer fetches the shard or the roster of a number from here, or did a
+ *     moment ago
+ * @param loggedBytes counts entries that are written to the logs
+ */
+public record GroupEnvironment(
+    FileSystem files,
+    ShardStores stores,
+    ReplicaOptions options,
+    ReplicaListener listener,
+    PeerCopies copies,
+    LongPredicate served,
+    Function<ReplicaThreads.Work, Executor> threads,
+    LongSupplier nanoTime,
+    LongAdder loggedBytes) {
+  GroupState.Setup stateSetup() {
+    return new GroupState.Setup(
+        options.unflushedLogBytes(),
+        threads.apply(ReplicaThreads.Work.LOG_REPLAY),
+        threads.apply(ReplicaThreads.Work.SNAPSHOT),
+        nanoTime);
+  }
+}

@@ -1,0 +1,48 @@
+package io.silkkv.raftsm.host;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.ReplicaServerOptions;
+import io.silkkv.raftsm.group.RosterFiles;
+import io.silkkv.raftsm.log.StoredMembers;
+import io.silkkv.raftsm.log.Witness;
+import io.silkkv.raftsm.transfer.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+
+/**
+ * What a group's replica keeps on the disk besides its log and its shards.
+ *
+ * @param directory the replica's own, without the Raft log
+ */
+public record ReplicaFiles(
+    Path directory, Witness witness, StoredMembers members, VoteBan ban, RosterFiles roster) {
+  public static ReplicaFiles of(FileSystem files, ReplicaServerOptions options, UUID group) {
+    long number = group.getLeastSignificantBits();
+    Path directory = options.shardDirectory(number);
+    Path witness = options.witnessDirectory(group);
+    return new ReplicaFiles(
+        directory,
+        new Witness(files, witness, options.peerId()),
+        new StoredMembers(files, witness),
+        new VoteBan(number, options.peerId(), files, directory),
+        new RosterFiles(files, number, List.of(directory, witness)));
+  }
+
+  /** Deletes all of it. The witness goes last, so that a start finds what a crash has left. */
+  public void delete(FileSystem files) throws IOException {
+    roster.delete();
+    for (String name : List.of("votes", "vote-ban", "damaged-log", "purged-log")) {
+      Directories.delete(files, directory.resolve(name));
+    }
+    Directories.delete(files, witness.directory());
+    for (Path changed :
+        List.of(directory, Objects.requireNonNull(witness.directory().getParent()))) {
+      if (files.exists(changed)) {
+        files.syncDirectory(changed);
+      }
+    }
+  }
+}

@@ -1,0 +1,94 @@
+package io.silkkv.raftsm.host;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.GroupSpec;
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReplicaServerOptions;
+import io.silkkv.raftsm.log.LogDirectory;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+
+/**
+ * Looks at the directories of groups before Ratis does, which would take a lost one for a new one
+ * and format it. What is in them is left to {@link StartingLog}.
+ */
+public final class StartingGroups {
+  private final FileSystem files;
+  private final ReplicaServerOptions options;
+
+  public StartingGroups(FileSystem files, ReplicaServerOptions options) {
+    this.files = files;
+    this.options = options;
+  }
+
+  /** The groups that have a log or a witness. */
+  public Set<UUID> onDisk() throws IOException {
+    Set<UUID> groups = new TreeSet<>(LogDirectory.groups(files, options.raftDirectory()));
+    groups.addAll(LogDirectory.groups(files, options.witnessesDirectory()));
+    return groups;
+  }
+
+  public void prepareAll() throws IOException {
+    for (UUID group : onDisk()) {
+      ReplicaFiles own = ReplicaFiles.of(files, options, group);
+      LogDirectory log = log(group);
+      if (log.isBlank()) {
+        // Not formatted until it is opened: it may be what an interrupted removal left.
+        if (hasRun(own)) {
+          lost(own, log, List.of());
+        }
+      } else {
+        log.makeDurable();
+        restoreMembers(own, log);
+      }
+    }
+  }
+
+  /** For a voter that may have run here. What a split has laid down waits for its first start. */
+  public void expect(GroupSpec spec) throws IOException {
+    ReplicaFiles own = ReplicaFiles.of(files, options, spec.groupId());
+    LogDirectory log = log(spec.groupId());
+    if (log.isBlank() && !ReplicaStore.hasData(files, own.directory())) {
+      lost(own, log, spec.peers());
+    }
+  }
+
+  /** For a group that is about to be added. */
+  public void prepare(GroupSpec spec) throws IOException {
+    ReplicaFiles own = ReplicaFiles.of(files, options, spec.groupId());
+    LogDirectory log = log(spec.groupId());
+    if (log.isBlank() && (own.ban().inForce() || hasRun(own))) {
+      lost(own, log, spec.peers());
+      log.format();
+      restoreMembers(own, log);
+    }
+  }
+
+  private LogDirectory log(UUID group) {
+    return new LogDirectory(files, options.raftDirectory().resolve(group.toString()));
+  }
+
+  /** Engine and witness are opened after the log's directory is durable. */
+  private boolean hasRun(ReplicaFiles own) throws IOException {
+    return files.exists(own.witness().directory())
+        || ReplicaStore.wasOpened(files, own.directory());
+  }
+
+  private static void lost(ReplicaFiles own, LogDirectory log, List<PeerSpec> peers)
+      throws IOException {
+    Set<String> voters = new TreeSet<>(own.members().witnessedVoters());
+    peers.forEach(peer -> voters.add(peer.peerId()));
+    own.ban().lost("its Raft log " + log.path() + " is missing or empty", voters);
+  }
+
+  private static void restoreMembers(ReplicaFiles own, LogDirectory log) throws IOException {
+    own.members().reconcile(log.path());
+    if (own.ban().lossAccepted()) {
+      own.members().backdate(log.path());
+    }
+  }
+}

@@ -1,0 +1,40 @@
+package io.silkkv.raftsm.propose;
+
+import io.silkkv.raftsm.ProposalOptions;
+
+/**
+ * Bounds of one lane of proposals; see {@link ProposalOptions} for their meaning.
+ *
+ * @param entriesInFlight log entries under way at once; all but the first are full
+ * @param entryBytes an entry is full from here on; 1 gives every command an entry of its own
+ */
+record LaneOptions(
+    int entriesInFlight,
+    int entryBytes,
+    int queuedCommands,
+    long queuedBytes,
+    int returnWaitMicros,
+    int retryMillis) {
+
+  /** Commands that share entries. */
+  static LaneOptions small(ProposalOptions options) {
+    return new LaneOptions(
+        options.entriesInFlight(),
+        options.entryBytes(),
+        options.queuedCommands(),
+        options.queuedBytes(),
+        options.returnWaitMicros(),
+        options.retryMillis());
+  }
+
+  /** Commands in entries of their own: nothing is gained by waiting for company. */
+  static LaneOptions large(ProposalOptions options) {
+    return new LaneOptions(
+        options.largeEntriesInFlight(),
+        1,
+        options.queuedCommands(),
+        options.queuedBytes(),
+        0,
+        options.retryMillis());
+  }
+}

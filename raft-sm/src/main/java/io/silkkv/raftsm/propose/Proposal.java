@@ -1,0 +1,111 @@
+package io.silkkv.raftsm.propose;
+
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.LogEntry;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A log entry on its way at the leader: from the batcher through Raft to the state machine, which
+ * finds it again in Raft's transaction context and so need not decode it. It ends once, by {@link
+ * #complete} or {@link #fail}, whichever comes first. Thread-safe.
+ */
+public final class Proposal {
+  private static final long TOO_MANY_CLIENTS_RETRY_MILLIS = 1_000;
+
+  private final byte[] bytes;
+  private final LogEntry entry;
+  private final List<CompletableFuture<CommandResult>> waiting;
+  private final Runnable whenDone;
+  private final AtomicBoolean done = new AtomicBoolean();
+  private volatile boolean appended;
+  private volatile boolean applying;
+
+  /**
+   * @param whenDone called once, before the callers learn the outcome: their continuations may take
+   *     a while
+   */
+  public Proposal(
+      byte[] bytes,
+      LogEntry entry,
+      List<CompletableFuture<CommandResult>> waiting,
+      Runnable whenDone) {
+    this.bytes = bytes;
+    this.entry = entry;
+    this.waiting = waiting;
+    this.whenDone = whenDone;
+  }
+
+  public byte[] bytes() {
+    return bytes;
+  }
+
+  public LogEntry entry() {
+    return entry;
+  }
+
+  /** From now on nobody can say that the entry will never be applied. */
+  public void markAppended() {
+    appended = true;
+  }
+
+  public boolean appended() {
+    return appended;
+  }
+
+  /** The applying thread has taken the entry. */
+  public void markApplying() {
+    applying = true;
+  }
+
+  boolean applying() {
+    return applying;
+  }
+
+  public boolean isDone() {
+    return done.get();
+  }
+
+  /** The entry is applied; one result per command, where this replica knows it. */
+  public void complete(List<@Nullable CommandResult> results) {
+    if (done.compareAndSet(false, true)) {
+      whenDone.run();
+      for (int i = 0; i < waiting.size(); i++) {
+        CompletableFuture<CommandResult> future = waiting.get(i);
+        CommandResult result = i < results.size() ? results.get(i) : null;
+        if (result == null) {
+          future.completeExceptionally(
+              ProposalException.unknownOutcome(
+                  "the command is committed, but this replica stops or repairs the shard; retry",
+                  null,
+                  null));
+        } else if (result instanceof CommandResult.TooManyClients) {
+          future.completeExceptionally(tooManyClients());
+        } else {
+          future.complete(result);
+        }
+      }
+    }
+  }
+
+  private static ProposalException tooManyClients() {
+    return ProposalException.retryAfter(
+        ProposalException.Reason.OVERLOADED,
+        TOO_MANY_CLIENTS_RETRY_MILLIS,
+        "the shard remembers as many clients as it can; let fewer clients, which live longer, write"
+            + " to it, or write without a session");
+  }
+
+  /** The entry was refused or lost sight of. */
+  public void fail(ProposalException why) {
+    if (done.compareAndSet(false, true)) {
+      whenDone.run();
+      for (CompletableFuture<CommandResult> caller : waiting) {
+        caller.completeExceptionally(why);
+      }
+    }
+  }
+}

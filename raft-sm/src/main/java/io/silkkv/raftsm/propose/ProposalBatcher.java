@@ -1,0 +1,126 @@
+package io.silkkv.raftsm.propose;
+
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.ProposalOptions;
+import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardCommand;
+import java.time.InstantSource;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the commands of a group's shards wait for the log, in two lanes: the queues of SILK+'s
+ * classes SHORT_WRITE and LONG_WRITE (Algorithm 2). Small commands share entries; a command from
+ * {@link ProposalOptions#largeBytes} on travels in an entry of its own. The lanes share nothing but
+ * the log behind them: each has its own queue with its own bounds, and its own entries in flight.
+ * The log is one sequence, so what is proposed waits for what is in it before; but since so few
+ * large entries are in flight at once (one, unless it is set otherwise), a small command never
+ * waits for more than those, however many large ones there are, and large ones are never kept back
+ * by small ones. Commands of different lanes may overtake each other, as concurrent calls may.
+ *
+ * <p>A retry of a command that is still on its way shares its outcome instead of becoming a command
+ * itself. Else, once commands wait longer than callers do, the log would carry little but repeated
+ * ones, and so keep them waiting for ever.
+ *
+ * <p>Thread-safe.
+ */
+public final class ProposalBatcher implements AutoCloseable {
+  private final int commandBytes;
+  private final int largeBytes;
+  private final LongFunction<@Nullable ProposalException> admission;
+  private final ProposalLane small;
+  private final ProposalLane large;
+
+  /** Outcomes to come of commands that may be retried; as many as the lanes and the log hold. */
+  private final ConcurrentMap<Numbered, CompletableFuture<CommandResult>> underWay =
+      new ConcurrentHashMap<>();
+
+  /** What all attempts of a command have in common. */
+  private record Numbered(long shardId, UUID clientId, long sequence) {}
+
+  /** Commands and the entries that they shared. */
+  public record Counts(long commands, long entries) {}
+
+  /**
+   * @param admission why no command of a shard may come now; null when one may. Asked after the
+   *     size of the command: who is refused for good must not be told to try again
+   */
+  public ProposalBatcher(
+      long group,
+      ProposalOptions options,
+      LongFunction<@Nullable ProposalException> admission,
+      ProposalSink sink,
+      InstantSource clock,
+      ProposalThreads threads) {
+    this.commandBytes = options.commandBytes();
+    this.largeBytes = options.largeBytes();
+    this.admission = admission;
+    this.small = new ProposalLane(group, LaneOptions.small(options), sink, clock, threads);
+    this.large = new ProposalLane(group, LaneOptions.large(options), sink, clock, threads);
+  }
+
+  /** Completes when the command is applied on this replica, or with a {@link ProposalException}. */
+  public CompletableFuture<CommandResult> propose(long shardId, Command command) {
+    SessionStamp session = command.session();
+    if (session == null) {
+      return enqueue(shardId, command);
+    }
+    Numbered numbered = new Numbered(shardId, session.clientId(), session.sequence());
+    CompletableFuture<CommandResult> earlier = underWay.get(numbered);
+    if (earlier != null) {
+      return earlier;
+    }
+    CompletableFuture<CommandResult> outcome = enqueue(shardId, command);
+    if (!outcome.isDone()) {
+      underWay.put(numbered, outcome);
+      var unused = outcome.whenComplete((result, failure) -> underWay.remove(numbered, outcome));
+    }
+    return outcome;
+  }
+
+  private CompletableFuture<CommandResult> enqueue(long shardId, Command command) {
+    byte[] encoded = EntryCodec.encode(command);
+    if (encoded.length > commandBytes) {
+      return CompletableFuture.failedFuture(
+          ProposalException.of(
+              Reason.TOO_LARGE,
+              "a command of "
+                  + encoded.length
+                  + " bytes is larger than the limit of "
+                  + commandBytes
+                  + "; split it"));
+    }
+    ProposalException refusal = admission.apply(shardId);
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    ProposalLane lane = encoded.length < largeBytes ? small : large;
+    return lane.propose(new ShardCommand(shardId, command), encoded);
+  }
+
+  public Counts counts() {
+    ProposalBatcher.Counts shared = small.counts();
+    ProposalBatcher.Counts alone = large.counts();
+    return new Counts(shared.commands() + alone.commands(), shared.entries() + alone.entries());
+  }
+
+  public WriteLanes lanes() {
+    return new WriteLanes(small.figures(), large.figures());
+  }
+
+  /** Refuses what waits and what comes; entries in flight end through the log. */
+  @Override
+  public void close() {
+    small.close();
+    large.close();
+  }
+}

@@ -1,0 +1,368 @@
+package io.silkkv.raftsm.propose;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.LaneFigures;
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.WaitMeter;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.ShardCommand;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One lane of a {@link ProposalBatcher}: packs concurrent commands of a group into shared log
+ * entries. While no entry of the lane is in flight, a batch is closed at once; while some are, it
+ * is closed when it fills an entry and fewer than the allowed ones are in flight (the rule that TCP
+ * uses for small segments). A lone command leaves at once, under load they gather while the entry
+ * before them is written and replicated, and a bulk load still keeps several full entries under
+ * way. What an entry costs is itself, not its bytes, so two half-full ones are slower than one:
+ * after an entry ended, the next one waits a moment for the callers that it answered, see {@link
+ * ReturnWait}. That wait needs a timer; one is armed at a time, and while entries follow each other
+ * it stays armed instead of being started, and its thread being woken, for each of them.
+ *
+ * <p>Entries are closed and handed over by one task at a time on a shared executor, not by the
+ * callers: waking that task takes a moment in which other callers join the batch, and a caller
+ * never waits for the log.
+ *
+ * <p>Thread-safe. The lock is a leaf: nothing is called while it is held, but the clock.
+ */
+final class ProposalLane implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ProposalLane.class);
+
+  private static final long NANOS_PER_MICRO = 1_000;
+
+  private final long group;
+  private final LaneOptions options;
+  private final ProposalSink sink;
+  private final InstantSource clock;
+  private final ProposalThreads threads;
+
+  private final Object lock = new Object();
+
+  @GuardedBy("lock")
+  private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+
+  @GuardedBy("lock")
+  private long queuedBytes;
+
+  @GuardedBy("lock")
+  private int inFlight;
+
+  @GuardedBy("lock")
+  private final ReturnWait wait = new ReturnWait();
+
+  /** When the present wait ends. */
+  @GuardedBy("lock")
+  private long waitEndNanos;
+
+  /** Whether a call of {@link #timeOver} is to come. */
+  @GuardedBy("lock")
+  private boolean timerArmed;
+
+  /** Whether a wait began since the timer was armed: then another one may begin any moment. */
+  @GuardedBy("lock")
+  private boolean waitedSince;
+
+  /** Whether the task is scheduled or running. */
+  @GuardedBy("lock")
+  private boolean draining;
+
+  @GuardedBy("lock")
+  private boolean closed;
+
+  @GuardedBy("lock")
+  private long proposedCommands;
+
+  @GuardedBy("lock")
+  private long proposedEntries;
+
+  @GuardedBy("lock")
+  private long refusedCommands;
+
+  @GuardedBy("lock")
+  private final WaitMeter waits;
+
+  /** A command whose caller waits. */
+  private static final class Waiting {
+    private final ShardCommand command;
+    private final byte[] encoded;
+    private final long sinceNanos;
+    private final CompletableFuture<CommandResult> future = new CompletableFuture<>();
+
+    Waiting(ShardCommand command, byte[] encoded, long sinceNanos) {
+      this.command = command;
+      this.encoded = encoded;
+      this.sinceNanos = sinceNanos;
+    }
+  }
+
+  ProposalLane(
+      long group,
+      LaneOptions options,
+      ProposalSink sink,
+      InstantSource clock,
+      ProposalThreads threads) {
+    this.group = group;
+    this.options = options;
+    this.sink = sink;
+    this.clock = clock;
+    this.threads = threads;
+    this.waits = new WaitMeter(threads.now());
+  }
+
+  /** Completes when the command is applied on this replica, or with a {@link ProposalException}. */
+  CompletableFuture<CommandResult> propose(ShardCommand command, byte[] encoded) {
+    Waiting caller = new Waiting(command, encoded, threads.now());
+    boolean wake;
+    synchronized (lock) {
+      if (closed) {
+        return refused(
+            ProposalException.of(Reason.CLOSED, "group " + group + " is closed on this node"));
+      }
+      if (queue.size() >= options.queuedCommands()
+          || queuedBytes + encoded.length > options.queuedBytes()) {
+        refusedCommands++;
+        return refused(
+            ProposalException.retryAfter(
+                Reason.OVERLOADED,
+                options.retryMillis(),
+                "group "
+                    + group
+                    + " has "
+                    + queue.size()
+                    + " commands of "
+                    + queuedBytes
+                    + " bytes waiting; retry later"));
+      }
+      queue.add(caller);
+      queuedBytes += encoded.length;
+      wake = !draining && mayLeave();
+      draining |= wake;
+    }
+    if (wake) {
+      schedule();
+    }
+    return caller.future;
+  }
+
+  ProposalBatcher.Counts counts() {
+    synchronized (lock) {
+      return new ProposalBatcher.Counts(proposedCommands, proposedEntries);
+    }
+  }
+
+  LaneFigures figures() {
+    long now = threads.now();
+    synchronized (lock) {
+      return new LaneFigures(
+          queue.size(),
+          queuedBytes,
+          inFlight,
+          waits.figures(now),
+          refusedCommands,
+          proposedEntries);
+    }
+  }
+
+  /** Refuses what waits and what comes; entries in flight end through the log. */
+  @Override
+  public void close() {
+    List<Waiting> dropped;
+    synchronized (lock) {
+      closed = true;
+      dropped = new ArrayList<>(queue);
+      queue.clear();
+      queuedBytes = 0;
+    }
+    ProposalException why =
+        ProposalException.of(
+            Reason.CLOSED, "group " + group + " was closed before the command left");
+    for (Waiting caller : dropped) {
+      caller.future.completeExceptionally(why);
+    }
+  }
+
+  private void schedule() {
+    try {
+      threads.execute(this::drain);
+    } catch (RejectedExecutionException shutDown) {
+      close();
+    }
+  }
+
+  /** Closes entries until all slots are taken or nothing waits. */
+  private void drain() {
+    for (List<Waiting> batch = take(); batch != null; batch = take()) {
+      // What is thrown here must end these callers only: an entry that never ends takes a slot for
+      // ever, and a task that never ends takes them all.
+      Proposal proposal = null;
+      try {
+        proposal = close(batch);
+        sink.append(proposal);
+      } catch (RuntimeException | Error failure) {
+        LOG.error("group {}: handing an entry to the log failed", group, failure);
+        fail(batch, proposal, failure);
+      }
+    }
+  }
+
+  private Proposal close(List<Waiting> batch) {
+    List<byte[]> encoded = new ArrayList<>(batch.size());
+    List<ShardCommand> commands = new ArrayList<>(batch.size());
+    List<CompletableFuture<CommandResult>> callers = new ArrayList<>(batch.size());
+    for (Waiting waiting : batch) {
+      encoded.add(waiting.encoded);
+      commands.add(waiting.command);
+      callers.add(waiting.future);
+    }
+    // The format has no times before 1970, which a clock that was never set may show.
+    long now = Math.max(0, clock.millis());
+    var entry = new LogEntry.Commands(now, threads.sessionBytes().getAsLong(), commands);
+    return new Proposal(
+        EntryCodec.entry(group, entry, encoded), entry, callers, () -> slotFree(batch.size()));
+  }
+
+  private void fail(List<Waiting> batch, @Nullable Proposal proposal, Throwable failure) {
+    ProposalException why =
+        ProposalException.unknownOutcome(
+            "group " + group + ": handing the command to the log failed; retry", null, failure);
+    if (proposal != null) {
+      proposal.fail(why);
+      return;
+    }
+    slotFree(batch.size());
+    for (Waiting waiting : batch) {
+      waiting.future.completeExceptionally(why);
+    }
+  }
+
+  /** The commands of the next entry; null when none may leave now, which ends the task. */
+  private @Nullable List<Waiting> take() {
+    long now = threads.now();
+    synchronized (lock) {
+      if (!mayLeave()) {
+        draining = false;
+        return null;
+      }
+      List<Waiting> batch = new ArrayList<>();
+      long bytes = 0;
+      do {
+        Waiting next = queue.remove();
+        batch.add(next);
+        bytes += next.encoded.length;
+        waits.add(now - next.sinceNanos, now);
+      } while (!queue.isEmpty() && bytes + queue.peek().encoded.length <= options.entryBytes());
+      queuedBytes -= bytes;
+      wait.end();
+      inFlight++;
+      proposedCommands += batch.size();
+      proposedEntries++;
+      return batch;
+    }
+  }
+
+  /** Whether an entry may be closed now. */
+  @GuardedBy("lock")
+  private boolean mayLeave() {
+    if (queue.isEmpty()) {
+      return false;
+    }
+    if (queuedBytes >= options.entryBytes()) {
+      return inFlight < options.entriesInFlight();
+    }
+    return inFlight == 0 && !wait.holds(queue.size());
+  }
+
+  /**
+   * @param answered commands of the entry that has ended
+   */
+  private void slotFree(int answered) {
+    boolean wake;
+    boolean arm = false;
+    synchronized (lock) {
+      inFlight--;
+      if (options.returnWaitMicros() > 0
+          && inFlight == 0
+          && !closed
+          && wait.begin(answered, queue.size())) {
+        waitEndNanos = threads.now() + options.returnWaitMicros() * NANOS_PER_MICRO;
+        waitedSince = true;
+        arm = !timerArmed;
+        timerArmed = true;
+      }
+      wake = !draining && mayLeave();
+      draining |= wake;
+    }
+    if (wake) {
+      schedule();
+    }
+    if (arm) {
+      arm(options.returnWaitMicros());
+    }
+  }
+
+  private void arm(int micros) {
+    try {
+      threads.after(micros, this::timeOver);
+    } catch (RejectedExecutionException shutDown) {
+      boolean wake;
+      synchronized (lock) {
+        timerArmed = false;
+        wake = endWait();
+      }
+      if (wake) {
+        schedule();
+      }
+    }
+  }
+
+  /** The timer's time has come: for the present wait, for one that has ended, or too early. */
+  private void timeOver() {
+    long now = threads.now();
+    boolean wake = false;
+    int again = 0;
+    synchronized (lock) {
+      if (!wait.isWaiting()) {
+        again = waitedSince ? options.returnWaitMicros() : 0;
+      } else if (now - waitEndNanos < 0) {
+        again = (int) ((waitEndNanos - now + NANOS_PER_MICRO - 1) / NANOS_PER_MICRO);
+      } else {
+        wake = endWait();
+      }
+      waitedSince = wait.isWaiting();
+      again = closed ? 0 : again;
+      timerArmed = again > 0;
+    }
+    if (wake) {
+      schedule();
+    }
+    if (again > 0) {
+      arm(again);
+    }
+  }
+
+  /**
+   * @return whether the task is to be scheduled
+   */
+  @GuardedBy("lock")
+  private boolean endWait() {
+    wait.expire();
+    boolean wake = !draining && mayLeave();
+    draining |= wake;
+    return wake;
+  }
+
+  private static <T> CompletableFuture<T> refused(ProposalException why) {
+    return CompletableFuture.failedFuture(why);
+  }
+}

@@ -1,0 +1,44 @@
+package io.silkkv.raftsm.propose;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
+
+/**
+ * Who works for the batchers of a node, and what the node tells them.
+ *
+ * @param executor closes entries; may be shared by groups, but a task may wait a moment for the log
+ *     of its group
+ * @param timer ends waits for callers
+ * @param nanoTime a clock that never goes back
+ * @param sessionBytes what a shard's session table may take now, see {@link
+ *     io.silkkv.raftsm.command.ShardEntry}
+ */
+public record ProposalThreads(
+    Executor executor, Timer timer, LongSupplier nanoTime, LongSupplier sessionBytes) {
+  /** Runs a short task later. */
+  public interface Timer {
+    /**
+     * @throws RejectedExecutionException when it is shut down
+     */
+    void after(int micros, Runnable task);
+  }
+
+  /**
+   * @throws RejectedExecutionException when they are shut down
+   */
+  void execute(Runnable task) {
+    executor.execute(task);
+  }
+
+  /**
+   * @throws RejectedExecutionException when they are shut down
+   */
+  void after(int micros, Runnable task) {
+    timer.after(micros, task);
+  }
+
+  public long now() {
+    return nanoTime.getAsLong();
+  }
+}

@@ -1,0 +1,231 @@
+package io.silkkv.raftsm.repair;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.raftsm.group.Position;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Answers Ratis' request for a checkpoint with a {@link GroupFetch} from the leader.
+ *
+ * <p>Ratis asks for one at a time, and asks again at heartbeat rate after a failure, so a failure
+ * is told to it late. Until then it waits for the checkpoint of the leader that it asked for, and
+ * refuses the entries of any later leader. So a new leader ends the attempt at once. The shard that
+ * is on its way still comes: all leaders agree on what is committed. Only an answer cannot be taken
+ * back: if no leader lets Ratis install it, the process must restart.
+ *
+ * <p>Thread-safe. The lock is a leaf: Ratis holds its own when it calls.
+ */
+public final class CheckpointDownload implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(CheckpointDownload.class);
+  private static final long FIRST_PAUSE_MILLIS = 250;
+  private static final long LONGEST_PAUSE_MILLIS = 5_000;
+
+  private final long group;
+  private final GroupFetch fetch;
+  private final BooleanSupplier redundancyLost;
+  private final ReplicaListener listener;
+  private final Executor executor;
+  private final Executor installLimit;
+
+  /** What Ratis waits for; null when the attempt was given up or its checkpoint is ready. */
+  @GuardedBy("this")
+  private @Nullable Attempt current;
+
+  /** A checkpoint that is ready and not installed. */
+  @GuardedBy("this")
+  private @Nullable Attempt ready;
+
+  @GuardedBy("this")
+  private @Nullable Position received;
+
+  @GuardedBy("this")
+  private boolean closed;
+
+  @GuardedBy("this")
+  private long pauseMillis = FIRST_PAUSE_MILLIS;
+
+  /** One request of Ratis and the answer that it waits for. */
+  private record Attempt(String from, CompletableFuture<Optional<Position>> answer) {}
+
+  /**
+   * @param listener told when a checkpoint is ready and Ratis does not install it
+   * @param redundancyLost whether the group misses this replica
+   * @param executor runs attempts; each holds a thread until it ends
+   * @param installLimit runs a task after the time in which a new leader asks for a checkpoint, or
+   *     makes Ratis install a ready one
+   */
+  public CheckpointDownload(
+      long group,
+      GroupFetch fetch,
+      ReplicaListener listener,
+      BooleanSupplier redundancyLost,
+      Executor executor,
+      Executor installLimit) {
+    this.group = group;
+    this.fetch = fetch;
+    this.listener = listener;
+    this.redundancyLost = redundancyLost;
+    this.executor = executor;
+    this.installLimit = installLimit;
+  }
+
+  /**
+   * Completes with a position that the replica has durably; empty when the log will do.
+   *
+   * @param wholeLog whether the leader has its log from the first entry on, and only asks because
+   *     this replica is new to it
+   */
+  public CompletableFuture<Optional<Position>> start(
+      String fromPeerId, long minIndex, boolean wholeLog) {
+    Attempt attempt = new Attempt(fromPeerId, new CompletableFuture<>());
+    synchronized (this) {
+      current = attempt;
+    }
+    try {
+      executor.execute(() -> run(attempt, minIndex, wholeLog));
+    } catch (RejectedExecutionException stopping) {
+      attempt.answer().completeExceptionally(stopping);
+    }
+    return attempt.answer();
+  }
+
+  private void run(Attempt attempt, long minIndex, boolean wholeLog) {
+    try {
+      Position position = null;
+      if (!wholeLog || fetch.isFounded(attempt.from())) {
+        LOG.info(
+            "group {}: asking {} for a checkpoint from index {} on",
+            group,
+            attempt.from(),
+            minIndex);
+        listener.event(
+            ReplicaEvent.of(ReplicaEvent.Kind.INSTALL_STARTED, group, "from", attempt.from()));
+        position =
+            fetch.run(
+                attempt.from(), minIndex, redundancyLost.getAsBoolean(), () -> isCurrent(attempt));
+      }
+      synchronized (this) {
+        if (!isCurrent(attempt)) {
+          return;
+        }
+        current = null;
+        ready = position == null ? null : attempt;
+        received = position;
+        pauseMillis = FIRST_PAUSE_MILLIS;
+      }
+      attempt.answer().complete(Optional.ofNullable(position));
+    } catch (InterruptedException stopping) {
+      Thread.currentThread().interrupt();
+      attempt.answer().completeExceptionally(stopping);
+    } catch (IOException | RuntimeException failure) {
+      failLater(attempt, failure);
+    }
+  }
+
+  /** A leader is known; called whenever it is another one than before. */
+  public void leaderIs(String peerId) {
+    Attempt givenUp = null;
+    Attempt waiting;
+    synchronized (this) {
+      if (current != null && !current.from().equals(peerId)) {
+        givenUp = current;
+        current = null;
+      }
+      waiting = ready;
+    }
+    if (givenUp != null) {
+      LOG.info("group {}: giving up the checkpoint of {}", group, givenUp.from());
+      givenUp
+          .answer()
+          .completeExceptionally(new IllegalStateException("the leader is now " + peerId));
+    }
+    if (waiting != null && !waiting.from().equals(peerId)) {
+      installLimit.execute(() -> requireInstalled(waiting));
+    }
+    installLimit.execute(
+        () -> {
+          if (isIdle()) {
+            fetch.dropLeftovers();
+          }
+        });
+  }
+
+  /**
+   * Ratis installs the checkpoint that was received last.
+   *
+   * @return its position; null when none was received
+   */
+  public synchronized @Nullable Position install() {
+    ready = null;
+    return received;
+  }
+
+  /** The replica stops. */
+  @Override
+  public synchronized void close() {
+    current = null;
+    ready = null;
+    closed = true;
+  }
+
+  private synchronized boolean isIdle() {
+    return current == null && !closed;
+  }
+
+  private synchronized boolean isCurrent(Attempt attempt) {
+    return attempt.equals(current);
+  }
+
+  private void requireInstalled(Attempt waiting) {
+    synchronized (this) {
+      if (!waiting.equals(ready)) {
+        return;
+      }
+    }
+    listener.fatal(
+        "group " + group + " received a checkpoint that Raft does not install",
+        new IllegalStateException(
+            "the leader changed after "
+                + waiting.from()
+                + " had given the checkpoint; the next start installs it"));
+  }
+
+  private void failLater(Attempt attempt, Throwable failure) {
+    if (attempt.answer().isDone()) {
+      return;
+    }
+    LOG.warn("group {}: no checkpoint from {}: {}", group, attempt.from(), failure.toString());
+    listener.event(
+        ReplicaEvent.of(
+            ReplicaEvent.Kind.INSTALL_FAILED,
+            group,
+            "from",
+            attempt.from(),
+            "cause",
+            failure.toString()));
+    long pause;
+    synchronized (this) {
+      pause = pauseMillis;
+      pauseMillis = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+    }
+    CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS)
+        .execute(
+            () ->
+                attempt
+                    .answer()
+                    .completeExceptionally(
+                        new IllegalStateException(
+                            "no checkpoint from " + attempt.from(), failure)));
+  }
+}

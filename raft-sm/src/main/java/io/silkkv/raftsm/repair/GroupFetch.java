@@ -1,0 +1,100 @@
+package io.silkkv.raftsm.repair;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings a replica to a peer's position without the log: the peer's roster, and then, one by one,
+ * the shards that changed since this replica saw them. Each takes its place at once, so the disk
+ * needs room for one shard only, and a later attempt goes on with the rest.
+ */
+public final class GroupFetch {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupFetch.class);
+
+  private final long group;
+  private final GroupState state;
+  private final PeerCopies copies;
+
+  public GroupFetch(GroupState state, PeerCopies copies) {
+    this.group = state.roster().group();
+    this.state = state;
+    this.copies = copies;
+  }
+
+  /** Whether the log from its first entry on is not enough: shards may have come with data. */
+  boolean isFounded(String peerId) throws IOException {
+    Roster roster = copies.roster(group, peerId, -1);
+    return roster != null && roster.founded();
+  }
+
+  /**
+   * @param urgent whether the group has lost redundancy
+   * @param wanted asked before each shard
+   * @return the position that the replica has durably now; at least {@code minIndex}
+   */
+  public Position run(String peerId, long minIndex, boolean urgent, BooleanSupplier wanted)
+      throws IOException, InterruptedException {
+    Roster roster = copies.roster(group, peerId, minIndex);
+    if (roster == null) {
+      roster = Roster.solo(group, Position.of(shard(group, peerId, minIndex, urgent).flushed()));
+    }
+    if (roster.index() < minIndex) {
+      throw new IOException(
+          "the checkpoint of "
+              + peerId
+              + " ends at index "
+              + roster.index()
+              + ", before "
+              + minIndex);
+    }
+    for (Seat seat : roster.seats()) {
+      if (!wanted.getAsBoolean() || state.isClosed()) {
+        throw new IOException("the checkpoint of " + peerId + " is not wanted any more");
+      }
+      shard(seat.shardId(), peerId, seat.last().index(), urgent);
+    }
+    state.install(roster);
+    return roster.position();
+  }
+
+  @CanIgnoreReturnValue
+  private ReplicaStore shard(long shardId, String peerId, long index, boolean urgent)
+      throws IOException, InterruptedException {
+    ReplicaStore store = state.stores().get(shardId);
+    store.receive(
+        index,
+        (directory, minIndex) -> {
+          LogPosition position = copies.shard(shardId, peerId, minIndex, directory, urgent);
+          store.verify(directory);
+          return position;
+        });
+    if (store.flushed().index() < index && store.flush().join().index() < index) {
+      throw new IOException("the copy of shard " + shardId + " ends before index " + index);
+    }
+    return store;
+  }
+
+  /** Frees the space of what attempts left, also those of an earlier process. */
+  void dropLeftovers() {
+    List<ReplicaStore> inRepair = state.unsound();
+    for (ReplicaStore store : state.stores().all()) {
+      try {
+        if (!inRepair.contains(store)) {
+          store.dropIncoming();
+        }
+      } catch (IOException e) {
+        LOG.warn("shard {}: received files take space that nobody needs", store.shardId(), e);
+      }
+    }
+  }
+}

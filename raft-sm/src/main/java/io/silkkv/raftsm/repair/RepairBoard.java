@@ -1,0 +1,87 @@
+package io.silkkv.raftsm.repair;
+
+import io.silkkv.raftsm.RepairStatus;
+import io.silkkv.raftsm.RepairStatus.Phase;
+import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.ReplicaEvent.Kind;
+import io.silkkv.raftsm.ReplicaListener;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What operators see of the repairs in one group: a status per shard, and events. Thread-safe. */
+final class RepairBoard {
+  private static final Logger LOG = LoggerFactory.getLogger(RepairBoard.class);
+
+  private final ReplicaListener listener;
+
+  /** Of the group's shards that were ever damaged. Changed under the monitor. */
+  private final Map<Long, RepairStatus> statuses = new ConcurrentHashMap<>();
+
+  RepairBoard(ReplicaListener listener) {
+    this.listener = listener;
+  }
+
+  RepairStatus status(long shardId) {
+    return statuses.getOrDefault(shardId, RepairStatus.HEALTHY);
+  }
+
+  /** The shards that wait for a repair or are in one. */
+  List<Long> open() {
+    return statuses.keySet().stream().filter(this::isOpen).sorted().toList();
+  }
+
+  private boolean isOpen(long shardId) {
+    return status(shardId).phase() != Phase.HEALTHY;
+  }
+
+  synchronized void damaged(long shardId, String what) {
+    if (!isOpen(shardId)) {
+      LOG.error("shard {}: damaged, will be replaced by a healthy copy: {}", shardId, what);
+      listener.event(ReplicaEvent.of(Kind.DAMAGED, shardId, "cause", what));
+      statuses.put(shardId, new RepairStatus(Phase.WAITING, what, "", status(shardId).repairs()));
+    }
+  }
+
+  synchronized void enter(long shardId, Phase phase, String detail) {
+    if (isOpen(shardId)) {
+      RepairStatus now = status(shardId);
+      statuses.put(shardId, new RepairStatus(phase, now.damage(), detail, now.repairs()));
+    }
+  }
+
+  void fetching(long shardId, String peer, long index) {
+    enter(shardId, Phase.FETCHING, peer);
+    listener.event(
+        ReplicaEvent.of(Kind.REPAIR_STARTED, shardId, "from", peer, "index", Long.toString(index)));
+  }
+
+  void failed(long shardId, String cause) {
+    LOG.warn("shard {}: not repaired yet: {}", shardId, cause);
+    listener.event(ReplicaEvent.of(Kind.REPAIR_FAILED, shardId, "cause", cause));
+    enter(shardId, Phase.WAITING, cause);
+  }
+
+  synchronized void healed(long shardId, String from, long index, long replayed) {
+    LOG.info("shard {}: repaired by {} at index {}", shardId, from, index);
+    listener.event(
+        ReplicaEvent.of(
+            Kind.REPAIRED,
+            shardId,
+            "from",
+            from,
+            "index",
+            Long.toString(index),
+            "replayed",
+            Long.toString(replayed)));
+    statuses.put(shardId, new RepairStatus(Phase.HEALTHY, "", "", status(shardId).repairs() + 1));
+  }
+
+  /** Forgets the shards that have left the group. */
+  synchronized void keepOnly(Predicate<Long> seated) {
+    statuses.keySet().removeIf(seated.negate());
+  }
+}

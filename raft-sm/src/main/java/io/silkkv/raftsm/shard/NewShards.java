@@ -1,0 +1,83 @@
+package io.silkkv.raftsm.shard;
+
+import io.silkkv.engine.EngineMerge;
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.apply.ShardState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Makes the data of a new shard from that of its parents on this node. Each parent is taken exactly
+ * as it was before the entry, so all replicas make the same. Tables are linked, not copied.
+ */
+public final class NewShards {
+  private static final String MADE = "made";
+  private final StoreSetup setup;
+
+  /** One of two shards that are merged, as it was at an index. */
+  public record Parent(ReplicaStore store, long index, Slice start, Slice end) {}
+
+  NewShards(StoreSetup setup) {
+    this.setup = setup;
+  }
+
+  /** Makes a store equal to its parent; does nothing unless that is just at the index. */
+  public void copy(ReplicaStore parent, long index, ReplicaStore child) throws IOException {
+    Path made = setup.directories(child.shardId()).scratch(MADE);
+    if (parent.copyAt(index, made) != null) {
+      child.replace(made, index, false);
+    }
+  }
+
+  /**
+   * Leaves a copy for a new solo group, unopened: an engine that was opened tells of a lost log.
+   *
+   * @return whether the new shard has data now
+   */
+  public boolean layDown(ReplicaStore parent, long index, long shardId) throws IOException {
+    CheckpointSwap child = setup.directories(shardId);
+    if (!child.exists()) {
+      Path made = child.scratch(MADE);
+      if (parent.copyAt(index, made) != null) {
+        child.commit(made);
+      }
+    }
+    return child.exists();
+  }
+
+  /** Gives a store the keys and sessions of two, if both are just at their indexes and sound. */
+  public void merge(Parent left, Parent right, ReplicaStore child, long term, long index)
+      throws IOException {
+    CheckpointSwap directories = setup.directories(child.shardId());
+    Path leftFiles = directories.scratch("left");
+    Path rightFiles = directories.scratch("right");
+    Path made = directories.scratch(MADE);
+    try {
+      ReplicaStore.Copy first = left.store().copyAt(left.index(), leftFiles);
+      ReplicaStore.Copy second = right.store().copyAt(right.index(), rightFiles);
+      if (first == null || second == null) {
+        return;
+      }
+      long sequence = Math.max(first.position().sequence(), second.position().sequence());
+      setup
+          .merger()
+          .merge(
+              List.of(
+                  new EngineMerge.Part(leftFiles, left.start(), left.end()),
+                  new EngineMerge.Part(rightFiles, right.start(), right.end())),
+              made,
+              new LogPosition(term, index, sequence),
+              ShardState.merged(first.state(), second.state()).encode());
+      child.replace(made, index, false);
+    } catch (CorruptionException cause) {
+      child.damaged(cause);
+    } finally {
+      for (Path used : List.of(leftFiles, rightFiles, made)) {
+        directories.deleteDirectory(used);
+      }
+    }
+  }
+}

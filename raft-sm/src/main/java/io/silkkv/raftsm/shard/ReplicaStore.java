@@ -1,0 +1,508 @@
+package io.silkkv.raftsm.shard;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.EngineException;
+import io.silkkv.engine.api.EngineListener;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.apply.CommandApplier;
+import io.silkkv.raftsm.apply.ShardState;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.command.Split;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The engine of a shard on this node, and the session table that must change together with it.
+ *
+ * <p>It takes a {@link Step} only if it has taken the one before and not this one. So any thread
+ * may offer it any step, again or too early, and a copy that is ahead may take its place at any
+ * time.
+ *
+ * <p>Locks: one mutex covers applying and rotating, so that the table stored with a flush describes
+ * exactly the flushed position. Engine locks are taken inside it. Engine callbacks never wait for
+ * it, because a thread that applies may itself wait for a flush to free memory; they leave a wish
+ * instead, which whoever holds the mutex fulfils after releasing it.
+ */
+public final class ReplicaStore implements AutoCloseable {
+  private final long shardId;
+  private final StoreSetup setup;
+  private final CheckpointSwap swap;
+  private final EngineReference reference = new EngineReference();
+  private final ReentrantLock mutex = new ReentrantLock();
+
+  /** Held, outside of the mutex, by whoever uses the directory of incoming files. */
+  private final ReentrantLock receiving = new ReentrantLock();
+
+  /** What cannot be read; null when nothing is known. */
+  private final AtomicReference<@Nullable String> damage = new AtomicReference<>();
+
+  private final AtomicLong loggedBytes = new AtomicLong();
+
+  /**
+   * Newest index that readers may have seen. An engine that is behind it, because it just took the
+   * place of another one, is not shown before it has caught up: reads never go back in time.
+   */
+  @GuardedBy("mutex")
+  private long seen = -1;
+
+  @GuardedBy("mutex")
+  private boolean shown;
+
+  @GuardedBy("mutex")
+  private boolean closed;
+
+  // Written by any thread.
+  private volatile boolean rotationWanted;
+  private volatile LongConsumer appliedUpTo = index -> {};
+
+  // Below: written under the mutex, read without it.
+  private volatile @Nullable Open open;
+  private volatile int sessionCount;
+  private volatile boolean shared;
+  private volatile LogPosition applied = LogPosition.NONE;
+  private volatile @Nullable Slice end;
+
+  /**
+   * Applying failed half-way: the session table may describe commands that the engine does not
+   * hold, and must never be stored.
+   */
+  private volatile boolean broken;
+
+  /** An engine in use. */
+  private record Open(StorageEngine engine, ShardState state, CommandApplier applier) {}
+
+  /** Brings a checkpoint from a peer. */
+  @FunctionalInterface
+  public interface Download {
+    /** Leaves complete and durable files that reach an index; returns their position. */
+    LogPosition into(Path directory, long minIndex) throws IOException, InterruptedException;
+  }
+
+  public ReplicaStore(long shardId, StoreSetup setup) {
+    this.shardId = shardId;
+    this.setup = setup;
+    this.swap = setup.directories(shardId);
+  }
+
+  /** Whether there is data of a replica in its directory. */
+  public static boolean hasData(FileSystem files, Path directory) throws IOException {
+    return new CheckpointSwap(files, directory).exists();
+  }
+
+  /** Whether a replica was ever opened in a directory. */
+  public static boolean wasOpened(FileSystem files, Path directory) throws IOException {
+    return files.exists(new CheckpointSwap(files, directory).engine());
+  }
+
+  /**
+   * Opens the engine unless it is open, after finishing a swap that a crash interrupted. One that
+   * is too damaged to be opened is set aside, and an empty one takes its place.
+   *
+   * @param create whether an empty engine is made where there is none
+   * @throws EngineException when the engine's files cannot be used
+   */
+  public void open(boolean create) {
+    if (open != null) {
+      return;
+    }
+    mutex.lock();
+    try {
+      if (open == null && !closed && (create || swap.exists())) {
+        swap.finish();
+        try {
+          openEngine();
+        } catch (CorruptionException cause) {
+          swap.setAside();
+          openEngine();
+          damaged(cause);
+        }
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot open " + swap.engine(), e);
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  /**
+   * Applies the shard's part of an entry.
+   *
+   * @return one result per command, in order; null when the step is not taken now
+   */
+  public @Nullable List<CommandResult> apply(ShardEntry entry, Step step) {
+    return take(
+        step,
+        now -> {
+          Split split = entry.split();
+          if (split != null && holds(split.at())) {
+            // Before the keys are deleted: readers look at it after they have read.
+            end = split.at().copy();
+          }
+          return now.applier().apply(entry, step.term(), step.index());
+        });
+  }
+
+  /** Takes a step that changes no data. */
+  public void skip(Step step) {
+    var unused = take(step, now -> skip(now, step));
+  }
+
+  private static List<CommandResult> skip(Open now, Step step) {
+    now.applier().skip(step.term(), step.index());
+    return List.of();
+  }
+
+  /** Takes the step from which on it is {@link #shared}. */
+  public void share(Step step) {
+    var unused =
+        take(
+            step,
+            now -> {
+              now.state().share();
+              shared = true;
+              return skip(now, step);
+            });
+  }
+
+  private @Nullable List<CommandResult> take(Step step, Function<Open, List<CommandResult>> work) {
+    if (step.after() < 0) {
+      open(true);
+    }
+    List<CommandResult> results;
+    mutex.lock();
+    try {
+      Open now = open;
+      if (now == null || !reaches(step.after()) || reaches(step.index())) {
+        return null;
+      }
+      results = work.apply(now);
+      publish(now);
+      if (now.engine().wantsRotation()) {
+        rotationWanted = true;
+      }
+    } catch (CorruptionException cause) {
+      broken = true;
+      damaged(cause);
+      return null;
+    } catch (RuntimeException | Error failure) {
+      broken = true;
+      throw failure;
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+    appliedUpTo.accept(step.index());
+    return results;
+  }
+
+  /** Makes everything that is applied now durable. The future completes with its position. */
+  public CompletableFuture<LogPosition> flush() {
+    mutex.lock();
+    try {
+      Open now = open;
+      if (now == null || broken) {
+        throw new EngineClosedException(swap.engine().toString());
+      }
+      return rotate(now);
+    } catch (EngineException failure) {
+      return CompletableFuture.failedFuture(failure);
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  /** Begins a flush without waiting for the entry that is being applied. */
+  public void flushSoon() {
+    rotationWanted = true;
+    rotateIfWanted();
+  }
+
+  /** A checkpoint, and what the shard knew at its position. */
+  record Copy(LogPosition position, ShardState state) {}
+
+  /**
+   * Flushes and links the files into a new directory; null unless the store is just at an index.
+   */
+  @Nullable Copy copyAt(long index, Path target) {
+    mutex.lock();
+    try {
+      Open now = open;
+      if (now == null || broken || applied.index() != index) {
+        return null;
+      }
+      LogPosition unused = rotate(now).join();
+      return new Copy(
+          now.engine().checkpoint(target),
+          ShardState.decode(now.engine().attachment(), setup.sessions()));
+    } catch (CompletionException failure) {
+      throw failure.getCause() instanceof EngineException cause ? cause : failure;
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  /**
+   * Replaces the engine by a peer's, unless it is sound and reaches an index. Steps that are taken
+   * meanwhile may have to be offered again.
+   *
+   * @throws IOException when no sound copy came; nothing has changed
+   */
+  public void receive(long index, Download download) throws IOException, InterruptedException {
+    receiving.lockInterruptibly();
+    try {
+      if (damage() != null || !reaches(index)) {
+        LogPosition position = download.into(swap.incoming(), Math.max(index, applied.index()));
+        replace(swap.incoming(), position.index(), damage() != null);
+      }
+    } finally {
+      receiving.unlock();
+    }
+  }
+
+  /** Checks every byte of received files: they may hold damage that their source did not know. */
+  public void verify(Path received) throws IOException {
+    setup.opener().verify(received);
+  }
+
+  /** Frees the space of a checkpoint that nobody receives. */
+  public void dropIncoming() throws IOException {
+    if (receiving.tryLock()) {
+      try {
+        swap.deleteDirectory(swap.incoming());
+      } finally {
+        receiving.unlock();
+      }
+    }
+  }
+
+  /** Swaps in a complete and durable checkpoint if it is ahead, or in any case. */
+  void replace(Path checkpoint, long index, boolean always) throws IOException {
+    mutex.lock();
+    try {
+      if (closed || (!always && applied.index() >= index)) {
+        swap.deleteDirectory(checkpoint);
+      } else {
+        swapIn(checkpoint);
+      }
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  @GuardedBy("mutex")
+  private void swapIn(Path checkpoint) throws IOException {
+    try {
+      swap.commit(checkpoint);
+      closeEngine();
+      swap.finish();
+      damage.set(null);
+      openEngine();
+    } catch (IOException | RuntimeException | Error failure) {
+      broken = true;
+      setup.fatal().accept("shard " + shardId + " cannot use a checkpoint", failure);
+      throw failure;
+    }
+  }
+
+  public long shardId() {
+    return shardId;
+  }
+
+  /** The engine, for readers; the same object for ever. */
+  public StorageEngine engine() {
+    return reference;
+  }
+
+  /** The last step that was taken; also known while the engine is closed. */
+  public LogPosition applied() {
+    return applied;
+  }
+
+  /** The last step that is in the engine's files. */
+  public LogPosition flushed() {
+    Open now = open;
+    return now == null ? LogPosition.NONE : now.engine().flushed();
+  }
+
+  /** Whether all steps up to an index are taken. */
+  public boolean reaches(long index) {
+    return !broken && applied.index() >= index;
+  }
+
+  /** Whether the log up to an index is not needed: a copy that is on its way may be older. */
+  public boolean hasFlushed(long index) {
+    return flushed().index() >= index && !receiving.isLocked();
+  }
+
+  boolean isRead() {
+    Open now = open;
+    return now != null && now.engine().stats().openViews() > 0;
+  }
+
+  /** See {@link ShardState#shared}. */
+  public boolean shared() {
+    return shared;
+  }
+
+  /**
+   * The first key that this shard has given to another one; null when it never did. Whoever has
+   * read a key asks this afterwards: from here on, what was found counts for nothing.
+   */
+  public @Nullable Slice end() {
+    return end;
+  }
+
+  /** Whether a key was not given away. */
+  public boolean holds(Slice key) {
+    Slice bound = end;
+    return bound == null || key.compareTo(bound) < 0;
+  }
+
+  /** Number of clients whose writes are remembered. */
+  public int sessionCount() {
+    return sessionCount;
+  }
+
+  /** A file cannot be read. Steps that do not need it are still taken. */
+  public void damaged(CorruptionException cause) {
+    damage.compareAndSet(null, String.valueOf(cause.getMessage()));
+  }
+
+  /** What cannot be read; null when nothing is known. */
+  public @Nullable String damage() {
+    return damage.get();
+  }
+
+  /** Counts the shard's part of what is written to logs. */
+  public AtomicLong loggedBytes() {
+    return loggedBytes;
+  }
+
+  /** Whom to tell the index of each step; must be quick. */
+  public void tellApplied(LongConsumer listener) {
+    appliedUpTo = listener;
+  }
+
+  /** Closes the engine for good, without flushing: the log holds what is missing. Idempotent. */
+  @Override
+  public void close() {
+    mutex.lock();
+    try {
+      closed = true;
+      closeEngine();
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  @GuardedBy("mutex")
+  private void openEngine() throws IOException {
+    StorageEngine engine = setup.opener().open(swap.engine(), new Callbacks());
+    ShardState state;
+    try {
+      swap.syncNames();
+      state = ShardState.decode(engine.attachment(), setup.sessions());
+    } catch (IOException | RuntimeException | Error failure) {
+      engine.close();
+      throw failure;
+    }
+    Open opened = new Open(engine, state, new CommandApplier(engine, state));
+    shared = state.shared();
+    Slice bound = state.end();
+    // An older copy must not take back an end that a reader is about to ask for.
+    if (bound != null && holds(bound)) {
+      end = bound;
+    }
+    rotationWanted = false;
+    open = opened;
+    publish(opened);
+    broken = false;
+  }
+
+  @GuardedBy("mutex")
+  private void publish(Open now) {
+    LogPosition position = now.engine().applied();
+    if (!shown && position.index() >= seen) {
+      shown = true;
+      reference.set(now.engine());
+    }
+    sessionCount = now.state().sessions().size();
+    applied = position;
+  }
+
+  @GuardedBy("mutex")
+  private void closeEngine() {
+    Open now = open;
+    if (now != null) {
+      seen = Math.max(seen, applied.index());
+      shown = false;
+      reference.set(null);
+      open = null;
+      now.engine().close();
+    }
+  }
+
+  @GuardedBy("mutex")
+  private CompletableFuture<LogPosition> rotate(Open now) {
+    rotationWanted = false;
+    return now.engine().rotate(now.state().encode());
+  }
+
+  /** The mutex must not be held: it is tried, and the holder looks again after releasing it. */
+  private void rotateIfWanted() {
+    while (rotationWanted && mutex.tryLock()) {
+      try {
+        Open now = open;
+        rotationWanted = false;
+        if (now != null && !broken) {
+          // A flush that fails is reported through the callbacks.
+          CompletableFuture<LogPosition> unused = rotate(now);
+        }
+      } finally {
+        mutex.unlock();
+      }
+    }
+  }
+
+  private final class Callbacks implements EngineListener {
+    @Override
+    public void flushWanted() {
+      flushSoon();
+    }
+
+    @Override
+    public void flushed(LogPosition position) {
+      // Groups ask for themselves.
+    }
+
+    @Override
+    public void damaged(CorruptionException cause) {
+      ReplicaStore.this.damaged(cause);
+    }
+
+    @Override
+    public void failed(EngineException cause) {
+      setup.fatal().accept("the engine of shard " + shardId + " failed", cause);
+    }
+  }
+}

@@ -1,0 +1,157 @@
+package io.silkkv.raftsm.shard;
+
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The stores of a node, and which groups need them. Two do while a shard is handed over.
+ * Thread-safe: claiming and deleting a store exclude each other.
+ */
+public final class ShardStores implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardStores.class);
+  private static final Pattern NUMBER = Pattern.compile("[1-9]\\d{0,17}");
+
+  private final StoreSetup setup;
+  private final ConcurrentMap<Long, Claimed> stores = new ConcurrentHashMap<>();
+
+  private record Claimed(ReplicaStore store, int claims) {}
+
+  public ShardStores(StoreSetup setup) {
+    this.setup = setup;
+  }
+
+  /** The stores that one group needs. Thread-safe. */
+  public final class Claims {
+    private final ConcurrentMap<Long, ReplicaStore> own = new ConcurrentHashMap<>();
+
+    /** Never false again. */
+    private volatile boolean closed;
+
+    private Claims() {}
+
+    /** The store of a shard, open if it has data. It is claimed from now on. */
+    public ReplicaStore get(long shardId) {
+      ReplicaStore store = own.get(shardId);
+      if (store == null) {
+        store = own.computeIfAbsent(shardId, ShardStores.this::claim);
+        if (closed) {
+          release(shardId);
+        }
+      }
+      return store;
+    }
+
+    /** Null unless it is claimed; never waits. */
+    public @Nullable ReplicaStore find(long shardId) {
+      return own.get(shardId);
+    }
+
+    public List<ReplicaStore> all() {
+      return List.copyOf(own.values());
+    }
+
+    public void release(long shardId) {
+      if (own.remove(shardId) != null) {
+        stores.computeIfPresent(
+            shardId, (id, known) -> new Claimed(known.store(), known.claims() - 1));
+      }
+    }
+
+    /** Releases all, and also what a transfer that is still ending claims later. */
+    public void close() {
+      closed = true;
+      own.keySet().forEach(this::release);
+    }
+
+    public NewShards newShards() {
+      return new NewShards(setup);
+    }
+  }
+
+  public Claims newClaims() {
+    return new Claims();
+  }
+
+  private ReplicaStore claim(long shardId) {
+    ReplicaStore store =
+        stores
+            .compute(
+                shardId,
+                (id, known) ->
+                    known == null
+                        ? new Claimed(new ReplicaStore(id, setup), 1)
+                        : new Claimed(known.store(), known.claims() + 1))
+            .store();
+    store.open(false);
+    return store;
+  }
+
+  /** Null when no group has asked for it since the start. */
+  public @Nullable ReplicaStore find(long shardId) {
+    Claimed known = stores.get(shardId);
+    return known == null ? null : known.store();
+  }
+
+  /** The numbers of the directories and stores that no group needs. */
+  public Set<Long> unclaimed() throws IOException {
+    Set<Long> found = new HashSet<>();
+    for (String name : setup.files().list(setup.shardsDirectory())) {
+      // Others, such as lost+found, are not ours.
+      if (NUMBER.matcher(name).matches()) {
+        found.add(Long.parseLong(name));
+      }
+    }
+    stores.forEach(
+        (shardId, known) -> {
+          if (known.claims() > 0) {
+            found.remove(shardId);
+          } else {
+            found.add(shardId);
+          }
+        });
+    return found;
+  }
+
+  /**
+   * Deletes the data of a shard unless a group or a scan needs it.
+   *
+   * @param afterwards runs before anybody can claim it again; told whether there was data
+   */
+  public void deleteUnclaimed(long shardId, Cleanup afterwards) {
+    stores.compute(
+        shardId,
+        (id, known) -> {
+          if (known != null && (known.claims() > 0 || known.store().isRead())) {
+            return known;
+          }
+          if (known != null) {
+            known.store().close();
+          }
+          try {
+            afterwards.run(setup.directories(id).delete());
+          } catch (IOException e) {
+            LOG.warn("files of shard {} stay for now", id, e);
+          }
+          return null;
+        });
+  }
+
+  /** What else goes with a shard. */
+  @FunctionalInterface
+  public interface Cleanup {
+    void run(boolean hadData) throws IOException;
+  }
+
+  @Override
+  public void close() {
+    stores.values().forEach(each -> each.store().close());
+  }
+}

@@ -16,6 +16,7 @@ import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.router.GroupCount;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -43,7 +44,10 @@ final class Options {
                         member.raft().toString(),
                         member.http().toString()))
             .toList();
-    return ShardMap.initial(config.get(Setting.CLUSTER_ID), nodes, splits);
+    int groups =
+        GroupCount.wanted(
+            config.get(Setting.CLUSTER_GROUPS), nodes, node -> config.capacity().processors());
+    return ShardMap.initial(config.get(Setting.CLUSTER_ID), nodes, splits, groups);
   }
 
   static DirectIo directIo(NodeConfig config) {
@@ -144,6 +148,6 @@ final class Options {
         replicas(config),
         TransferOptions.DEFAULT.withRates(
             config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),
-        config.get(Setting.CLUSTER_SHARDS) + 1);
+        initialMap(config).groups().size());
   }
 }

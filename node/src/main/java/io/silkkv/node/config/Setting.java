@@ -21,6 +21,7 @@ import io.silkkv.engine.io.DirectIo;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.log.KeptLog;
+import io.silkkv.router.ShardMap;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ public final class Setting<T> {
   public static final Setting<Integer> CLUSTER_GROUPS =
       auto(
           "cluster.groups",
-          count(1, 256),
+          count(1, ShardMap.MAX_GROUPS),
           config -> 0,
           "Raft groups that carry the data shards. Fewer groups make larger batches; more spread"
               + " the leaders. The same on all nodes. `auto`: by the number of nodes and their"

@@ -26,8 +26,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -185,8 +188,11 @@ final class TestCluster implements AutoCloseable {
   }
 
   void awaitLeaders() {
+    Set<UUID> groups = new HashSet<>();
     for (Shard shard : admin.map().shards().all()) {
-      within(Duration.ofSeconds(30)).until(() -> !leader(shard.shardId()).isEmpty());
+      if (groups.add(shard.groupId())) {
+        within(Duration.ofSeconds(30)).until(() -> !leader(shard.shardId()).isEmpty());
+      }
     }
   }
 

@@ -88,8 +88,8 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *       <td>also how long an ex-leader may not become a candidate</td></tr>
  *   <tr><td>raft.server.close.threshold</td><td>60s</td><td>300 s</td>
  *       <td>the library closes itself after a longer pause of the JVM</td></tr>
- *   <tr><td>raft.server.retrycache.expirytime</td><td>60s</td><td>10 s</td>
- *       <td>heap; exactly-once is the session table's job</td></tr>
+ *   <tr><td>raft.server.retrycache.expirytime</td><td>60s</td><td>1 s</td>
+ *       <td>heap, most of all while a log is replayed; exactly-once is the session table's job</td></tr>
  *   <tr><td>raft.server.watch.element-limit</td><td>65536</td><td>4096</td><td>unused</td></tr>
  *   <tr><td>raft.server.threadpool.proxy.cached, .size</td><td>true, 0</td><td>false, 4</td>
  *       <td>bounds how many groups start at once</td></tr>
@@ -309,7 +309,7 @@ public record RaftSettings(
     to.put(RaftServerConfigKeys.LeaderElection.PRE_VOTE_KEY, "true");
     to.put(RaftServerConfigKeys.LeaderElection.LEADER_STEP_DOWN_WAIT_TIME_KEY, "5000ms");
     to.put(RaftServerConfigKeys.CLOSE_THRESHOLD_KEY, "300000ms");
-    to.put(RaftServerConfigKeys.RetryCache.EXPIRY_TIME_KEY, "10000ms");
+    to.put(RaftServerConfigKeys.RetryCache.EXPIRY_TIME_KEY, "1000ms");
     to.put(RaftServerConfigKeys.Watch.ELEMENT_LIMIT_KEY, "4096");
     to.put(RaftServerConfigKeys.ThreadPool.PROXY_CACHED_KEY, "false");
     to.put(RaftServerConfigKeys.ThreadPool.PROXY_SIZE_KEY, "4");

@@ -63,6 +63,8 @@ class PlayedFollowerTest {
       cluster.replica(name, SHARD).flush().get(30, TimeUnit.SECONDS);
       await(() -> cluster.replica(name, SHARD).state().logStartIndex() > 50);
     }
+    // Keeps the last segment from being purged once the next term closes it.
+    cluster.put(SHARD, "unflushed", new byte[1]);
     // The new leader knows nothing of the follower.
     String old = cluster.awaitLeader(SHARD);
     String next = real.get(real.indexOf(old) == 0 ? 1 : 0);

@@ -35,6 +35,8 @@ public final class RaftTransport {
   private final ReplicationMeter meter = new ReplicationMeter();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
   private final SilentPeers silentPeers = new SilentPeers();
+  private final ApplyBacklog backlog =
+      new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
   private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
   private volatile @Nullable RaftServer server;
@@ -84,7 +86,8 @@ public final class RaftTransport {
                 .guard(builder)
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new AckGuard(this::durableIndex))
-                .intercept(guard));
+                .intercept(guard)
+                .intercept(backlog));
     return parameters;
   }
 
@@ -116,6 +119,7 @@ public final class RaftTransport {
    * for a checkpoint that nobody fetches.
    */
   public void admit(RaftGroupId group) {
+    backlog.watch(group);
     admitted.add(group);
   }
 
@@ -157,6 +161,7 @@ public final class RaftTransport {
 
   /** Forgets a group that is no longer here. */
   public void forget(RaftGroupId group) {
+    backlog.forget(group);
     gates.remove(group);
     forbidden.remove(group);
     admitted.remove(group);

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.transport;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SilkLogAppender extends GrpcLogAppender {
   private static final long IDLE_WAIT_MILLIS = 10;
+  private static final long APPLY_POLL_MILLIS = 1;
 
   private final ReplicationMeter meter;
   private final FollowerAcks acks;
@@ -31,6 +33,12 @@ final class SilkLogAppender extends GrpcLogAppender {
 
   /** Whether the last attempt found nothing to send; used by the appender's own thread only. */
   private boolean nothingToSend;
+
+  /** The commit index that a read at the follower may wait for. */
+  private final AtomicLong owedCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
+  /** The commit index of the last request; written by the appender's own thread only. */
+  private volatile long toldCommit = RaftLog.INVALID_LOG_INDEX;
 
   private SilkLogAppender(
       RaftServer.Division server,
@@ -98,9 +106,37 @@ final class SilkLogAppender extends GrpcLogAppender {
   }
 
   private void tellCommitted() {
-    if (isRunning() && getFollower().getCommitIndex() < getRaftLog().getLastCommittedIndex()) {
+    long committed = getRaftLog().getLastCommittedIndex();
+    if (isRunning() && getFollower().getCommitIndex() < committed) {
+      owedCommit.accumulateAndGet(committed, Math::max);
       triggerHeartbeat();
     }
+  }
+
+  /** A heartbeat carries no commit index while entries are in flight. */
+  private boolean owesCommit() {
+    return toldCommit < owedCommit.get() && !hasPendingDataRequests();
+  }
+
+  private long appliedIndex() {
+    return getServer().getStateMachine().getLastAppliedTermIndex().getIndex();
+  }
+
+  /**
+   * Announces no more as committed than this leader has applied. It answers reads from what it has
+   * applied, so a follower that ran ahead would show a write that a later read here does not.
+   */
+  private AppendEntriesRequestProto appliedOnly(AppendEntriesRequestProto request) {
+    long applied = appliedIndex();
+    if (request.hasPreviousLog()) {
+      toldCommit = Math.min(applied, request.getLeaderCommit());
+    } else if (!hasPendingDataRequests()) {
+      // The follower is outside this log, so repeating would not help.
+      toldCommit = applied;
+    }
+    return request.getLeaderCommit() <= applied
+        ? request
+        : request.toBuilder().setLeaderCommit(applied).build();
   }
 
   @Override
@@ -111,6 +147,7 @@ final class SilkLogAppender extends GrpcLogAppender {
     AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
     nothingToSend = request == null;
     if (request != null) {
+      request = appliedOnly(request);
       acks.sending(callId, createdAt);
       silentPeers.asked(getFollowerId(), createdAt);
       meter.appendSent(request.getSerializedSize());
@@ -174,7 +211,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   /** Every reply and every commit calls this too, mostly when there is nothing to send. */
   @Override
   public void notifyLogAppender() {
-    if (shouldSendAppendEntries()) {
+    if (shouldSendAppendEntries() || owesCommit()) {
       super.notifyLogAppender();
     }
   }
@@ -186,6 +223,13 @@ final class SilkLogAppender extends GrpcLogAppender {
 
   @Override
   public long getWaitTimeMs() {
+    if (owesCommit()) {
+      if (appliedIndex() > toldCommit) {
+        triggerHeartbeat();
+      }
+      // Nothing signals that an entry is applied.
+      return nothingToSend ? APPLY_POLL_MILLIS : Math.min(super.getWaitTimeMs(), APPLY_POLL_MILLIS);
+    }
     return nothingToSend
         ? Math.max(super.getWaitTimeMs(), IDLE_WAIT_MILLIS)
         : super.getWaitTimeMs();

@@ -14,8 +14,9 @@ final class TallyMachine extends BaseStateMachine {
   private final AtomicLong applied = new AtomicLong();
   private final AtomicInteger snapshotRequests = new AtomicInteger();
 
+  /** A test stalls it by holding the monitor. */
   @Override
-  public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+  public synchronized CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
     var entry = transaction.getLogEntry();
     applied.incrementAndGet();
     updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());

@@ -1,10 +1,13 @@
 package io.silkkv.node.member;
 
+import io.silkkv.router.Group;
+import io.silkkv.router.Handover;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
+import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
-import io.silkkv.v1.ReplicaStatus;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,19 +21,22 @@ import org.jspecify.annotations.Nullable;
 /** What nodes said of themselves a moment ago, and which changes that allows. Immutable. */
 public final class Census {
   private final Map<String, NodeStatus> statuses;
-  private final Map<Long, ReplicaStatus> leading = new HashMap<>();
+
+  /** By group number, then by node id. */
+  private final Map<Long, Map<String, GroupStatus>> groups = new HashMap<>();
+
   private final Map<Long, String> leaders = new HashMap<>();
 
   private Census(Map<String, NodeStatus> statuses) {
     this.statuses = Map.copyOf(statuses);
     statuses.forEach(
         (nodeId, status) -> {
-          for (ReplicaStatus replica : status.getReplicasList()) {
-            ReplicaStatus other = leading.get(replica.getShardId());
-            if (replica.getRole().equals("LEADER")
-                && (other == null || other.getTerm() < replica.getTerm())) {
-              leading.put(replica.getShardId(), replica);
-              leaders.put(replica.getShardId(), nodeId);
+          for (GroupStatus group : status.getGroupsList()) {
+            groups.computeIfAbsent(group.getNumber(), number -> new HashMap<>()).put(nodeId, group);
+            GroupStatus other = leader(group.getNumber());
+            if (group.getRole().equals("LEADER")
+                && (other == null || other.getTerm() < group.getTerm())) {
+              leaders.put(group.getNumber(), nodeId);
             }
           }
         });
@@ -65,14 +71,24 @@ public final class Census {
         .collect(Collectors.toSet());
   }
 
-  /** The node that leads each shard that has a leader. */
+  /** The node that leads each group that has a leader. */
   Map<Long, String> leaders() {
     return Map.copyOf(leaders);
   }
 
-  /** What the leader of a shard said; null when none answered. */
-  public @Nullable ReplicaStatus leader(long shardId) {
-    return leading.get(shardId);
+  /** What the leader of a group said; null when none answered. */
+  public @Nullable GroupStatus leader(long number) {
+    String nodeId = leaders.get(number);
+    return nodeId == null ? null : group(nodeId, number);
+  }
+
+  /** What a node said of its replica of a group; null when nothing. */
+  @Nullable GroupStatus group(String nodeId, long number) {
+    return groups.getOrDefault(number, Map.of()).get(nodeId);
+  }
+
+  @Nullable GroupStatus replica(String nodeId, long number) {
+    return group(nodeId, number);
   }
 
   /** Nodes that can take a new replica. */
@@ -85,9 +101,9 @@ public final class Census {
     return nodes(status -> status.getSupportedFeatureLevel() == 0).isEmpty();
   }
 
-  /** Why a shard's pending change or split cannot be made safely now; empty when it can. */
+  /** Why a shard's pending operation cannot be made safely now; empty when it can. */
   public String obstacle(Shard shard) {
-    if (leader(shard.shardId()) == null) {
+    if (leader(shard.groupNumber()) == null) {
       return "it has no leader; bring its nodes back first";
     }
     List<ReplicaRef> wanted = shard.staying().stream().filter(r -> !r.withdrawn()).toList();
@@ -97,13 +113,14 @@ public final class Census {
       if (added && node == null) {
         return "node " + replica.nodeId() + " does not answer; start it, or choose another node";
       }
-      if ((added || shard.split() != null) && node != null && node.getDisk().getFull()) {
+      // A split, a merge and a handover flush the shard on all its nodes.
+      if ((added || !shard.changing()) && node != null && node.getDisk().getFull()) {
         return "the disk of node " + replica.nodeId() + " is full; make room first";
       }
     }
     List<String> down =
         wanted.stream()
-            .filter(r -> r.role() == ReplicaRef.Role.VOTER && !works(r.nodeId(), shard.shardId()))
+            .filter(r -> r.role() == ReplicaRef.Role.VOTER && !serves(r.nodeId(), shard))
             .map(ReplicaRef::nodeId)
             .toList();
     if (2 * down.size() < wanted.size()) {
@@ -116,19 +133,69 @@ public final class Census {
         + " are down, cut off or damaged; bring them back or replace them first";
   }
 
-  /** What a node said of its replica of a shard; null when nothing. */
-  @Nullable ReplicaStatus replica(String nodeId, long shardId) {
-    return statuses.getOrDefault(nodeId, NodeStatus.getDefaultInstance()).getReplicasList().stream()
-        .filter(replica -> replica.getShardId() == shardId)
-        .findFirst()
+  /**
+   * Whether a group is founded, and all its replicas work on nodes that are ready and have room.
+   */
+  boolean isHealthy(Group group) {
+    for (ReplicaRef replica : group.replicas()) {
+      NodeStatus node = statuses.get(replica.nodeId());
+      if (node == null
+          || !node.getReady()
+          || node.getDisk().getFull()
+          || !works(replica.nodeId(), group.number())) {
+        return false;
+      }
+    }
+    GroupStatus leader = leader(group.number());
+    return leader != null && leader.getLeaderReady() && leader.getFounded();
+  }
+
+  /**
+   * Whether a majority of a group has a shard durably. A replica that lags may still report it from
+   * an earlier stay in the group, and does not count.
+   */
+  boolean majorityHolds(Group group, long shardId) {
+    int holders = 0;
+    for (ReplicaRef replica : group.replicas()) {
+      GroupStatus status = group(replica.nodeId(), group.number());
+      if (replica.role() == ReplicaRef.Role.VOTER
+          && status != null
+          && status.getAppliedIndex() >= group.releasedIndex()
+          && status.getHeldList().contains(shardId)) {
+        holders++;
+      }
+    }
+    return 2 * holders > group.replicas().size();
+  }
+
+  /** The most advanced replica of a handover's source that has released the shard, or null. */
+  @Nullable GroupStatus releaser(Handover handover) {
+    return groups.getOrDefault(handover.from(), Map.of()).values().stream()
+        .filter(
+            status ->
+                status.getReleasedList().stream()
+                    .anyMatch(
+                        r ->
+                            r.getShardId() == handover.shardId()
+                                && r.getHandoverId() == handover.id()))
+        .max(Comparator.comparingLong(GroupStatus::getAppliedIndex))
         .orElse(null);
   }
 
-  private boolean works(String nodeId, long shardId) {
-    ReplicaStatus replica = replica(nodeId, shardId);
-    return replica != null
-        && !replica.getRole().equals("CLOSED")
-        && !replica.getLeaderNodeId().isEmpty()
-        && replica.getRepair().getDamage().isEmpty();
+  private boolean works(String nodeId, long number) {
+    GroupStatus status = group(nodeId, number);
+    return status != null && hasLeader(status) && status.getWhole();
+  }
+
+  /** What other shards of the group lack, for example while they are merged, is no obstacle. */
+  private boolean serves(String nodeId, Shard shard) {
+    GroupStatus status = group(nodeId, shard.groupNumber());
+    return status != null
+        && hasLeader(status)
+        && (status.getWhole() || status.getHeldList().contains(shard.shardId()));
+  }
+
+  private static boolean hasLeader(GroupStatus status) {
+    return !status.getRole().equals("CLOSED") && !status.getLeaderNodeId().isEmpty();
   }
 }

@@ -4,14 +4,15 @@ import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Draining;
 import io.silkkv.router.FeatureLevels;
+import io.silkkv.router.Group;
+import io.silkkv.router.GroupCount;
 import io.silkkv.router.LeaderBalance;
-import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Regrouping;
+import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.Splitting;
 import io.silkkv.v1.NodeStatus;
-import io.silkkv.v1.ReplicaStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,14 +24,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Looks after the whole cluster, at the node that leads the meta shard; every other node's rests.
- * It keeps nothing but what it saw a moment ago. Rounds do not overlap; {@link #tick} may be called
- * from any thread.
+ * It keeps nothing but what it saw a moment ago. Rounds of one kind do not overlap; {@link #tick}
+ * and {@link #hurry} may be called from any thread.
  */
 public final class Coordinator {
   private static final Logger LOG = LoggerFactory.getLogger(Coordinator.class);
@@ -41,44 +44,88 @@ public final class Coordinator {
   /** How long a node must be silent before a drain gives up on a replica that it was to get. */
   private static final long GONE_NANOS = Duration.ofSeconds(5).toNanos();
 
+  /** A quick round follows after this fraction of the time that the map has waited already. */
+  private static final int HURRY_DIVISOR = 8;
+
   private final ShardMapHolder maps;
   private final MapWriter writer;
   private final Peers peers;
   private final long calmNanos;
+  private final int configuredGroups;
   private final LongSupplier nanoTime;
   private final AtomicBoolean busy = new AtomicBoolean();
+  private final AtomicBoolean hurrying = new AtomicBoolean();
+  private final AtomicLong hintedVersion = new AtomicLong();
+
+  /** Nodes that answered the last census; replaced by rounds of both kinds. */
+  private volatile Set<String> answering = Set.of();
+
+  // Below: used by one quick round at a time.
+  private long awaitedVersion;
+  private long awaitedSince;
+  private long hurriedAt;
 
   // Below: used by one round at a time.
   private Map<Long, String> leadersBefore = Map.of();
   private long leadersSince;
-  private long hintedVersion;
   private final Map<String, Long> silentSince = new HashMap<>();
+
+  /** The last report of each node, so that an outage does not change the number of groups. */
+  private final Map<String, Integer> processors = new HashMap<>();
 
   /** Shards whose lead was not taken over when it was last to move. */
   private Set<Long> refused = Set.of();
 
   /**
    * @param calm how long leaders must have stayed where they are before one is moved for balance
+   * @param configuredGroups the wanted number of data groups; 0 to follow the hardware
    */
   public Coordinator(
-      ShardMapHolder maps, MapWriter writer, Peers peers, Duration calm, LongSupplier nanoTime) {
+      ShardMapHolder maps,
+      MapWriter writer,
+      Peers peers,
+      Duration calm,
+      int configuredGroups,
+      LongSupplier nanoTime) {
     this.maps = maps;
     this.writer = writer;
     this.peers = peers;
     this.calmNanos = calm.toNanos();
+    this.configuredGroups = configuredGroups;
     this.nanoTime = nanoTime;
     this.leadersSince = nanoTime.getAsLong();
   }
 
+  /** With the number of groups that suits the hardware. */
+  public Coordinator(
+      ShardMapHolder maps, MapWriter writer, Peers peers, Duration calm, LongSupplier nanoTime) {
+    this(maps, writer, peers, calm, 0, nanoTime);
+  }
+
   /** One round, when this node leads the meta shard and the last round has ended. */
   public CompletableFuture<Void> tick() {
-    if (!writer.here() || !maps.readSinceStart() || !busy.compareAndSet(false, true)) {
-      return CompletableFuture.completedFuture(null);
+    return run(busy, this::round);
+  }
+
+  /**
+   * One quick round, which only ends pending operations. It waits neither for dead nodes nor for a
+   * leader transfer. Call it every few tens of milliseconds: it asks nobody while nothing is
+   * pending, and less and less often while an operation is stuck.
+   */
+  public CompletableFuture<Void> hurry() {
+    return Progress.isAwaited(maps.map()) ? run(hurrying, this::quickRound) : done();
+  }
+
+  private CompletableFuture<Void> run(
+      AtomicBoolean running, Supplier<CompletableFuture<Void>> round) {
+    if (!writer.here() || !maps.readSinceStart() || !running.compareAndSet(false, true)) {
+      return done();
     }
-    return round()
+    return done()
+        .thenCompose(none -> round.get())
         .whenComplete(
             (done, failure) -> {
-              busy.set(false);
+              running.set(false);
               if (failure != null) {
                 LOG.info("a round of the coordinator failed: {}", failure.toString());
               }
@@ -87,14 +134,36 @@ public final class Coordinator {
 
   private CompletableFuture<Void> round() {
     ShardMap map = maps.map();
+    return ask(map, map.nodes()).thenCompose(census -> act(map, census));
+  }
+
+  private CompletableFuture<Void> quickRound() {
+    ShardMap map = maps.map();
+    long now = nanoTime.getAsLong();
+    if (map.version() != awaitedVersion) {
+      awaitedVersion = map.version();
+      awaitedSince = now;
+    } else if (now - hurriedAt < (now - awaitedSince) / HURRY_DIVISOR) {
+      return done();
+    }
+    hurriedAt = now;
+    return ask(map, map.nodes().stream().filter(node -> answering.contains(node.nodeId())).toList())
+        .thenCompose(census -> write(map, Progress.noted(map, census)));
+  }
+
+  private CompletableFuture<Census> ask(ShardMap map, List<NodeInfo> nodes) {
     hint(map);
-    return Census.take(peers, map.nodes()).thenCompose(census -> act(map, census));
+    return Census.take(peers, nodes)
+        .thenApply(
+            census -> {
+              answering = census.statuses().keySet();
+              return census;
+            });
   }
 
   /** Nodes would find the new map by themselves, but later. */
   private void hint(ShardMap map) {
-    if (map.version() != hintedVersion) {
-      hintedVersion = map.version();
+    if (hintedVersion.getAndAccumulate(map.version(), Math::max) < map.version()) {
       map.nodes().forEach(peers::hint);
     }
   }
@@ -105,10 +174,10 @@ public final class Coordinator {
         .nodes(status -> status.getShardMapVersion() < map.version())
         .forEach(nodeId -> peers.hint(map.node(nodeId)));
     Set<String> gone = gone(map, census);
-    return settle(map, census)
+    ShardMap noted = Progress.noted(map, census);
+    return write(map, regrouped(noted, census))
         .thenCompose(none -> raise(map, census.statuses()))
-        .thenCompose(none -> route(map, census))
-        .thenCompose(none -> balance(map, census.leaders(), census.statuses()))
+        .thenCompose(none -> balance(map, leaders(map, census), census.statuses()))
         .thenCompose(moved -> moved ? done() : drain(map, census, gone));
   }
 
@@ -126,7 +195,33 @@ public final class Coordinator {
   private CompletableFuture<Void> write(ShardMap seen, ShardMap next) {
     return next.equals(seen)
         ? done()
-        : writer.change(now -> now.equals(seen) ? next : now).thenAccept(this::hint);
+        : writer
+            .change(now -> now.equals(seen) ? next : now)
+            .thenAccept(
+                written -> {
+                  hint(written);
+                  if (written.equals(next)) {
+                    log(seen, next);
+                  }
+                });
+  }
+
+  private static void log(ShardMap before, ShardMap after) {
+    for (Group group : after.groups()) {
+      Group old = before.group(group.number());
+      if (old == null || !old.replicas().equals(group.replicas())) {
+        LOG.info(
+            "group {} is on {}",
+            group.number(),
+            group.replicas().stream().map(ReplicaRef::describe).toList());
+      }
+    }
+    for (Shard shard : after.shards()) {
+      Shard old = before.byId(shard.shardId());
+      if (old == null || old.groupNumber() != shard.groupNumber()) {
+        LOG.info("{} is in group {}", shard, shard.groupNumber());
+      }
+    }
   }
 
   private static CompletableFuture<Void> done() {
@@ -142,45 +237,35 @@ public final class Coordinator {
     return writer.change(now -> FeatureLevels.raised(now, statuses)).thenAccept(this::hint);
   }
 
-  /** Takes note of the changes that Raft groups have made or given up. */
-  private CompletableFuture<Void> settle(ShardMap map, Census census) {
-    ShardMap next = map;
-    for (Shard shard : map.all()) {
-      ReplicaStatus leader = census.leader(shard.shardId());
-      if (!shard.changing() || leader == null || !leader.getVotersSettled()) {
-        continue;
-      }
-      Set<String> voters = Set.copyOf(leader.getVotersList());
-      long before = next.version();
-      next =
-          leader.getHaltedAtMapVersion() == map.version()
-              ? Membership.halted(next, shard.shardId(), voters)
-              : Membership.settled(next, shard.shardId(), voters);
-      if (next.version() != before) {
-        LOG.info("shard {}: its voters are now {}", shard.shardId(), voters);
-      }
-    }
-    return write(map, next);
+  /** Only nodes with data count: another group would not bring any to the others. */
+  private ShardMap regrouped(ShardMap map, Census census) {
+    census.statuses().forEach((nodeId, status) -> processors.put(nodeId, status.getProcessors()));
+    processors.keySet().removeIf(nodeId -> map.findNode(nodeId) == null);
+    int fewest = processors.values().stream().min(Integer::compare).orElse(0);
+    List<NodeInfo> holders =
+        map.groups().stream()
+            .filter(group -> group.number() != ShardMap.META_SHARD_ID)
+            .flatMap(group -> group.staying().stream())
+            .map(replica -> map.node(replica.nodeId()))
+            .distinct()
+            .toList();
+    int wanted =
+        GroupCount.wanted(
+            configuredGroups, holders, node -> processors.getOrDefault(node.nodeId(), fewest));
+    return Regrouping.next(map, wanted, census::isHealthy);
   }
 
-  /** New shards that have a leader get their keys. */
-  private CompletableFuture<Void> route(ShardMap map, Census census) {
-    CompletableFuture<Void> all = done();
-    for (Shard shard : map.shards()) {
-      Shard.Split split = shard.split();
-      ReplicaStatus leader = split == null ? null : census.leader(split.newShardId());
-      if (leader != null && leader.getLeaderReady()) {
-        LOG.info("{} is split: {}", shard, split);
-        Set<String> voters = Set.copyOf(leader.getVotersList());
-        all =
-            all.thenCompose(
-                none ->
-                    writer
-                        .change(now -> Splitting.done(now, shard.shardId(), voters))
-                        .thenAccept(this::hint));
-      }
-    }
-    return all;
+  /** Leaders by the first shard of their group, which is how a leadership is named. */
+  private static Map<Long, String> leaders(ShardMap map, Census census) {
+    Map<Long, String> leaders = new HashMap<>();
+    census
+        .leaders()
+        .forEach(
+            (group, nodeId) ->
+                map.shardsOf(group).stream()
+                    .findFirst()
+                    .ifPresent(first -> leaders.put(first.shardId(), nodeId)));
+    return leaders;
   }
 
   /** Completes with whether leaderships were moved, or are to be moved before anything else. */
@@ -203,7 +288,10 @@ public final class Coordinator {
           }
         });
     boolean calm =
-        now - leadersSince >= calmNanos && able.size() == map.nodes().size() && slow.isEmpty();
+        now - leadersSince >= calmNanos
+            && able.size() == map.nodes().size()
+            && slow.isEmpty()
+            && map.handovers().isEmpty();
     List<LeaderBalance.Move> moves = leaving(map, leaders, able, slow);
     if (moves.isEmpty() && calm) {
       LeaderBalance.Move move = LeaderBalance.next(map, leaders, able, slow);
@@ -228,7 +316,7 @@ public final class Coordinator {
 
   private CompletableFuture<Void> move(ShardMap map, LeaderBalance.Move move, Set<Long> notTaken) {
     LOG.info(
-        "moving the lead of shard {} from {} to {}",
+        "moving the lead of shard {} and its group from {} to {}",
         move.shardId(),
         move.fromNode(),
         move.toNode());

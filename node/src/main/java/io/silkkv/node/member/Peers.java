@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** What nodes ask each other; the border to the network. Futures always complete. */
 public interface Peers {
-  /** State of a node; empty when it does not answer. */
+  /** State of a node and its groups, without the shards' details; empty when it does not answer. */
   CompletableFuture<Optional<NodeStatus>> status(NodeInfo node);
 
-  /** Asks a node to hand the lead of a shard to another; completes with whether it did. */
+  /** Asks a node to hand the lead of a shard's group to another; completes with whether it did. */
   CompletableFuture<Boolean> transferLeadership(NodeInfo from, long shardId, String toNodeId);
 
   /** Tells a node that there is a newer map. */

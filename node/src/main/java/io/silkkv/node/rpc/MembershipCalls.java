@@ -17,10 +17,10 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ChangeReplicasRequest;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.JoinClusterRequest;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
-import io.silkkv.v1.ReplicaStatus;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -95,10 +95,11 @@ final class MembershipCalls {
           "a node of an older release cannot withdraw a change; upgrade all nodes first");
     }
     boolean onlyWithdraws =
-        after.withdrawing() && after.replicas().size() == before.replicas().size();
+        before.changing()
+            && after.replicas().stream().allMatch(r -> before.replicaOf(r.peerId()) != null);
     String obstacle = onlyWithdraws ? "" : census.obstacle(after);
     if (!obstacle.isEmpty()) {
-      ReplicaStatus leader = census.leader(after.shardId());
+      GroupStatus leader = census.leader(after.groupNumber());
       Reason reason =
           leader == null || !leader.getLeaderReady() ? Reason.NO_LEADER : Reason.UNAVAILABLE;
       throw KvErrors.toStatus(
@@ -185,10 +186,7 @@ final class MembershipCalls {
     }
     if (failure instanceof MapWriter.NotHereException) {
       Replica meta = replicas.replica(ShardMap.META_SHARD_ID);
-      String leader =
-          meta == null
-              ? ""
-              : StatusReport.leaderNode(maps.map(), ShardMap.META_SHARD_ID, meta.state());
+      String leader = meta == null ? "" : StatusReport.leaderNode(maps.map(), meta.state());
       return KvErrors.notLeader(ShardMap.META_SHARD_ID, leader.isEmpty() ? null : leader);
     }
     LOG.warn("the shard map did not change", failure);

@@ -61,7 +61,7 @@ class CoordinatorTest {
     maps = new ShardMapHolder(map, false);
     maps.update(map);
     writer = new MapWriter(new FakeReplicas().add(meta.on("n1")), maps, Runnable::run);
-    coordinator = new Coordinator(maps, writer, cluster, CALM, clock::get);
+    coordinator = new Coordinator(maps, writer, cluster, CALM, 0, clock::get);
     map.all().forEach(shard -> cluster.leaders.put(shard.shardId(), "n1"));
     cluster.follow(map);
   }

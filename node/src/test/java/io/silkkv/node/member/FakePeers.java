@@ -1,13 +1,12 @@
 package io.silkkv.node.member;
 
-import io.silkkv.router.Membership;
+import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
-import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.DiskStatus;
+import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
-import io.silkkv.v1.ReplicaStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -28,6 +27,10 @@ public final class FakePeers implements Peers {
   final Set<String> slow = new TreeSet<>();
   public final Set<String> full = new TreeSet<>();
   public final Set<String> old = new TreeSet<>();
+
+  /** Nodes whose replicas lack a shard. */
+  final Set<String> lacking = new TreeSet<>();
+
   long haltedAt;
   long mapVersion;
 
@@ -54,15 +57,16 @@ public final class FakePeers implements Peers {
                     .setSlow(slow.contains(node.nodeId()))
                     .setFull(full.contains(node.nodeId())));
     leaders.forEach(
-        (shard, leader) ->
-            status.addReplicas(
-                ReplicaStatus.newBuilder()
-                    .setShardId(shard)
+        (group, leader) ->
+            status.addGroups(
+                GroupStatus.newBuilder()
+                    .setNumber(group)
+                    .setWhole(!lacking.contains(node.nodeId()))
                     .setRole(leader.equals(node.nodeId()) ? "LEADER" : "FOLLOWER")
                     .setLeaderNodeId(leader)
                     .setLeaderReady(true)
                     .setHaltedAtMapVersion(haltedAt)
-                    .addAllVoters(voters.get(shard))
+                    .addAllVoters(voters.get(group))
                     .setVotersSettled(true)));
     return CompletableFuture.completedFuture(Optional.of(status.build()));
   }
@@ -91,14 +95,14 @@ public final class FakePeers implements Peers {
     return CompletableFuture.completedFuture(false);
   }
 
-  /** What the leaders of shards do. */
+  /** What the leaders of groups do. */
   public void follow(ShardMap map) {
     mapVersion = map.version();
-    for (Shard shard : map.all()) {
-      voters.put(shard.shardId(), Membership.wanted(shard));
-      ReplicaRef leading = shard.replicaOn(leaders.get(shard.shardId()));
+    for (Group group : map.groups()) {
+      voters.put(group.number(), group.wanted());
+      ReplicaRef leading = group.replicaOn(leaders.get(group.number()));
       if (leading == null || leading.role() == ReplicaRef.Role.LEAVING) {
-        leaders.put(shard.shardId(), shard.staying().get(0).nodeId());
+        leaders.put(group.number(), group.staying().get(0).nodeId());
       }
     }
   }

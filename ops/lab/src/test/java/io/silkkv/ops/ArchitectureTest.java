@@ -70,9 +70,30 @@ class ArchitectureTest {
   static final ArchRule chaosAndBenchmarksDoNotKnowEachOther =
       slices().matching("io.silkkv.ops.(bench|chaos)..").should().notDependOnEachOther();
 
+  /** The API package of raft-sm holds both its entry points, on top, and its values, below all. */
+  private static final DescribedPredicate<JavaClass> RAFT_SM_ENTRY_POINTS =
+      DescribedPredicate.describe(
+          "entry points of raft-sm",
+          type ->
+              type.getName()
+                  .matches(
+                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas)(\\$.*)?"));
+
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles =
-      slices().matching("io.silkkv.(**)").should().beFreeOfCycles().allowEmptyShould(true);
+      slices()
+          .matching("io.silkkv.(**)")
+          .should()
+          .beFreeOfCycles()
+          .ignoreDependency(RAFT_SM_ENTRY_POINTS, resideInAPackage(RAFT_SM))
+          .allowEmptyShould(true);
+
+  @ArchTest
+  static final ArchRule raftSmDoesNotKnowItsEntryPoints =
+      noClasses()
+          .that(resideInAPackage(RAFT_SM).and(DescribedPredicate.not(RAFT_SM_ENTRY_POINTS)))
+          .should()
+          .dependOnClassesThat(RAFT_SM_ENTRY_POINTS);
 
   @ArchTest
   static final ArchRule engineIsFreeOfConsensusAndNetwork =

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.group;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Command;
@@ -168,8 +169,18 @@ final class EntryApplier {
               adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
           at);
     } else {
-      roster.remove(((RosterChange.Drop) change).shardId());
+      drop(seat(((RosterChange.Drop) change).shardId()));
     }
+  }
+
+  /** No later snapshot waits for the flush that the release began. As a rule it has ended. */
+  private void drop(Seat seat) {
+    ReplicaStore store = stores.get(seat.shardId());
+    if (store.reaches(seat.last().index()) && store.flushed().index() < seat.last().index()) {
+      // A store reports its own failures.
+      var unused = store.flush().exceptionally(failure -> LogPosition.NONE).join();
+    }
+    roster.remove(seat.shardId());
   }
 
   private void found(List<Long> shardIds, Position at) {

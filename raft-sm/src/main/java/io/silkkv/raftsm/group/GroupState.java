@@ -28,6 +28,12 @@ import org.slf4j.LoggerFactory;
 public final class GroupState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupState.class);
 
+  /**
+   * How long the log stays for a shard that has left with steps missed. Its next group needs them,
+   * or else a peer's copy.
+   */
+  private static final int GAP_TICKS = 100;
+
   private final ShardStores.Claims stores;
   private final LogTail log;
   private final GroupListener listener;
@@ -57,6 +63,9 @@ public final class GroupState implements AutoCloseable {
 
   /** The last entry that Raft has passed. Beyond the roster only when entries before were lost. */
   private volatile long passed;
+
+  /** Confined to the thread that ticks. */
+  private long ticksWithGaps;
 
   /**
    * What the groups of a node share.
@@ -250,6 +259,10 @@ public final class GroupState implements AutoCloseable {
    */
   public void tick(BooleanSupplier mayAdvance) {
     replayIfDue();
+    ticksWithGaps = replays.hasGaps() || isReplaying() ? ticksWithGaps + 1 : 0;
+    if (ticksWithGaps > 0 && ticksWithGaps < GAP_TICKS) {
+      return;
+    }
     if (snapshots.isFlushed(roster)
         || snapshots.next(roster.index()) != null
         || !snapshots.overdue().isEmpty()) {

@@ -79,6 +79,10 @@ final class Replays {
     gaps.merge(shardId, gap, (old, next) -> old.needs() <= next.needs() ? old : next);
   }
 
+  boolean hasGaps() {
+    return !gaps.isEmpty();
+  }
+
   /** Whether a replay would help some store now. Never waits. */
   boolean isDue() {
     return !gaps.isEmpty()
@@ -93,7 +97,7 @@ final class Replays {
   /** Replays for the stores that can go on. */
   synchronized void runDue() throws IOException {
     Roster from = null;
-    for (Map.Entry<Long, Gap> each : gaps.entrySet()) {
+    for (Map.Entry<Long, Gap> each : Map.copyOf(gaps).entrySet()) {
       Gap gap = each.getValue();
       if (isDue(each.getKey(), gap)
           && gaps.remove(each.getKey(), gap)

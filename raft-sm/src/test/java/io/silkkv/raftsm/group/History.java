@@ -1,0 +1,206 @@
+package io.silkkv.raftsm.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.engine.api.Cursor;
+import io.silkkv.engine.api.ReadView;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.Split;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.random.RandomGenerator;
+
+/** Writes the logs of two groups as their leaders would, and knows what must come of them. */
+final class History implements AutoCloseable {
+  private static final int KEYS = 40;
+
+  final Map<Long, List<LogEntry>> logs = Map.of(2L, new ArrayList<>(), 3L, new ArrayList<>());
+  final SimulatedNode leader;
+
+  /** The shards by their first keys. */
+  private final NavigableMap<Integer, Owner> owners = new TreeMap<>();
+
+  private final List<Write> writes = new ArrayList<>();
+  private long nextId = 5;
+  private long mapVersion;
+
+  record Owner(long shardId, long group) {}
+
+  private record Write(int key, Command command, long version) {}
+
+  /** Group 2 begins with shards 2 and 4, and group 3 with none. */
+  History(FileSystem files) throws IOException {
+    leader = new SimulatedNode(files, logs);
+    owners.put(0, new Owner(2, 2));
+    owners.put(KEYS / 2, new Owner(4, 2));
+    append(2, new LogEntry.Blank());
+    put(1);
+    change(2, new RosterChange.Found(List.of(2L, 4L)));
+    change(3, new RosterChange.Found(List.of()));
+  }
+
+  Owner owner(int key) {
+    return owners.floorEntry(key).getValue();
+  }
+
+  private static Slice key(int number) {
+    return Slice.utf8("k" + (100 + number));
+  }
+
+  private Slice end(int key) {
+    return key(Objects.requireNonNullElse(owners.higherKey(key), KEYS));
+  }
+
+  void put(int... keys) throws IOException {
+    for (int key : keys) {
+      Command command =
+          new Command(
+              new SessionStamp(new UUID(1, writes.size() % 3), writes.size() + 1, 1),
+              List.of(),
+              new WriteBatch().put(key(key), Slice.utf8("v" + writes.size())));
+      var entry =
+          new LogEntry.Commands(0, 0, List.of(new ShardCommand(owner(key).shardId(), command)));
+      long version = ((CommandResult.Applied) append(owner(key).group(), entry).get(0)).version();
+      assertThat(writes)
+          .as("versions of a key grow")
+          .noneMatch(write -> write.key() == key && write.version() >= version);
+      writes.add(new Write(key, command, version));
+    }
+  }
+
+  void split(int at) throws IOException {
+    if (!owners.containsKey(at)) {
+      Owner parent = owner(at);
+      change(
+          parent.group(),
+          new RosterChange.Divide(parent.shardId(), new Split(nextId, key(at), end(at))));
+      owners.put(at, new Owner(nextId++, parent.group()));
+    }
+  }
+
+  /** Merges the shard of a key with the one before. */
+  void merge(int key) throws IOException {
+    int at = owners.floorKey(key);
+    if (at > 0) {
+      int start = owners.lowerKey(at);
+      long group = owner(start).group();
+      if (owner(at).group() != group) {
+        handOver(at);
+      }
+      change(
+          group,
+          new RosterChange.Merge(
+              owner(start).shardId(), owner(at).shardId(), nextId, key(start), key(at), end(at)));
+      owners.remove(at);
+      owners.put(start, new Owner(nextId++, group));
+    }
+  }
+
+  void handOver(int key) throws IOException {
+    Owner from = owner(key);
+    Owner to = new Owner(from.shardId(), 5 - from.group());
+    change(from.group(), new RosterChange.Release(from.shardId(), mapVersion + 1));
+    assertThat(leader.group(from.group()).serves(from.shardId())).isFalse();
+    Position last = leader.group(from.group()).roster().seat(from.shardId()).last();
+    change(to.group(), new RosterChange.Adopt(from.shardId(), last.term(), last.index()));
+    owners.put(owners.floorKey(key), to);
+    change(from.group(), new RosterChange.Drop(from.shardId()));
+  }
+
+  void goOn(RandomGenerator random, int steps) throws IOException {
+    for (int i = 0; i < steps; i++) {
+      int key = random.nextInt(KEYS);
+      switch (random.nextInt(12)) {
+        case 0, 1 -> split(key);
+        case 2 -> merge(key);
+        case 3 -> handOver(key);
+        case 4 -> leader.tick();
+        default -> put(key);
+      }
+    }
+  }
+
+  private void change(long group, RosterChange change) throws IOException {
+    assertThat(append(group, new LogEntry.Change(0, 0, ++mapVersion, change)))
+        .containsExactly(new CommandResult.Applied(0));
+  }
+
+  @CanIgnoreReturnValue
+  List<CommandResult> append(long group, LogEntry entry) throws IOException {
+    logs.get(group).add(entry);
+    return leader.applyNext(group);
+  }
+
+  /**
+   * One owner for each key, with its last write; no orphan; every retry is known. Ends the node's
+   * use.
+   */
+  void verify(SimulatedNode node) throws IOException {
+    Map<Integer, String> expected = new TreeMap<>();
+    for (Write write : writes) {
+      expected.put(
+          write.key(),
+          owner(write.key())
+              + key(write.key()).toUtf8()
+              + "v"
+              + (write.command().session().sequence() - 1)
+              + "@"
+              + write.version());
+    }
+    assertThat(served(node)).containsExactlyInAnyOrderElementsOf(expected.values());
+    node.settle();
+    assertThat(node.shardsWithFiles())
+        .containsExactlyInAnyOrderElementsOf(owners.values().stream().map(Owner::shardId).toList());
+    for (Write write : writes) {
+      Owner owner = owner(write.key());
+      GroupState group = node.group(owner.group());
+      var retry =
+          new LogEntry.Commands(0, 0, List.of(new ShardCommand(owner.shardId(), write.command())));
+      assertThat(group.apply(retry, group.roster().position().plus(new Position(0, 1)), 0, false))
+          .containsExactly(new CommandResult.Applied(write.version()));
+    }
+  }
+
+  private static List<String> served(SimulatedNode node) {
+    List<String> found = new ArrayList<>();
+    for (long group : SimulatedNode.GROUPS) {
+      for (Seat seat : node.group(group).roster().seats()) {
+        assertThat(node.group(group).serves(seat.shardId()))
+            .as("group %d serves %s", group, seat)
+            .isTrue();
+        try (ReadView view = node.stores.find(seat.shardId()).engine().view();
+            Cursor cursor = view.cursor(null, null)) {
+          for (cursor.first(); cursor.valid(); cursor.next()) {
+            found.add(
+                new Owner(seat.shardId(), group)
+                    + cursor.key().toUtf8()
+                    + cursor.value().toUtf8()
+                    + "@"
+                    + cursor.version());
+          }
+        }
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public void close() {
+    leader.close();
+  }
+}

@@ -1,0 +1,184 @@
+package io.silkkv.raftsm.group;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.EngineResources;
+import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.engine.io.WritableFile;
+import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.repair.PeerCopies;
+import io.silkkv.raftsm.shard.LsmOpener;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.shard.StoreSetup;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+
+/** Groups 2 and 3 on one node, with real engines and without Raft: the test moves their logs. */
+final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
+  static final List<Long> GROUPS = List.of(2L, 3L);
+  static final long ENTRY_BYTES = 100;
+  static final long LOG_LIMIT = 16 * ENTRY_BYTES;
+  static final Path SHARDS = Path.of("/data/shards");
+
+  final FileSystem files;
+  final ShardStores stores;
+
+  SimulatedNode peer;
+  private final Map<Long, List<LogEntry>> logs;
+  private final Map<Long, GroupState> groups = new TreeMap<>();
+  private final EngineResources resources;
+  private long nanos;
+  private int checkpoints;
+
+  SimulatedNode(FileSystem files, Map<Long, List<LogEntry>> logs) throws IOException {
+    this.files = files;
+    this.logs = logs;
+    files.createDirectories(SHARDS);
+    resources = EngineResources.create(files, 16L << 20, 1L << 20, System::nanoTime, 1);
+    var engines =
+        new LsmOpener(new EngineSettings(EngineOptions.DEFAULTS), resources, SHARDS.resolve("1"));
+    stores =
+        new ShardStores(
+            new StoreSetup(files, SHARDS, engines, engines, SessionOptions.DEFAULT, this::failed));
+    for (long group : GROUPS) {
+      var start =
+          StartingRoster.read(
+              new RosterFiles(files, group, List.of(Path.of("/data/witness/" + group))),
+              stores.newClaims());
+      groups.put(
+          group,
+          new GroupState(
+              start,
+              start.roster().index(),
+              index -> kept(group, index),
+              this,
+              new GroupState.Setup(LOG_LIMIT, Runnable::run, Runnable::run, () -> nanos)));
+    }
+  }
+
+  /** The log is purged as early as it may be. */
+  private LogTail.Entry kept(long group, long index) throws IOException {
+    if (index <= group(group).snapshots().durable().index()) {
+      throw new IOException("entry " + index + " is purged");
+    }
+    // The groups' terms have nothing in common.
+    return new LogTail.Entry(
+        group == 2 ? 40 + index / 9 : 1 + index / 5, logs.get(group).get((int) index));
+  }
+
+  GroupState group(long number) {
+    return groups.get(number);
+  }
+
+  boolean lags(long group) {
+    return group(group).roster().index() + 1 < logs.get(group).size();
+  }
+
+  @CanIgnoreReturnValue
+  List<CommandResult> applyNext(long group) throws IOException {
+    long index = group(group).roster().index() + 1;
+    LogTail.Entry entry = kept(group, index);
+    return group(group)
+        .apply(entry.content(), new Position(entry.term(), index), ENTRY_BYTES, false);
+  }
+
+  /** Applies both logs to their ends, one of them mostly first. */
+  void catchUp(RandomGenerator random) throws IOException {
+    double bias = random.nextDouble(0.01, 0.99);
+    while (lags(2) || lags(3)) {
+      applyNext(!lags(3) || (lags(2) && random.nextDouble() < bias) ? 2 : 3);
+      if (random.nextInt(4) == 0) {
+        tick();
+      }
+    }
+    // A shard may have gone back and forth, and each round brings it one group further.
+    for (int round = 0; round < 40; round++) {
+      tick();
+    }
+  }
+
+  void tick() {
+    nanos += TimeUnit.MILLISECONDS.toNanos(100);
+    groups.values().forEach(group -> group.tick(() -> true));
+  }
+
+  /** Flushes all, takes snapshots, and deletes what nobody needs then. */
+  void settle() throws IOException {
+    for (GroupState group : groups.values()) {
+      group.roster().seats().forEach(seat -> stores.find(seat.shardId()).flush().join());
+      group.snapshot();
+    }
+    for (long shardId : stores.unclaimed()) {
+      stores.deleteUnclaimed(shardId, hadData -> {});
+    }
+  }
+
+  List<Long> shardsWithFiles() throws IOException {
+    List<Long> found = new ArrayList<>();
+    for (String name : files.list(SHARDS)) {
+      if (!files.list(SHARDS.resolve(name)).isEmpty()) {
+        found.add(Long.parseLong(name));
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public Roster roster(long group, String peerId, long minIndex) {
+    return Roster.decode(group, peer.group(group).offer(minIndex).encode());
+  }
+
+  @Override
+  public LogPosition shard(
+      long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
+      throws IOException {
+    ReplicaStore source = peer.stores.find(shardId);
+    source.flush().join();
+    Path checkpoint = Path.of("/data/checkpoint-" + peer.checkpoints++);
+    LogPosition position = source.engine().checkpoint(checkpoint);
+    files.createDirectories(incoming);
+    for (String name : peer.files.list(checkpoint)) {
+      try (ReadableFile in = peer.files.open(checkpoint.resolve(name));
+          WritableFile out = files.create(incoming.resolve(name), IoClass.TRANSFER)) {
+        ByteBuffer bytes = ByteBuffer.allocate((int) in.size());
+        in.read(0, bytes, IoClass.TRANSFER);
+        out.write(bytes.flip());
+        out.sync();
+      }
+    }
+    files.syncDirectory(incoming);
+    return position;
+  }
+
+  @Override
+  public void changed(String how) {}
+
+  @Override
+  public void split(long shardId, long newShardId) {}
+
+  @Override
+  public void failed(String what, Throwable cause) {
+    throw new AssertionError(what, cause);
+  }
+
+  @Override
+  public void close() {
+    groups.values().forEach(GroupState::close);
+    stores.close();
+    resources.close();
+  }
+}

@@ -31,6 +31,13 @@ class FeatureLevelsTest {
   }
 
   @Test
+  void groupsAreNotSharedWhileASplitMakesOne() {
+    ShardMap splitting = Splitting.plan(map, 2, TestMaps.key("c"));
+    assertThat(FeatureLevels.raised(splitting, supporting(2, 2, 2)).featureLevel()).isEqualTo(1);
+    assertThat(FeatureLevels.raised(map, supporting(2, 2, 2)).featureLevel()).isEqualTo(2);
+  }
+
+  @Test
   void aNodeBelowTheLevelCannotJoin() {
     FeatureLevels.checkJoin(map, "n4", 0);
     FeatureLevels.checkJoin(map.withFeatureLevel(1), "n4", 1);

@@ -42,4 +42,18 @@ final class TestMaps {
         List.of(new ReplicaRef("n1", "n1")),
         ShardMap.groupId(CLUSTER, id));
   }
+
+  static ShardMap grouped(int nodes, int shards, int groups) {
+    return ShardMap.initial(CLUSTER, nodes(nodes), SplitPoints.evenly(shards), groups)
+        .withFeatureLevel(Feature.SHARED_GROUPS.level());
+  }
+
+  /** With its pending handovers done. */
+  static ShardMap handedOver(ShardMap map) {
+    ShardMap next = map;
+    for (Handover handover : map.handovers()) {
+      next = Handovers.done(next, handover, 1, 1);
+    }
+    return next;
+  }
 }

@@ -17,6 +17,7 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -237,5 +238,53 @@ class CoordinatorTest {
                 assertThat(shard.replicas())
                     .extracting(ReplicaRef::describe)
                     .containsOnly("n1", "n2", "n5"));
+  }
+
+  @Test
+  void aLearnerThatLacksAShardIsNotDone() {
+    cluster.follow(writer.change(map -> Membership.add(map, 2, "n4")).join());
+    cluster.lacking.add("n4");
+    round();
+    assertThat(maps.map().byId(2).changing()).isTrue();
+    cluster.lacking.clear();
+    coordinator.hurry().join();
+    assertThat(maps.map().byId(2).changing()).isFalse();
+  }
+
+  @Test
+  void anUpgradedClusterGathersItsShards() {
+    start(20);
+    SimulatedGroups groups = new SimulatedGroups(new Random(1));
+    coordinator = new Coordinator(maps, writer, groups, CALM, 0, clock::get);
+    for (int i = 0; i < 200; i++) {
+      groups.step(maps.map());
+      round();
+    }
+    assertThat(maps.map().shardsOf(2)).hasSize(20);
+    assertThat(maps.map().groups()).hasSize(2);
+  }
+
+  @Test
+  void quickRoundsAskOnlyLiveNodesWhileSomethingIsPendingAndBackOff() {
+    SimulatedGroups groups = new SimulatedGroups(new Random(1));
+    coordinator = new Coordinator(maps, writer, groups, CALM, 0, clock::get);
+    groups.down.add("n4");
+    groups.step(maps.map());
+    round();
+    groups.statusCalls = 0;
+    hurry(100);
+    assertThat(groups.statusCalls).isZero();
+    writer.change(map -> Membership.add(map, 2, "n4")).join();
+    hurry(5);
+    assertThat(groups.statusCalls).isEqualTo(3 * 5);
+    hurry(3_000);
+    assertThat(groups.statusCalls).isLessThan(3 * 60);
+  }
+
+  private void hurry(int times) {
+    for (int i = 0; i < times; i++) {
+      coordinator.hurry().join();
+      clock.addAndGet(TimeUnit.MILLISECONDS.toNanos(20));
+    }
   }
 }

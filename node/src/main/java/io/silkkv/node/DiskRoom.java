@@ -1,6 +1,8 @@
 package io.silkkv.node;
 
+import io.silkkv.engine.api.EngineException;
 import io.silkkv.node.member.Peers;
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -24,7 +26,7 @@ import java.util.function.Supplier;
 /**
  * Whether the disks that hold a shard have room for more. A write fills the disks of all replicas,
  * and a node whose disk has no byte left must stop: so a leader refuses writes that need room as
- * soon as one of them is nearly full. Each node asks those that hold replicas of the shards which
+ * soon as one of them is nearly full. Each node asks those that hold replicas of the groups which
  * it leads every second; one that does not answer is not asked for its opinion.
  *
  * <p>While the own disk is nearly full, what memory holds is flushed: deletes free nothing before
@@ -125,9 +127,11 @@ final class DiskRoom {
     long room = freeBytes;
     for (Replica replica : replicas.replicas()) {
       ReplicaState state = replica.state();
-      // Tables of level 0 are about as large as the log that they hold, and there is a manifest.
-      long needed = 2 * state.unflushedLogBytes() + FILE_BYTES;
-      if (state.appliedIndex() > state.flushedIndex() && room >= needed) {
+      if (state.appliedIndex() <= state.flushedIndex()) {
+        continue;
+      }
+      long needed = 2 * unflushedBytes(replica, state) + FILE_BYTES;
+      if (room >= needed) {
         room -= needed;
         // The engine itself tells the node when it fails.
         var unused = replica.flush();
@@ -135,12 +139,21 @@ final class DiskRoom {
     }
   }
 
+  /** The lower of two upper bounds: the log has other shards too, and a memtable has slack. */
+  private static long unflushedBytes(Replica replica, ReplicaState state) {
+    try {
+      return Math.min(state.unflushedLogBytes(), replica.engine().stats().memtableBytes());
+    } catch (EngineException beingReplaced) {
+      return state.unflushedLogBytes();
+    }
+  }
+
   private Set<NodeInfo> concerned() {
     Set<NodeInfo> nodes = new HashSet<>();
-    for (Replica replica : replicas.replicas()) {
-      Shard shard = replica.leads() ? maps.map().byId(replica.shardId()) : null;
-      if (shard != null) {
-        for (ReplicaRef other : shard.replicas()) {
+    for (Group group : replicas.groups()) {
+      var planned = group.leads() ? maps.map().group(group.number()) : null;
+      if (planned != null) {
+        for (ReplicaRef other : planned.replicas()) {
           NodeInfo node = maps.map().findNode(other.nodeId());
           if (node != null && !other.nodeId().equals(nodeId)) {
             nodes.add(node);

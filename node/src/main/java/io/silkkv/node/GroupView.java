@@ -2,20 +2,22 @@ package io.silkkv.node;
 
 import io.silkkv.node.shard.Group;
 import io.silkkv.raftsm.GroupMembers;
+import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.ReplicaState;
-import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.command.RosterChange;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A group of the Raft server, in the shape that the node asks for. */
-record GroupView(ShardReplica group) implements Group {
+record GroupView(GroupReplica group) implements Group {
   @Override
   public long number() {
-    return group.shardId();
+    return group.number();
   }
 
   @Override
@@ -75,21 +77,31 @@ record GroupView(ShardReplica group) implements Group {
 
   @Override
   public boolean founded() {
-    return false;
+    return group.founded();
   }
 
   @Override
   public List<Long> shards() {
-    return List.of(number());
+    return group.shards();
   }
 
   @Override
   public List<Long> held() {
-    return shards();
+    return group.held();
   }
 
   @Override
   public boolean whole() {
-    return true;
+    return group.whole();
+  }
+
+  @Override
+  public List<ReleasedShard> released() {
+    return group.released();
+  }
+
+  @Override
+  public CompletableFuture<Boolean> change(long mapVersion, RosterChange change) {
+    return group.change(mapVersion, change);
   }
 }

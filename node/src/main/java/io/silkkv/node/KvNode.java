@@ -26,7 +26,8 @@ import io.silkkv.node.member.GroupChanger;
 import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.Peers;
 import io.silkkv.node.member.ReplicaKeeper;
-import io.silkkv.node.member.ShardSplitter;
+import io.silkkv.node.member.RosterChanger;
+import io.silkkv.node.member.SoloSplitter;
 import io.silkkv.node.rpc.AdminPeers;
 import io.silkkv.node.rpc.GrpcEndpoint;
 import io.silkkv.node.rpc.GrpcThreads;
@@ -39,11 +40,9 @@ import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.node.storage.DiskWatch;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
-import io.silkkv.raftsm.ShardSpec;
 import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Link;
-import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -57,8 +56,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,7 +82,7 @@ public final class KvNode implements AutoCloseable {
   private final NodeState state;
   private final NodeServices services;
   private final MemberTasks members;
-  private final Handover handover;
+  private final Departure departure;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> forgotten = new CompletableFuture<>();
 
@@ -160,15 +159,14 @@ public final class KvNode implements AutoCloseable {
     server =
         closers.add("Raft server", startRaft(engine, channels, listener, disk::room, nanoTime));
     resources.countTraffic(server::loggedBytes, () -> server.replication().appendBytesSent());
-    maps.onUpdate(this::storeMap);
-    ReplicaDirectory replicas = ReplicaView.directory(server);
+    ReplicaDirectory replicas = new ServerReplicas(server, peerId, maps);
     ReplicaKeeper keeper =
-        new ReplicaKeeper(peerId, maps, replicas, new ServerReplicas(server), this::refreshMap);
+        new ReplicaKeeper(
+            peerId, maps, replicas, new KeptStorage(server, directory), this::refreshMap);
     listener.ask(keeper::mayEnd);
     Peers peers = new AdminPeers(channels);
-    openReplicas(keeper, maps, peers);
-    CatchUp catchUp =
-        new CatchUp(replicas, new PeerCommits(channels), shardId -> votes(maps, peerId, shardId));
+    keeper.start(StartedGroups.of(peerId, maps, peers));
+    CatchUp catchUp = new CatchUp(peerId, maps, replicas, new PeerCommits(channels));
     DiskRoom room = new DiskRoom(self.id(), disk::figures, peers, maps, replicas, nanoTime);
     state = new NodeState(faults, maps, catchUp, replicas, room);
     services =
@@ -183,7 +181,8 @@ public final class KvNode implements AutoCloseable {
                     resources::io,
                     () -> Volume.traffic(io, server),
                     events::recent,
-                    engine),
+                    engine,
+                    config.capacity().processors()),
                 replicas,
                 maps,
                 channels,
@@ -193,7 +192,7 @@ public final class KvNode implements AutoCloseable {
     NodeMetrics metrics = metrics(io, replicas, resources);
     Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
     listen(threads, http, metrics, events);
-    handover = new Handover(self.id(), replicas, maps, nanoTime);
+    departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
     logStart(self);
@@ -346,20 +345,9 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
   }
 
-  private void openReplicas(ReplicaKeeper keeper, ShardMapHolder maps, Peers peers)
-      throws IOException {
-    LongPredicate started = StartedShards.of(directory.identity().peerId(), maps, peers);
-    for (ShardSpec spec : keeper.expected(maps.map())) {
-      if (started.test(spec.shardId())) {
-        server.expect(spec);
-      }
-    }
-    keeper.openAll(maps.map(), server::open);
-  }
-
   private void follow(ShardMapHolder maps, NodeListener listener) {
     maps.onUpdate(map -> members.wake());
-    listener.tellSplits(members::wake);
+    listener.tellChanges(members::wake);
     members.start();
   }
 
@@ -379,12 +367,21 @@ public final class KvNode implements AutoCloseable {
             peers,
             services::refreshMap);
     state.require(joiner::problem);
+    Predicate<Shard> hasRoom = shard -> room.noRoom(shard).isEmpty();
     return new MemberTasks(
         keeper,
         joiner,
         new GroupChanger(peerId, maps, replicas, peers, services::readMap),
-        new ShardSplitter(maps, replicas, shard -> room.noRoom(shard).isEmpty()),
-        new Coordinator(maps, services.mapWriter(), peers, LEADERS_CALM, room.nanoTime()),
+        (flushing, tickSoon) ->
+            new RosterChanger(maps, replicas, hasRoom, services::refreshMap, flushing, tickSoon),
+        new SoloSplitter(maps, replicas, hasRoom),
+        new Coordinator(
+            maps,
+            services.mapWriter(),
+            peers,
+            LEADERS_CALM,
+            config.get(Setting.CLUSTER_GROUPS),
+            room.nanoTime()),
         room);
   }
 
@@ -393,21 +390,6 @@ public final class KvNode implements AutoCloseable {
     NodeServices started = services;
     if (started != null) {
       started.refreshMap();
-    }
-  }
-
-  private static boolean votes(ShardMapHolder maps, String peerId, long shardId) {
-    Shard shard = maps.map().byId(shardId);
-    ReplicaRef own = shard == null ? null : shard.replicaOf(peerId);
-    return own != null && own.role() == ReplicaRef.Role.VOTER;
-  }
-
-  private void storeMap(ShardMap map) {
-    try {
-      directory.writeShardMap(map.toProto().toByteArray());
-    } catch (IOException e) {
-      // Only a copy: the meta shard holds the map, and the next update tries again.
-      LOG.warn("the shard map could not be stored in {}", directory.root(), e);
     }
   }
 
@@ -437,7 +419,7 @@ public final class KvNode implements AutoCloseable {
             () -> {
               // Goes on for replicas that come later.
               catchUp.look();
-              if (state.ready() && ready.complete(null)) {
+              if (!ready.isDone() && state.ready() && ready.complete(null)) {
                 LOG.info("ready");
               }
               if (maps.map().hasForgotten(directory.identity().peerId())) {
@@ -468,7 +450,7 @@ public final class KvNode implements AutoCloseable {
     members.close();
     services.beginShutdown();
     resources.freeFlushes();
-    handover.run(config.get(Setting.NODE_SHUTDOWN_MILLIS));
+    departure.run(config.get(Setting.NODE_SHUTDOWN_MILLIS));
     // Before the connections: whoever still waits is told why.
     services.close();
     closers.close();

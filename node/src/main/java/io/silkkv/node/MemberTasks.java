@@ -4,49 +4,54 @@ import io.silkkv.node.member.Coordinator;
 import io.silkkv.node.member.GroupChanger;
 import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.ReplicaKeeper;
-import io.silkkv.node.member.ShardSplitter;
-import java.util.concurrent.RejectedExecutionException;
+import io.silkkv.node.member.RosterChanger;
+import io.silkkv.node.member.SoloSplitter;
+import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * When the parts that look after nodes and replicas do so: twice a second, and at once when the
- * shard map changed; the room on the disks is looked at ten times a second, because they fill fast.
- * Opening a replica may take a while, so each part has a thread of its own.
+ * shard map, a roster or a leader changed; the room on the disks is looked at ten times a second,
+ * because they fill fast. Opening a group may take a while, so each part has a thread of its own.
  */
 final class MemberTasks implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MemberTasks.class);
   private static final long PERIOD_MILLIS = 500;
   private static final long ROOM_MILLIS = 100;
 
-  private final ScheduledThreadPoolExecutor threads;
-  private final Runnable keep;
-  private final Runnable look;
-  private final Runnable room;
+  /** Between looks at an operation that somebody waits for. */
+  private static final long HURRY_MILLIS = 20;
 
+  private static final long STOP_SECONDS = 1;
+
+  private final Task keep;
+  private final Task look;
+  private final Task roster;
+  private final Task room;
+  private final Runnable hurry;
+
+  /**
+   * @param rosters makes the changer from its executor for flushes and its way to ask for a tick
+   */
   MemberTasks(
       ReplicaKeeper keeper,
       Joiner joiner,
       GroupChanger changer,
-      ShardSplitter splitter,
+      BiFunction<Executor, Runnable, RosterChanger> rosters,
+      SoloSplitter splitter,
       Coordinator coordinator,
       DiskRoom room) {
-    AtomicInteger number = new AtomicInteger();
-    this.threads =
-        new ScheduledThreadPoolExecutor(
-            3,
-            task -> {
-              Thread thread = new Thread(task, "silkkv-members-" + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
-    this.keep = one("replicas of this node", keeper::follow);
+    this.keep = new Task("replicas", keeper::follow);
     this.look =
-        one(
-            "members of the cluster",
+        new Task(
+            "cluster",
             () -> {
               joiner.tick();
               changer.tick();
@@ -57,47 +62,101 @@ final class MemberTasks implements AutoCloseable {
                 var unused = coordinator.tick();
               }
             });
-    this.room = one("room on the disks", room::tick);
+    this.hurry =
+        () -> {
+          if (joiner.joined()) {
+            var unused = coordinator.hurry();
+          }
+        };
+    this.roster = new Task("rosters", rosters.apply(look.thread, this::retryRosters)::tick);
+    this.room = new Task("disks", room::tick);
   }
 
   void start() {
-    for (Runnable task : new Runnable[] {keep, look}) {
-      var unused = threads.scheduleWithFixedDelay(task, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
-    }
-    var unused = threads.scheduleWithFixedDelay(room, 0, ROOM_MILLIS, TimeUnit.MILLISECONDS);
+    List.of(keep, look, roster).forEach(task -> task.every(PERIOD_MILLIS));
+    room.every(ROOM_MILLIS);
+    var unused = look.thread.scheduleWithFixedDelay(hurry, 0, HURRY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** The shard map has changed, or a shard was split. */
+  /** The shard map, a roster or a leader has changed. Returns at once. */
   void wake() {
-    try {
-      threads.execute(keep);
-      threads.execute(look);
-    } catch (RejectedExecutionException e) {
-      LOG.debug("the node stops", e);
-    }
+    List.of(roster, keep, look).forEach(Task::now);
   }
 
-  /** One run at a time, and a failure does not end the next ones. */
-  private static Runnable one(String what, Runnable task) {
-    Object turn = new Object();
-    return () -> {
-      synchronized (turn) {
-        try {
-          task.run();
-        } catch (RuntimeException e) {
-          LOG.error("looking after the {} failed", what, e);
-        }
-      }
-    };
+  private void retryRosters() {
+    roster.soon();
   }
 
+  /** What was woken still runs, so that the newest map is stored. */
   @Override
   public void close() {
-    threads.shutdownNow();
+    List<Task> all = List.of(keep, look, roster, room);
+    all.forEach(task -> task.thread.shutdown());
     try {
-      boolean unused = threads.awaitTermination(5, TimeUnit.SECONDS);
+      for (Task task : all) {
+        if (!task.thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+          LOG.info("looking after the {} has not ended; the stop goes on", task.name);
+        }
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Work on a thread of its own. Requests that wait are one run, and a failure ends no later run.
+   */
+  private static final class Task {
+    private final String name;
+    private final Runnable work;
+    private final ScheduledThreadPoolExecutor thread;
+    private final AtomicBoolean dueNow = new AtomicBoolean();
+    private final AtomicBoolean dueSoon = new AtomicBoolean();
+
+    Task(String name, Runnable work) {
+      this.name = name;
+      this.work = work;
+      this.thread =
+          new ScheduledThreadPoolExecutor(
+              1,
+              task -> {
+                Thread made = new Thread(task, "silkkv-members-" + name);
+                made.setDaemon(true);
+                return made;
+              },
+              // Only refused when the node stops.
+              new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    void every(long millis) {
+      var unused = thread.scheduleWithFixedDelay(this::run, 0, millis, TimeUnit.MILLISECONDS);
+    }
+
+    void now() {
+      once(dueNow, 0);
+    }
+
+    void soon() {
+      once(dueSoon, HURRY_MILLIS);
+    }
+
+    private void once(AtomicBoolean due, long millis) {
+      if (due.compareAndSet(false, true)) {
+        Runnable run =
+            () -> {
+              due.set(false);
+              run();
+            };
+        var unused = thread.schedule(run, millis, TimeUnit.MILLISECONDS);
+      }
+    }
+
+    private void run() {
+      try {
+        work.run();
+      } catch (RuntimeException e) {
+        LOG.error("looking after the {} failed", name, e);
+      }
     }
   }
 }

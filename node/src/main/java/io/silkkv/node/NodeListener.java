@@ -10,22 +10,22 @@ import java.util.function.LongPredicate;
 final class NodeListener implements ReplicaListener {
   private final FaultHandler faults;
   private final EventLog events;
-  private volatile LongPredicate expected = shardId -> false;
-  private volatile Runnable whenSplit = () -> {};
+  private volatile LongPredicate expected = group -> false;
+  private volatile Runnable whenChanged = () -> {};
 
   NodeListener(FaultHandler faults, EventLog events) {
     this.faults = faults;
     this.events = events;
   }
 
-  /** From now on this tells whether the end of a replica is to be expected. */
+  /** From now on this tells whether the end of a group is to be expected. */
   void ask(LongPredicate mayEnd) {
     expected = mayEnd;
   }
 
-  /** From now on this is told that a new shard can be opened; must return fast. */
-  void tellSplits(Runnable listener) {
-    whenSplit = listener;
+  /** From now on this is told of splits, new rosters and new leaders; must return fast. */
+  void tellChanges(Runnable listener) {
+    whenChanged = listener;
   }
 
   @Override
@@ -34,15 +34,16 @@ final class NodeListener implements ReplicaListener {
   }
 
   @Override
-  public boolean mayEnd(long shardId) {
-    return expected.test(shardId);
+  public boolean mayEnd(long group) {
+    return expected.test(group);
   }
 
   @Override
   public void event(ReplicaEvent event) {
     events.add(event);
-    if (event.kind() == ReplicaEvent.Kind.SPLIT) {
-      whenSplit.run();
+    switch (event.kind()) {
+      case SPLIT, ROSTER_CHANGED, LEADER_CHANGED -> whenChanged.run();
+      default -> {}
     }
   }
 }

@@ -4,6 +4,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.node.admin.Health;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.rpc.NodeHealth;
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -62,6 +63,14 @@ final class NodeState implements NodeHealth {
             maps.confirmed(),
             maps.confirmed() ? "version " + maps.map().version() : "not read yet"));
     checks.addAll(catchUp.checks());
+    if (!replicas.groups().stream().allMatch(Group::whole)) {
+      checks.addAll(damage());
+    }
+    return new Health(faults.fault(), checks);
+  }
+
+  private List<Health.Check> damage() {
+    List<Health.Check> checks = new ArrayList<>();
     for (Replica replica : replicas.replicas()) {
       RepairStatus repair = replica.state().repair();
       if (!repair.damage().isEmpty()) {
@@ -72,7 +81,7 @@ final class NodeState implements NodeHealth {
                 repair.damage() + "; " + repair.phase() + " " + repair.detail()));
       }
     }
-    return new Health(faults.fault(), checks);
+    return checks;
   }
 
   @Override

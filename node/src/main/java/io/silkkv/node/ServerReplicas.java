@@ -1,32 +1,50 @@
 package io.silkkv.node;
 
-import io.silkkv.node.member.ReplicaKeeper;
-import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.node.shard.Group;
+import io.silkkv.node.shard.Replica;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.ShardReplica;
-import io.silkkv.raftsm.ShardSpec;
-import io.silkkv.router.Shard;
-import java.util.List;
+import io.silkkv.router.ShardMap;
+import java.util.Collection;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
 
-/** The replicas of the Raft server, as their keeper opens and removes them. */
-record ServerReplicas(ReplicaServer server) implements ReplicaKeeper.Replicas {
+/**
+ * The groups and replicas of the Raft server. Shards that the map does not put on this node are
+ * hidden: a new group or a learner begins with an empty shard of the group's number.
+ */
+record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
+    implements ReplicaDirectory {
   @Override
-  public void open(ShardSpec spec) {
-    ShardReplica unused = server.open(spec);
+  public @Nullable Replica replica(long shardId) {
+    ShardReplica found = server.replica(shardId);
+    return found != null && maps.map().keeps(peerId, shardId) ? new ReplicaView(found) : null;
   }
 
   @Override
-  public void introduce(List<PeerSpec> peers) {
-    server.introduce(peers);
+  public Collection<Replica> replicas() {
+    ShardMap map = maps.map();
+    return server.replicas().stream()
+        .filter(replica -> map.keeps(peerId, replica.shardId()))
+        .sorted(Comparator.comparingLong(ShardReplica::shardId))
+        .<Replica>map(ReplicaView::new)
+        .toList();
   }
 
   @Override
-  public boolean hasData(long shardId) {
-    return server.hasData(shardId);
+  public @Nullable Group group(long number) {
+    GroupReplica found = server.group(number);
+    return found == null ? null : new GroupView(found);
   }
 
   @Override
-  public void remove(Shard shard) {
-    server.remove(shard.shardId(), shard.groupId());
+  public Collection<Group> groups() {
+    return server.groups().stream()
+        .sorted(Comparator.comparingLong(GroupReplica::number))
+        .<Group>map(GroupView::new)
+        .toList();
   }
 }

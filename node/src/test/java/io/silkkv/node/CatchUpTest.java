@@ -5,21 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.node.admin.Health;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Handovers;
+import io.silkkv.router.Membership;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** The fake replica has applied 29 entries. */
 class CatchUpTest {
-  private boolean counts = true;
+  private final ShardMap map =
+      ShardMap.initial(new UUID(1, 0), List.of(new NodeInfo("n1", "h:1", "h:2", "h:3")), List.of());
+  private final ShardMapHolder maps = new ShardMapHolder(map, true);
   private final FakeShard shard = new FakeShard(2);
   private OptionalLong committedAtLeader = OptionalLong.empty();
   private final FakeReplicas replicas = new FakeReplicas().add(shard.on("n1"));
   private final CatchUp catchUp =
-      new CatchUp(replicas, (shardId, leader) -> committedAtLeader, shardId -> counts);
+      new CatchUp("n1", maps, replicas, (group, leader) -> committedAtLeader);
 
   private Health.Check checkAfterALook() {
     catchUp.look();
-    return catchUp.checks().get(0);
+    return catchUp.checks().get(1);
   }
 
   @Test
@@ -27,7 +37,7 @@ class CatchUpTest {
     assertThat(checkAfterALook().detail()).isEqualTo("no leader known yet");
     shard.leader = "n2";
     assertThat(checkAfterALook().detail()).isEqualTo("waits for leader n2");
-    assertThat(catchUp.checks().get(0).passed()).isFalse();
+    assertThat(catchUp.checks().get(1).passed()).isFalse();
   }
 
   @Test
@@ -69,7 +79,32 @@ class CatchUpTest {
 
   @Test
   void aReplicaThatIsBeingAddedDoesNotCount() {
-    counts = false;
-    assertThat(catchUp.checks()).isEmpty();
+    maps.update(
+        Membership.add(Membership.join(map, new NodeInfo("n2", "h:4", "h:5", "h:6")), 2, "n2"));
+    assertThat(new CatchUp("n2", maps, replicas, (group, leader) -> committedAtLeader).checks())
+        .isEmpty();
+  }
+
+  @Test
+  void aGroupCountsBeforeItIsOpenUnlessItHasNoShards() {
+    maps.update(
+        Handovers.plan(map.withFeatureLevel(Feature.SUPPORTED_LEVEL), 2, Handovers.NEW_GROUP));
+    assertThat(catchUp.checks())
+        .extracting(Health.Check::detail)
+        .containsExactly("not open yet", "no leader known yet");
+  }
+
+  @Test
+  void aGroupMayVoteWithItsLogButIsReadyOnlyWithItsShards() {
+    maps.update(map.withFeatureLevel(Feature.SUPPORTED_LEVEL));
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterALook().passed()).as("not founded").isFalse();
+    shard.founded = true;
+    shard.whole = false;
+    assertThat(checkAfterALook().passed()).isFalse();
+    assertThat(shard.caughtUp).containsExactly("n1");
+    shard.whole = true;
+    assertThat(checkAfterALook().passed()).isTrue();
   }
 }

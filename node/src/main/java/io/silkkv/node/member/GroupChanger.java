@@ -2,16 +2,17 @@ package io.silkkv.node.member;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Replicated;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.GroupStatus;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A step adds one learner whose node is up, so a dead one holds up no other. Leaving voters go
  * with the last learner, or after it where fewer than two others would remain: Ratis does not
- * replace half of a group at once. Thread-safe.
+ * replace half of a group at once. In a founded group they always go after it, because a voter can
+ * have the log and still lack shards. Thread-safe.
  */
 public final class GroupChanger {
   private static final Logger LOG = LoggerFactory.getLogger(GroupChanger.class);
@@ -42,10 +44,10 @@ public final class GroupChanger {
   private final Peers peers;
   private final Supplier<CompletableFuture<Optional<ByteString>>> readMap;
 
-  /** Shards of which a change is under way. */
+  /** Groups of which a change is under way. */
   private final Set<Long> busy = ConcurrentHashMap.newKeySet();
 
-  /** What Raft works on now, by shard. */
+  /** What Raft works on now, by group. */
   private final Map<Long, Step> steps = new ConcurrentHashMap<>();
 
   private record Step(Set<String> wanted, CompletableFuture<Void> change) {}
@@ -72,91 +74,123 @@ public final class GroupChanger {
     if (!maps.confirmed()) {
       return;
     }
-    for (Replica replica : replicas.replicas()) {
-      Step step = steps.get(replica.shardId());
-      Shard shard = maps.map().byId(replica.shardId());
-      if (shard == null) {
+    for (Group group : replicas.groups()) {
+      Step step = steps.get(group.number());
+      Replicated planned = maps.map().group(group.number());
+      if (planned == null) {
         continue;
       }
-      if (step != null
-          && (shard.withdrawing() || !step.wanted().equals(Membership.wanted(shard)))) {
+      if (step != null && (planned.withdrawing() || !step.wanted().equals(planned.wanted()))) {
         step.change().cancel(false);
       }
-      if (replica.leads() && isDue(shard, replica.members()) && busy.add(replica.shardId())) {
-        begin(replica);
+      if (group.leads() && isDue(planned, group.members()) && busy.add(group.number())) {
+        begin(group);
       }
     }
   }
 
-  private static boolean isDue(Shard shard, GroupMembers members) {
+  private static boolean isDue(Replicated planned, GroupMembers members) {
     return members.settled()
-        && (shard.withdrawing() || !members.voters().equals(Membership.wanted(shard)));
+        && (planned.withdrawing() || !members.voters().equals(planned.wanted()));
   }
 
-  private void begin(Replica replica) {
-    long term = replica.state().term();
+  private void begin(Group group) {
+    long term = group.state().term();
     var unused =
         readMap
             .get()
-            .thenCompose(found -> follow(replica, term, parse(found.orElseThrow())))
+            .thenCompose(found -> follow(group, term, parse(found.orElseThrow())))
             .whenComplete(
                 (done, failure) -> {
-                  steps.remove(replica.shardId());
-                  busy.remove(replica.shardId());
+                  steps.remove(group.number());
+                  busy.remove(group.number());
                   if (failure != null) {
                     LOG.info(
-                        "shard {}: not changed yet, will be tried again: {}",
-                        replica.shardId(),
+                        "group {}: not changed yet, will be tried again: {}",
+                        group.number(),
                         String.valueOf(failure.getMessage()));
                   }
                 });
   }
 
-  private CompletableFuture<Void> follow(Replica replica, long term, ShardMap map) {
+  private CompletableFuture<Void> follow(Group group, long term, ShardMap map) {
     maps.update(map);
-    Shard shard = map.byId(replica.shardId());
-    if (shard == null) {
+    Replicated planned = map.group(group.number());
+    if (planned == null) {
       return done();
     }
-    if (shard.withdrawing()) {
+    if (planned.withdrawing()) {
       // Past the barrier no earlier leader can commit a change, and a later one reads this map or a
       // newer one.
-      return replica
+      return group
           .readBarrier()
           .thenRun(
               () -> {
-                if (mayAct(replica, term, shard)) {
-                  maps.halted(shard.shardId(), map.version());
+                if (mayAct(group, term, planned)) {
+                  maps.halted(group.number(), map.version());
                 }
               });
     }
-    Set<String> voters = replica.members().voters();
-    List<NodeInfo> missing =
-        shard.staying().stream()
-            .filter(r -> !voters.contains(r.peerId()))
+    Set<String> voters = group.members().voters();
+    // A silent node delays the census, so it is asked only when its answer counts.
+    boolean removal = group.founded() && voters.containsAll(planned.wanted());
+    List<String> answering = group.successors();
+    List<NodeInfo> asked =
+        planned.staying().stream()
+            .filter(
+                r ->
+                    removal
+                        ? r.peerId().equals(peerId) || answering.contains(r.peerId())
+                        : !voters.contains(r.peerId()))
             .map(r -> map.node(r.nodeId()))
             .toList();
-    return Census.take(peers, missing)
+    return Census.take(peers, asked)
         .thenCompose(
-            census ->
-                mayAct(replica, term, shard)
-                    ? step(replica, map, shard, newcomer(map, shard, census))
-                    : done());
+            census -> {
+              if (!mayAct(group, term, planned)
+                  || (removal && !canSpare(group, map, planned, census))) {
+                return done();
+              }
+              return step(
+                  group, map, planned, removal ? null : newcomer(group, map, planned, census));
+            });
+  }
+
+  /** Whether a majority of the staying replicas, and each new one that is up, has all shards. */
+  private static boolean canSpare(Group group, ShardMap map, Replicated planned, Census census) {
+    if (planned.staying().size() == planned.replicas().size()) {
+      // Those that go have lost their disks.
+      return true;
+    }
+    List<Long> shards = map.shardsOf(group.number()).stream().map(Shard::shardId).toList();
+    int whole = 0;
+    for (ReplicaRef each : planned.staying()) {
+      GroupStatus status = census.group(each.nodeId(), group.number());
+      if (status == null) {
+        continue;
+      }
+      if (status.getWhole() && Set.copyOf(status.getHeldList()).containsAll(shards)) {
+        whole++;
+      } else if (each.role() == ReplicaRef.Role.LEARNER) {
+        return false;
+      }
+    }
+    return 2 * whole > planned.staying().size();
   }
 
   /** A map that was read in another term may be older than what a leader in between acted on. */
-  private static boolean mayAct(Replica replica, long term, Shard shard) {
-    return replica.leads() && replica.state().term() == term && isDue(shard, replica.members());
+  private static boolean mayAct(Group group, long term, Replicated planned) {
+    return group.leads() && group.state().term() == term && isDue(planned, group.members());
   }
 
   /** The newest that is ready to receive, because a repair may be queued behind a stuck change. */
-  private static @Nullable String newcomer(ShardMap map, Shard shard, Census census) {
+  private static @Nullable String newcomer(
+      Group group, ShardMap map, Replicated planned, Census census) {
     // A node with an older map may be about to delete the replica of an earlier, withdrawn add.
     Set<String> informed = census.nodes(status -> status.getShardMapVersion() >= map.version());
     String newest = null;
-    for (ReplicaRef each : shard.staying()) {
-      if (informed.contains(each.nodeId())
-          && census.replica(each.nodeId(), shard.shardId()) != null) {
+    for (ReplicaRef each : planned.staying()) {
+      if (informed.contains(each.nodeId()) && census.group(each.nodeId(), group.number()) != null) {
         newest = each.peerId();
       }
     }
@@ -164,14 +198,14 @@ public final class GroupChanger {
   }
 
   private CompletableFuture<Void> step(
-      Replica replica, ShardMap map, Shard shard, @Nullable String newcomer) {
-    Set<String> now = replica.members().voters();
-    Set<String> wanted = Membership.wanted(shard);
+      Group group, ShardMap map, Replicated planned, @Nullable String newcomer) {
+    Set<String> now = group.members().voters();
+    Set<String> wanted = planned.wanted();
     if (newcomer == null && !now.containsAll(wanted)) {
       return done();
     }
-    Set<String> next = nextVoters(shard, now, newcomer);
-    List<String> successors = replica.successors().stream().filter(next::contains).toList();
+    Set<String> next = nextVoters(planned, now, newcomer, group.founded());
+    List<String> successors = group.successors().stream().filter(next::contains).toList();
     int alive = successors.size() + (next.contains(peerId) ? 1 : 0) + (newcomer == null ? 0 : 1);
     if (2 * alive <= next.size()) {
       return CompletableFuture.failedFuture(
@@ -179,29 +213,30 @@ public final class GroupChanger {
     }
     if (!next.contains(peerId)) {
       // The next leader removes this one.
-      return replica.transferLeadership(successors.get(0));
+      return group.transferLeadership(successors.get(0));
     }
     List<PeerSpec> voters =
-        shard.replicas().stream()
+        planned.replicas().stream()
             .filter(r -> next.contains(r.peerId()))
             .map(r -> new PeerSpec(r.peerId(), map.node(r.nodeId()).raftAddress()))
             .toList();
-    LOG.info("shard {}: changing the voters from {} to {}", shard.shardId(), now, next);
-    CompletableFuture<Void> change = replica.changeMembers(now, voters);
-    steps.put(shard.shardId(), new Step(wanted, change));
+    LOG.info("group {}: changing the voters from {} to {}", group.number(), now, next);
+    CompletableFuture<Void> change = group.changeMembers(now, voters);
+    steps.put(group.number(), new Step(wanted, change));
     return change;
   }
 
-  private static Set<String> nextVoters(Shard shard, Set<String> now, @Nullable String newcomer) {
-    Set<String> wanted = Membership.wanted(shard);
+  private static Set<String> nextVoters(
+      Replicated planned, Set<String> now, @Nullable String newcomer, boolean founded) {
+    Set<String> wanted = planned.wanted();
     if (newcomer == null) {
       return wanted;
     }
     Set<String> grown = new HashSet<>(now);
     // Those that the map does not name have lost their disks.
-    grown.removeIf(voter -> shard.replicaOf(voter) == null);
+    grown.removeIf(voter -> planned.replicaOf(voter) == null);
     grown.add(newcomer);
-    return grown.containsAll(wanted) && wanted.size() > 2 ? wanted : grown;
+    return !founded && grown.containsAll(wanted) && wanted.size() > 2 ? wanted : grown;
   }
 
   private static CompletableFuture<Void> done() {

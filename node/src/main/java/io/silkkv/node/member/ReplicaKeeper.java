@@ -4,25 +4,33 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ShardSpec;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Group;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
-import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the replicas that the shard map gives this node, and removes those that it does not give it
- * any more. Removing needs a map that was read from the meta shard since this process started: a
- * copy on disk may be from before the replica was added. Confined to its thread, except {@link
- * #mayEnd}.
+ * Opens the groups that the shard map gives this node, and removes the groups and shards that it
+ * does not give it any more. Removing needs a map that was read from the meta shard since this
+ * process started: a copy on disk may be from before the replica was added.
+ *
+ * <p>That copy is stored after a map's groups are opened and before others are removed. So a voter
+ * that it lists has run here, and has lost its files if there are none. Any other group is new to
+ * this node, which may vote in it at once. Confined to its thread, except {@link #mayEnd}.
  */
 public final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
@@ -30,10 +38,21 @@ public final class ReplicaKeeper {
   /** Half a minute of calls of {@link #mayEnd}, for a node that starts to read the map. */
   static final int LOOKS_WITHOUT_MAP = 300;
 
-  /** What can be done to the replicas of this node. */
-  public interface Replicas {
-    /** Opens a replica; does nothing when it is open. */
-    void open(ShardSpec spec);
+  /** A group may need a shard's files for a while after the map has let go of them. */
+  static final int ROUNDS_PER_SWEEP = 10;
+
+  /**
+   * The meta group and the first data group. The others depend on the processors of the founder
+   * that writes the first map.
+   */
+  private static final int CERTAIN_GROUPS = 2;
+
+  /** What can be done to the groups and files of this node. */
+  public interface Storage {
+    /** Bans a voter from voting if its files are gone. */
+    void expect(GroupSpec spec);
+
+    void open(GroupSpec spec);
 
     /** Tells Raft where peers are, before a log tells where they once were. */
     void introduce(List<PeerSpec> peers);
@@ -41,18 +60,33 @@ public final class ReplicaKeeper {
     /** Whether this node has data of a shard, open or not. */
     boolean hasData(long shardId);
 
-    /** Deletes a replica with its log. */
-    void remove(Shard shard);
+    /** The groups on the disk, open or not. */
+    Set<UUID> running();
+
+    /** Deletes a group's log, but not its shards. */
+    void remove(UUID groupId);
+
+    /** Deletes the shards that are not wanted and that no group needs. */
+    void sweep(LongPredicate wanted);
+
+    /** Replaces the map that the node starts with. */
+    void store(ShardMap map);
   }
 
   private final String peerId;
   private final ShardMapHolder maps;
   private final ReplicaDirectory open;
-  private final Replicas replicas;
+  private final Storage storage;
   private final Runnable refreshMap;
 
-  /** Such calls so far, by shard. */
+  /** Calls of {@link #mayEnd} so far, by group. */
   private final Map<Long, Integer> looks = new ConcurrentHashMap<>();
+
+  /** Groups that may have run here before the start, and are not open yet. */
+  private final Set<Long> mayHaveRun = new HashSet<>();
+
+  private long storedVersion;
+  private long rounds;
 
   /**
    * @param peerId this node's Raft peer id
@@ -63,123 +97,194 @@ public final class ReplicaKeeper {
       String peerId,
       ShardMapHolder maps,
       ReplicaDirectory open,
-      Replicas replicas,
+      Storage storage,
       Runnable refreshMap) {
     this.peerId = peerId;
     this.maps = maps;
     this.open = open;
-    this.replicas = replicas;
+    this.storage = storage;
     this.refreshMap = refreshMap;
   }
 
-  /** Opens what is missing and removes what is not wanted. */
-  public void follow() {
+  /**
+   * Opens the groups of the map that the node starts with; throws when one fails.
+   *
+   * @param started groups that may have run here, besides those of a stored map
+   */
+  public void start(Set<Long> started) {
     ShardMap map = maps.map();
-    openAll(map, spec -> attempt("open", spec.shardId(), () -> replicas.open(spec)));
-    if (maps.readSinceStart()) {
-      for (Replica replica : open.replicas()) {
-        Shard shard = map.byId(replica.shardId());
-        if (shard != null && shard.replicaOf(peerId) == null) {
-          LOG.info("shard {} has no replica on this node any more: removing it", shard.shardId());
-          attempt("remove", shard.shardId(), () -> replicas.remove(shard));
-        }
-      }
+    mayHaveRun.addAll(started);
+    List<Group> groups = map.groups();
+    if (maps.confirmed()) {
+      storedVersion = map.version();
+      // A node may have missed a split into a new group, but then it has some other data.
+      boolean blank = map.all().stream().noneMatch(shard -> storage.hasData(shard.shardId()));
+      groups.stream()
+          .filter(group -> group.replicaOf(peerId) != null)
+          .filter(group -> blank || splitOff(map, group) == null)
+          .forEach(group -> mayHaveRun.add(group.number()));
+    } else {
+      groups = groups.subList(0, CERTAIN_GROUPS);
+    }
+    prepare(map, groups).forEach(this::open);
+  }
+
+  /** Opens what is missing and removes what is not wanted. Call it twice a second or so. */
+  public void follow() {
+    // Before the map, which is then at least as new.
+    boolean mayRemove = maps.readSinceStart();
+    if (!maps.confirmed()) {
+      return;
+    }
+    ShardMap map = maps.map();
+    boolean complete = true;
+    for (GroupSpec spec : prepare(map, map.groups())) {
+      complete &= attempt("open group " + spec.number(), () -> open(spec));
+    }
+    if (!mayRemove) {
+      return;
+    }
+    List<UUID> gone = storage.running().stream().filter(id -> hasLeft(map, id)).toList();
+    if (map.version() != storedVersion && (complete || !gone.isEmpty())) {
+      storedVersion = map.version();
+      storage.store(map);
+    }
+    for (UUID groupId : gone) {
+      long number = groupId.getLeastSignificantBits();
+      LOG.info("group {} has no replica on this node any more: removing it", number);
+      attempt("remove group " + number, () -> storage.remove(groupId));
+    }
+    if (complete && (rounds++ % ROUNDS_PER_SWEEP == 0 || !gone.isEmpty())) {
+      storage.sweep(shardId -> map.keeps(peerId, shardId));
     }
   }
 
+  private void open(GroupSpec spec) {
+    storage.open(spec);
+    mayHaveRun.remove(spec.number());
+  }
+
   /**
-   * Opens this node's replicas of a map; those that are open stay as they are. A new shard is
-   * opened before the map has it, as soon as the shard that it was a part of has given it its data
-   * here: the map routes to it when it has a leader.
+   * The groups to open. All losses are noted first, because opening one makes the disk look used.
    */
-  public void openAll(ShardMap map, Consumer<ShardSpec> opening) {
-    for (Shard shard : map.all()) {
-      ReplicaRef own = shard.replicaOf(peerId);
+  private List<GroupSpec> prepare(ShardMap map, List<Group> groups) {
+    List<GroupSpec> missing = new ArrayList<>();
+    for (Group group : groups) {
+      ReplicaRef own = group.replicaOf(peerId);
       if (own == null) {
         continue;
       }
-      if (open.replica(shard.shardId()) == null) {
-        if (own.role() == ReplicaRef.Role.LEARNER) {
-          replicas.introduce(voters(map, shard));
-        }
-        boolean empty = wasSplitOff(shard) && !replicas.hasData(shard.shardId());
-        if (!empty) {
-          opening.accept(new ShardSpec(shard.shardId(), shard.groupId(), peers(map, shard, own)));
-        } else if (own.role() == ReplicaRef.Role.LEARNER || !comesFromNeighbour(map, shard)) {
-          // What the others have must not be outvoted by replicas without it: the leader adds it.
-          opening.accept(new ShardSpec(shard.shardId(), shard.groupId(), List.of()));
+      // Whoever is being added starts without members: the leader tells it who they are.
+      boolean learner = own.role() == ReplicaRef.Role.LEARNER;
+      if (open.group(group.number()) == null) {
+        if (learner) {
+          storage.introduce(voters(map, group));
+          missing.add(spec(map, group.number(), List.of()));
+        } else {
+          prepareVoter(map, group, missing);
         }
       }
-      Shard.Split split = shard.split();
-      if (split != null
-          && open.replica(split.newShardId()) == null
-          && replicas.hasData(split.newShardId())) {
-        UUID groupId = ShardMap.groupId(map.clusterId(), split.newShardId());
-        opening.accept(new ShardSpec(split.newShardId(), groupId, peers(map, shard, own)));
+      // Before the map has it: the map routes to it when it has a leader.
+      Long child = comingGroup(map, group);
+      if (child != null && open.group(child) == null && storage.hasData(child)) {
+        missing.add(spec(map, child, learner ? List.of() : voters(map, group)));
       }
+    }
+    return missing;
+  }
+
+  private void prepareVoter(ShardMap map, Group group, List<GroupSpec> missing) {
+    GroupSpec spec = spec(map, group.number(), voters(map, group));
+    boolean expected = mayHaveRun.contains(group.number());
+    if (expected) {
+      storage.expect(spec);
+    }
+    Shard shard = splitOff(map, group);
+    if (shard == null || storage.hasData(shard.shardId())) {
+      missing.add(spec);
+    } else if (expected || !comesFromNeighbour(map, shard, missing)) {
+      // What the others have must not be outvoted by replicas without it: the leader adds it.
+      missing.add(spec(map, group.number(), List.of()));
     }
   }
 
-  /**
-   * This node's voters that must have files here. One that comes from a split may lack them because
-   * the node missed the split, but then the node has data of some other shard.
-   */
-  public List<ShardSpec> expected(ShardMap map) {
-    boolean blank = map.all().stream().noneMatch(shard -> replicas.hasData(shard.shardId()));
-    return map.all().stream()
-        .filter(shard -> blank || shard.start().isEmpty() || !wasSplitOff(shard))
-        .map(shard -> new ShardSpec(shard.shardId(), shard.groupId(), voters(map, shard)))
-        .filter(spec -> spec.peers().stream().anyMatch(peer -> peer.peerId().equals(peerId)))
-        .toList();
+  /** The one shard of a group, as long as splits make groups. */
+  private static @Nullable Shard solo(ShardMap map, Group group) {
+    return map.allows(Feature.SHARED_GROUPS) ? null : map.byId(group.number());
   }
 
-  /** Whether a shard may have begun with data of another one. */
-  private static boolean wasSplitOff(Shard shard) {
-    return shard.epoch().rangeVersion() > ShardEpoch.FIRST.rangeVersion();
+  /** That shard, if it may have begun with data of another group. */
+  private static @Nullable Shard splitOff(ShardMap map, Group group) {
+    Shard shard = solo(map, group);
+    return shard != null && SoloSplitter.wasSplitOff(shard) ? shard : null;
+  }
+
+  /** The group that a pending split of that shard makes. */
+  private static @Nullable Long comingGroup(ShardMap map, Group group) {
+    Shard shard = solo(map, group);
+    Shard.Split split = shard == null ? null : shard.split();
+    return split == null ? null : split.newShardId();
   }
 
   /** Whether the replica here that is to give a shard its data has not come so far in its log. */
-  private boolean comesFromNeighbour(ShardMap map, Shard shard) {
-    Replica neighbour =
-        shard.start().isEmpty() ? null : open.replica(map.findBefore(shard.start()).shardId());
+  private boolean comesFromNeighbour(ShardMap map, Shard shard, List<GroupSpec> opening) {
+    Shard before = map.findBefore(shard.start());
+    Replica neighbour = open.replica(before.shardId());
     if (neighbour == null) {
-      return false;
+      // The next round knows, if this one opens it.
+      return opening.stream().anyMatch(spec -> spec.number() == before.shardId());
     }
     Slice end = neighbour.end();
     return end == null || end.compareTo(Slice.wrap(shard.start().toByteArray())) > 0;
   }
 
-  /** Whoever is being added starts without members: the leader tells it who they are. */
-  private static List<PeerSpec> peers(ShardMap map, Shard shard, ReplicaRef own) {
-    return own.role() == ReplicaRef.Role.LEARNER ? List.of() : voters(map, shard);
+  private boolean hasLeft(ShardMap map, UUID groupId) {
+    long number = groupId.getLeastSignificantBits();
+    return groupId.equals(ShardMap.groupId(map.clusterId(), number)) && hasLeft(map, number);
   }
 
-  private static List<PeerSpec> voters(ShardMap map, Shard shard) {
-    return shard.replicas().stream()
+  private boolean hasLeft(ShardMap map, long number) {
+    Group group = map.group(number);
+    if (group != null) {
+      return group.replicaOf(peerId) == null;
+    }
+    // Without the feature no group ends, so this one is being made by a split.
+    return map.allows(Feature.SHARED_GROUPS) && number <= map.highestId();
+  }
+
+  private static GroupSpec spec(ShardMap map, long number, List<PeerSpec> peers) {
+    return new GroupSpec(ShardMap.groupId(map.clusterId(), number), peers);
+  }
+
+  private static List<PeerSpec> voters(ShardMap map, Group group) {
+    return group.replicas().stream()
         .filter(replica -> replica.role() != ReplicaRef.Role.LEARNER)
         .map(replica -> new PeerSpec(replica.peerId(), map.node(replica.nodeId()).raftAddress()))
         .toList();
   }
 
-  /** The next round tries again. */
-  private static void attempt(String what, long shardId, Runnable step) {
+  /** Whether it worked; if not, the next round tries again. */
+  private static boolean attempt(String what, Runnable step) {
     try {
       step.run();
+      return true;
     } catch (RuntimeException e) {
-      LOG.error("cannot {} the replica of shard {}", what, shardId, e);
+      LOG.error("cannot {}", what, e);
+      return false;
     }
   }
 
-  /** Whether it is no surprise that Raft has closed the group of a shard on this node. */
-  public boolean mayEnd(long shardId) {
-    Shard shard = maps.map().byId(shardId);
-    ReplicaRef own = shard == null ? null : shard.replicaOf(peerId);
-    boolean expected = shard != null && (own == null || own.role() == ReplicaRef.Role.LEAVING);
+  /** Whether it is no surprise that Raft has closed a group on this node. */
+  public boolean mayEnd(long number) {
+    ShardMap map = maps.map();
+    Group group = map.group(number);
+    ReplicaRef own = group == null ? null : group.replicaOf(peerId);
+    boolean expected = own == null ? hasLeft(map, number) : own.role() == ReplicaRef.Role.LEAVING;
     if (!expected) {
       refreshMap.run();
     }
     // A node that was removed while it was down hears so from Raft first.
     return expected
-        || (!maps.readSinceStart() && looks.merge(shardId, 1, Integer::sum) <= LOOKS_WITHOUT_MAP);
+        || (!maps.readSinceStart() && looks.merge(number, 1, Integer::sum) <= LOOKS_WITHOUT_MAP);
   }
 }

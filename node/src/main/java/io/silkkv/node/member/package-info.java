@@ -5,8 +5,9 @@
  * <pre>
  * every node        ReplicaKeeper  opens and removes this node's replicas as the map says
  *                   Joiner         tells the cluster that this node is there
- * leader of a shard GroupChanger   makes its Raft group follow the map
- *                   ShardSplitter  gives keys to new shards as the map says
+ * leader of a group GroupChanger   makes its voters follow the map
+ *                   RosterChanger  splits, merges and hands over shards as the map says
+ *                   SoloSplitter   splits into new groups, until all nodes can share groups
  * leader of the     Coordinator    takes note of finished changes, routes to new shards, empties
  * meta shard                       nodes that are drained, spreads leaderships
  * </pre>

@@ -2,8 +2,10 @@ package io.silkkv.node.shard;
 
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.command.RosterChange;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -69,4 +71,15 @@ public interface Group {
 
   /** Whether this member lacks nothing up to its applied index. */
   boolean whole();
+
+  /** The shards that it has given up in handovers, and not dropped yet. */
+  List<ReleasedShard> released();
+
+  /**
+   * Changes the roster, at the leader. Completes with false for a repeat or a refusal; fails with
+   * {@link io.silkkv.raftsm.ProposalException}.
+   *
+   * @param mapVersion of the shard map that asks for the change
+   */
+  CompletableFuture<Boolean> change(long mapVersion, RosterChange change);
 }

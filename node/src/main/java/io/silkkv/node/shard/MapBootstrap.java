@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -34,6 +35,10 @@ public final class MapBootstrap {
 
   private static final Logger LOG = LoggerFactory.getLogger(MapBootstrap.class);
   private static final long TICK_MILLIS = 100;
+
+  /** The least time between reads: every call that waits for a new map asks for one. */
+  private static final long PAUSE_NANOS = Duration.ofMillis(20).toNanos();
+
   private static final long WRITE_TIMEOUT_SECONDS = 5;
   private static final long IMPATIENT_NANOS = Duration.ofSeconds(10).toNanos();
 
@@ -46,12 +51,13 @@ public final class MapBootstrap {
   private final long refreshNanos;
 
   /** Set from any thread. */
-  private volatile boolean wanted;
+  private final AtomicBoolean wanted = new AtomicBoolean();
 
   // Below: only used on the timer's thread.
   private boolean busy;
   private long lastReadNanos;
   private long lastWordNanos;
+  private ByteString lastTaken = ByteString.EMPTY;
 
   /** Who creates the map of a new cluster, and how often an old one is read again. */
   public record Policy(boolean createCluster, Duration refresh) {}
@@ -82,18 +88,27 @@ public final class MapBootstrap {
     var unused = timer.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  /** Reads the map with the next tick: somebody seems to know a newer one. */
+  /** Reads the map now, or after the read that is under way: somebody seems to know a newer one. */
   public void refreshSoon() {
-    wanted = true;
+    if (wanted.compareAndSet(false, true)) {
+      onTimer(this::hurry);
+    }
+  }
+
+  private void hurry() {
+    if (wanted.get() && !busy) {
+      long pause = lastReadNanos + PAUSE_NANOS - nanoTime.getAsLong();
+      var unused = timer.schedule(this::tick, pause, TimeUnit.NANOSECONDS);
+    }
   }
 
   private void tick() {
     long now = nanoTime.getAsLong();
-    if (busy || (maps.confirmed() && !wanted && now - lastReadNanos < refreshNanos)) {
+    if (busy || (maps.confirmed() && !wanted.get() && now - lastReadNanos < refreshNanos)) {
       return;
     }
     busy = true;
-    wanted = false;
+    wanted.set(false);
     lastReadNanos = now;
     read();
   }
@@ -124,6 +139,7 @@ public final class MapBootstrap {
       busy = false;
       if (value.isPresent()) {
         take(value.get());
+        hurry();
       } else if (createCluster) {
         create();
       } else {
@@ -133,11 +149,15 @@ public final class MapBootstrap {
   }
 
   private void take(ByteString bytes) {
+    if (bytes.equals(lastTaken)) {
+      return;
+    }
     try {
       ShardMap read = ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(bytes));
       if (maps.update(read)) {
         LOG.info("Uses shard map version {} with {} shards", read.version(), read.shards().size());
       }
+      lastTaken = bytes;
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       LOG.error("The shard map in the meta shard cannot be used; the old one stays", e);
     }
@@ -166,8 +186,10 @@ public final class MapBootstrap {
     busy = false;
     if (failure != null) {
       complain("the first shard map could not be written: " + failure);
+    } else {
+      // Another founder's map may have come first.
+      refreshSoon();
     }
-    // Whoever wrote it: the next tick reads what holds.
   }
 
   private void onTimer(Runnable step) {

@@ -4,17 +4,12 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.raftsm.GroupMembers;
-import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaState;
-import io.silkkv.raftsm.WriteLanes;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
 import java.time.Duration;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +39,10 @@ public interface Replica {
    */
   CompletableFuture<Void> readBarrier();
 
-  /** How far readers of {@link #engine()} see the log. */
+  /** What readers of {@link #engine()} see, in the shard's clock, which grows across groups. */
   long appliedIndex();
 
-  /** Bytes of log entries applied here since the start; only grows. */
+  /** The shard's part of the log bytes applied here since the start; only grows. */
   long loggedBytes();
 
   /** At the leader: lets the others know how far the log is committed, if they do not. */
@@ -60,7 +55,7 @@ public interface Replica {
   boolean fresherThan(Duration maxAge);
 
   /**
-   * Puts a command into the shard's log and completes with its result once it is applied; fails
+   * Puts a command into the group's log and completes with its result once it is applied; fails
    * with {@link io.silkkv.raftsm.ProposalException}.
    */
   CompletableFuture<CommandResult> propose(Command command);
@@ -74,36 +69,14 @@ public interface Replica {
   @Nullable Slice end();
 
   /**
-   * Gives keys to a new shard, at the leader; every replica makes that of the new shard on its own
-   * node. Completes and fails like {@link #propose}; may be repeated.
+   * Gives keys to a new shard in a new group, at the leader of a group that is not founded; every
+   * replica makes that of the new shard on its own node. Completes and fails like {@link #propose};
+   * may be repeated.
    */
   CompletableFuture<CommandResult> split(Split split);
 
-  /** How commands wait for the log here. */
-  WriteLanes lanes();
-
-  /** Figures of this moment. */
+  /** Figures of this moment; those about Raft are the group's. */
   ReplicaState state();
-
-  CompletableFuture<Void> transferLeadership(String peerId);
-
-  /** Peers that can take over the lead now, the best first; empty at a replica that follows. */
-  List<String> successors();
-
-  /** Who votes in the shard's Raft group, as far as this replica knows. */
-  GroupMembers members();
-
-  /**
-   * Makes the group consist of other voters, at its leader; new ones are brought up to date first.
-   * Completes when that is committed. Cancelling the future gives the change up, unless it is in
-   * the log already; {@link #members} is not settled until it has ended either way.
-   *
-   * @param expected peer ids of the voters now; with others nothing is changed
-   */
-  CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters);
-
-  /** The replica has applied all that a leader had committed after this node started. */
-  void caughtUp();
 
   /** A read met data that cannot be read: the replica is to be healed. */
   void damaged(CorruptionException cause);

@@ -12,13 +12,8 @@ public interface ReplicaDirectory {
   Collection<Replica> replicas();
 
   /** This node's member of a group; null when it has none. */
-  default @Nullable Group group(long number) {
-    Replica solo = replica(number);
-    return solo == null ? null : solo.group();
-  }
+  @Nullable Group group(long number);
 
   /** All groups, in the order of their numbers. */
-  default Collection<Group> groups() {
-    return replicas().stream().map(Replica::group).toList();
-  }
+  Collection<Group> groups();
 }

@@ -17,7 +17,7 @@ public final class ShardMapHolder {
   private final Object lock = new Object();
   private final List<Consumer<ShardMap>> listeners = new CopyOnWriteArrayList<>();
 
-  /** One entry per shard at most; see {@link #halted}. */
+  /** One entry per group at most; see {@link #halted}. */
   private final Map<Long, Long> halts = new ConcurrentHashMap<>();
 
   // Written under the lock; read without it.
@@ -52,13 +52,13 @@ public final class ShardMapHolder {
   }
 
   /** A group that is led here obeys the withdrawal in a version of the map: it changes no more. */
-  public void halted(long shardId, long version) {
-    halts.put(shardId, version);
+  public void halted(long group, long version) {
+    halts.put(group, version);
   }
 
   /** The version last given to {@link #halted}; 0 when there is none. */
-  public long haltedAt(long shardId) {
-    return halts.getOrDefault(shardId, 0L);
+  public long haltedAt(long group) {
+    return halts.getOrDefault(group, 0L);
   }
 
   /** Called with every map that replaces another or confirms the first, one call at a time. */

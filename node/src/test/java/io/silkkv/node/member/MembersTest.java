@@ -9,17 +9,13 @@ import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupMembers;
-import io.silkkv.raftsm.PeerSpec;
-import io.silkkv.raftsm.ShardSpec;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
-import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.Splitting;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -29,16 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** What nodes do about the replicas that the shard map wants. */
+/** What leaders do about the replicas that the shard map wants. */
 class MembersTest {
   private static final long SHARD = 2;
 
   private final FakeShard shard = new FakeShard(SHARD);
   private final FakePeers peers = new FakePeers();
-  private final List<String> done = new ArrayList<>();
-
-  /** Shards of which the node has files. */
-  private final Set<Long> withData = new HashSet<>();
 
   private static NodeInfo node(String id, int port) {
     return new NodeInfo(id, "h:" + port, "h:" + (port + 1), "h:" + (port + 2));
@@ -49,104 +41,6 @@ class MembersTest {
         ShardMap.initial(
             new UUID(1, 0), List.of(node("n1", 10), node("n2", 20), node("n3", 30)), List.of());
     return Membership.join(three, node("n4", 40));
-  }
-
-  private ReplicaKeeper keeper(String peer, ShardMapHolder maps, FakeReplicas open) {
-    return new ReplicaKeeper(
-        peer,
-        maps,
-        open,
-        new ReplicaKeeper.Replicas() {
-          @Override
-          public void open(ShardSpec spec) {
-            done.add(
-                "open "
-                    + spec.shardId()
-                    + " "
-                    + spec.peers().stream().map(PeerSpec::peerId).toList());
-          }
-
-          @Override
-          public void introduce(List<PeerSpec> peers) {
-            done.add("introduce " + peers.stream().map(PeerSpec::raftAddress).toList());
-          }
-
-          @Override
-          public boolean hasData(long shardId) {
-            return withData.contains(shardId);
-          }
-
-          @Override
-          public void remove(Shard removed) {
-            done.add("remove " + removed.shardId());
-          }
-        },
-        () -> done.add("refresh"));
-  }
-
-  @Test
-  void aReplicaThatIsAddedStartsWithoutMembersAndFoundersKnowEachOther() {
-    ShardMap adding = Membership.add(map(), SHARD, "n4");
-    keeper("n4", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
-    keeper("n1", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
-    assertThat(done)
-        .containsExactly(
-            "introduce [h:11, h:21, h:31]",
-            "open 2 []",
-            "open 1 [n1, n2, n3]",
-            "open 2 [n1, n2, n3]");
-  }
-
-  @Test
-  void aReplicaIsDeletedOnlyWhenAMapThatWasReadNowDoesNotListIt() {
-    FakeReplicas open = new FakeReplicas().add(shard.on("n4"));
-    ShardMapHolder maps = new ShardMapHolder(map(), true);
-    ReplicaKeeper keeper = keeper("n4", maps, open);
-    keeper.follow();
-    assertThat(done).isEmpty();
-    maps.update(Membership.add(map(), SHARD, "n4"));
-    keeper.follow();
-    assertThat(done).isEmpty();
-    maps.update(Membership.drain(Membership.drain(map(), "n3", true), "n3", false));
-    keeper.follow();
-    assertThat(done).containsExactly("remove 2");
-  }
-
-  @Test
-  void theEndOfAReplicaIsExpectedOnceTheMapSaysSo() {
-    ShardMapHolder maps = new ShardMapHolder(map(), true);
-    ReplicaKeeper keeper = keeper("n3", maps, new FakeReplicas());
-    maps.update(map());
-    assertThat(keeper.mayEnd(SHARD)).isFalse();
-    assertThat(done).containsExactly("refresh");
-    maps.update(Membership.remove(map(), SHARD, "n3"));
-    assertThat(keeper.mayEnd(SHARD)).isTrue();
-  }
-
-  @Test
-  void aNewShardIsOpenedWithItsMembersOnceItsDataIsHereAndBeforeTheMapRoutesToIt() {
-    FakeReplicas open = new FakeReplicas().add(new FakeShard(1).on("n1")).add(shard.on("n1"));
-    ShardMap planned = Splitting.plan(map(), SHARD, ByteString.copyFromUtf8("m"));
-    ReplicaKeeper keeper = keeper("n1", new ShardMapHolder(planned, true), open);
-    keeper.follow();
-    assertThat(done).isEmpty();
-    withData.add(3L);
-    keeper.follow();
-    assertThat(done).containsExactly("open 3 [n1, n2, n3]");
-  }
-
-  @Test
-  void whoMissedASplitWaitsForItsOwnLogAndElseBeginsWithoutMembers() {
-    FakeReplicas open = new FakeReplicas().add(new FakeShard(1).on("n1")).add(shard.on("n1"));
-    ShardMap planned = Splitting.plan(map(), SHARD, ByteString.copyFromUtf8("m"));
-    ShardMap split = Splitting.done(planned, SHARD, Set.of("n1", "n2", "n3"));
-    ReplicaKeeper keeper = keeper("n1", new ShardMapHolder(split, true), open);
-    keeper.follow();
-    assertThat(done).as("its log will bring the data").isEmpty();
-    // It got a checkpoint from behind the split instead.
-    shard.end = Slice.utf8("m");
-    keeper.follow();
-    assertThat(done).as("it must not elect a leader without data").containsExactly("open 3 []");
   }
 
   @Test
@@ -160,7 +54,7 @@ class MembersTest {
     }
     FakeReplicas open = new FakeReplicas().add(shard.on("n1")).add(child.on("n1"));
     boolean[] room = {false};
-    ShardSplitter splitter = new ShardSplitter(maps, open, any -> room[0]);
+    SoloSplitter splitter = new SoloSplitter(maps, open, any -> room[0]);
     splitter.tick();
     shard.leader = "n1";
     splitter.tick();
@@ -325,14 +219,5 @@ class MembersTest {
     peers.mapVersion--;
     changer.tick();
     assertThat(shard.members.voters()).doesNotContain("n4");
-  }
-
-  @Test
-  void aNodeThatWasAwayGetsTimeToReadWhyItsReplicaEnded() {
-    ReplicaKeeper keeper = keeper("n3", new ShardMapHolder(map(), true), new FakeReplicas());
-    for (int i = 0; i < ReplicaKeeper.LOOKS_WITHOUT_MAP; i++) {
-      assertThat(keeper.mayEnd(SHARD)).isTrue();
-    }
-    assertThat(keeper.mayEnd(SHARD)).isFalse();
   }
 }

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.Waits;
@@ -14,6 +15,7 @@ import io.silkkv.raftsm.WriteLanes;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
 import java.time.Duration;
@@ -90,6 +92,14 @@ public final class FakeShard {
 
   /** Those of them that no replica holds. */
   public final Set<Long> lacking = new ConcurrentSkipListSet<>();
+
+  public volatile List<ReleasedShard> released = List.of();
+
+  /** Roster changes that were proposed; they have no effect. */
+  public final List<RosterChange> changes = new ArrayList<>();
+
+  /** Answers them. */
+  public volatile CompletableFuture<Boolean> changed = CompletableFuture.completedFuture(true);
 
   private final FakeShard first;
 
@@ -211,6 +221,17 @@ public final class FakeShard {
     @Override
     public List<Long> held() {
       return carried.stream().filter(id -> !lacking.contains(id)).toList();
+    }
+
+    @Override
+    public List<ReleasedShard> released() {
+      return released;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> change(long mapVersion, RosterChange change) {
+      changes.add(change);
+      return changed;
     }
 
     @Override

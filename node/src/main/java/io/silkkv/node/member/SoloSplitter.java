@@ -6,12 +6,13 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Split;
-import io.silkkv.router.Limits;
+import io.silkkv.router.Feature;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
@@ -24,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Splits the shards that this node leads where the shard map says so. An old map does no harm:
- * splits are never taken back, and a shard that was split refuses to be split there again. And
- * deletes from new shards what they began with but is not theirs. Confined to its thread, but for
- * the ends of what it begins.
+ * Splits the shards that this node leads into new groups, while the cluster lacks {@link
+ * Feature#SHARED_GROUPS}. An old map does no harm: splits are never taken back, and a shard that
+ * was split refuses to be split there again. And deletes from new shards what they began with but
+ * is not theirs. Confined to its thread, but for the ends of what it begins.
  */
-public final class ShardSplitter {
-  private static final Logger LOG = LoggerFactory.getLogger(ShardSplitter.class);
+public final class SoloSplitter {
+  private static final Logger LOG = LoggerFactory.getLogger(SoloSplitter.class);
 
   private final ShardMapHolder maps;
   private final ReplicaDirectory replicas;
@@ -45,7 +46,7 @@ public final class ShardSplitter {
   /**
    * @param hasRoom whether no disk that holds a shard is full
    */
-  public ShardSplitter(ShardMapHolder maps, ReplicaDirectory replicas, Predicate<Shard> hasRoom) {
+  public SoloSplitter(ShardMapHolder maps, ReplicaDirectory replicas, Predicate<Shard> hasRoom) {
     this.maps = maps;
     this.replicas = replicas;
     this.hasRoom = hasRoom;
@@ -57,16 +58,17 @@ public final class ShardSplitter {
       return;
     }
     ShardMap map = maps.map();
-    for (Replica replica : replicas.replicas()) {
-      Shard shard = map.byId(replica.shardId());
-      if (shard == null || !replica.leads() || busy.contains(shard.shardId())) {
+    for (Group group : replicas.groups()) {
+      Replica replica = replicas.replica(group.number());
+      Shard shard = map.byId(group.number());
+      if (shard == null || replica == null || !replica.leads() || busy.contains(shard.shardId())) {
         continue;
       }
-      Shard.Split wanted = shard.split();
+      Shard.Split wanted = map.allows(Feature.SHARED_GROUPS) ? null : shard.split();
       if (wanted != null && !hasGiven(replica, wanted.at()) && hasRoom.test(shard)) {
         LOG.info("splitting {}: {}", shard, wanted);
-        begin(shard, split(replica, shard, wanted));
-      } else if (isNew(shard) && !clean.contains(shard.shardId())) {
+        begin(shard, split(replica, RosterChanger.split(shard)));
+      } else if (wasSplitOff(shard) && !clean.contains(shard.shardId())) {
         clean(replica, shard);
       }
     }
@@ -78,17 +80,12 @@ public final class ShardSplitter {
   }
 
   /** What is in memory is flushed before, because nothing is applied while it is flushed. */
-  private static CompletableFuture<?> split(Replica replica, Shard shard, Shard.Split wanted) {
-    ByteString end = shard.end();
-    Split split =
-        new Split(
-            wanted.newShardId(),
-            slice(wanted.at()),
-            slice(end == null ? Limits.BEHIND_ALL_KEYS : end));
+  private static CompletableFuture<?> split(Replica replica, Split split) {
     return replica.flush().thenCompose(flushed -> replica.split(split));
   }
 
-  private static boolean isNew(Shard shard) {
+  /** Whether a shard may have begun with data of another one. */
+  static boolean wasSplitOff(Shard shard) {
     return !shard.start().isEmpty()
         && shard.epoch().rangeVersion() > ShardEpoch.FIRST.rangeVersion();
   }

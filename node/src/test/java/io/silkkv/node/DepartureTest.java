@@ -17,18 +17,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
-class HandoverTest {
-  private static Handover handover(FakeReplicas replicas) {
+class DepartureTest {
+  private static Departure departure(FakeReplicas replicas) {
     ShardMap map =
         ShardMap.initial(
             UUID.randomUUID(), List.of(new NodeInfo("n1", "h:1", "h:2", "h:3")), List.of());
-    return new Handover("n1", replicas, new ShardMapHolder(map, false), System::nanoTime);
+    return new Departure("n1", replicas, new ShardMapHolder(map, false), System::nanoTime);
   }
 
   @Test
   void whatIsAppliedIsFlushed() {
     FakeShard shard = new FakeShard(7);
-    handover(new FakeReplicas().add(shard.on("n1"))).run(50_000);
+    FakeShard other = new FakeShard(8, shard);
+    departure(new FakeReplicas().add(shard.on("n1")).add(other.on("n1"))).run(50_000);
+    assertThat(other.flushes).hasValue(1);
     assertThat(shard.flushes).hasValue(1);
   }
 
@@ -53,7 +55,7 @@ class HandoverTest {
                     });
     FakeShard shard = new FakeShard(7);
 
-    handover(new FakeReplicas().add(stuck).add(shard.on("n1"))).run(1);
+    departure(new FakeReplicas().add(stuck).add(shard.on("n1"))).run(1);
 
     never.countDown();
   }

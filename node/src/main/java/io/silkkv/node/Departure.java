@@ -1,10 +1,10 @@
 package io.silkkv.node;
 
+import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.ReplicaRef;
-import io.silkkv.router.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * quick: leaderships move away, memtables are flushed. Both are favours with a time limit; the stop
  * is safe without them.
  */
-final class Handover {
-  private static final Logger LOG = LoggerFactory.getLogger(Handover.class);
+final class Departure {
+  private static final Logger LOG = LoggerFactory.getLogger(Departure.class);
 
   /** Part of the time that moving leaders may take: with no other node up, it is all in vain. */
   private static final int TRANSFER_SHARE = 3;
@@ -32,7 +33,7 @@ final class Handover {
   private final ShardMapHolder maps;
   private final LongSupplier nanoTime;
 
-  Handover(String nodeId, ReplicaDirectory replicas, ShardMapHolder maps, LongSupplier nanoTime) {
+  Departure(String nodeId, ReplicaDirectory replicas, ShardMapHolder maps, LongSupplier nanoTime) {
     this.nodeId = nodeId;
     this.replicas = replicas;
     this.maps = maps;
@@ -45,18 +46,21 @@ final class Handover {
     long limitNanos = TimeUnit.MILLISECONDS.toNanos(limitMillis);
     await("moving leaders away", transfers(), limitNanos / TRANSFER_SHARE);
     List<CompletableFuture<?>> flushes = new ArrayList<>();
-    for (Replica replica : replicas.replicas()) {
-      flushes.add(flush(replica));
-    }
+    replicas.replicas().stream()
+        .collect(Collectors.groupingBy(replica -> replica.group().number()))
+        .forEach((group, shards) -> flushes.add(flush(group, shards)));
     await("flushing", flushes, limitNanos - (nanoTime.getAsLong() - start));
   }
 
-  /** On a thread of its own: an entry that is being applied, and may wait, comes first. */
-  private static CompletableFuture<Void> flush(Replica replica) {
+  /** On a thread per group: an entry that is being applied, and may wait, comes first. */
+  private static CompletableFuture<Void> flush(long group, List<Replica> shards) {
     return CompletableFuture.runAsync(
-        () -> replica.flush().join(),
+        () ->
+            CompletableFuture.allOf(
+                    shards.stream().map(Replica::flush).toArray(CompletableFuture<?>[]::new))
+                .join(),
         task -> {
-          Thread thread = new Thread(task, "silkkv-last-flush-" + replica.shardId());
+          Thread thread = new Thread(task, "silkkv-last-flush-" + group);
           thread.setDaemon(true);
           thread.start();
         });
@@ -64,39 +68,39 @@ final class Handover {
 
   private List<CompletableFuture<?>> transfers() {
     List<CompletableFuture<?>> transfers = new ArrayList<>();
-    for (Replica replica : replicas.replicas()) {
-      Shard shard = maps.map().byId(replica.shardId());
-      if (replica.leads() && shard != null) {
-        transfers.add(replica.successors().isEmpty() ? toAny(shard, replica) : toBest(replica));
+    for (Group group : replicas.groups()) {
+      var planned = maps.map().group(group.number());
+      if (group.leads() && planned != null) {
+        transfers.add(
+            group.successors().isEmpty() ? toAny(planned.replicas(), group) : toBest(group));
       }
     }
     return transfers;
   }
 
   /** To one that answers and has most of the log; to the next when that one fails. */
-  private static CompletableFuture<Void> toBest(Replica replica) {
+  private static CompletableFuture<Void> toBest(Group group) {
     CompletableFuture<Void> done = CompletableFuture.failedFuture(new IllegalStateException());
-    for (String successor : replica.successors()) {
+    for (String successor : group.successors()) {
       done =
           done.exceptionallyCompose(
               failure ->
-                  replica.leads()
-                      ? replica.transferLeadership(successor)
+                  group.leads()
+                      ? group.transferLeadership(successor)
                       : CompletableFuture.completedFuture(null));
     }
     return done;
   }
 
-  private CompletableFuture<Void> toAny(Shard shard, Replica replica) {
-    String target = other(shard);
+  private CompletableFuture<Void> toAny(List<ReplicaRef> peers, Group group) {
+    String target = other(peers);
     return target == null
         ? CompletableFuture.completedFuture(null)
-        : replica.transferLeadership(target);
+        : group.transferLeadership(target);
   }
 
   /** The next peer after this node's, so that several stopping nodes do not all choose the same. */
-  private @Nullable String other(Shard shard) {
-    List<ReplicaRef> peers = shard.replicas();
+  private @Nullable String other(List<ReplicaRef> peers) {
     for (int i = 0; i < peers.size(); i++) {
       if (peers.get(i).nodeId().equals(nodeId) && peers.size() > 1) {
         return peers.get((i + 1) % peers.size()).peerId();

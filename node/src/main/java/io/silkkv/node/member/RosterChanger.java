@@ -1,0 +1,249 @@
+package io.silkkv.node.member;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.shard.Group;
+import io.silkkv.node.shard.Replica;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.ReleasedShard;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.Split;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Handover;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Merge;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the rosters of the groups that this node leads follow the shard map: founds groups, splits
+ * and merges shards, and takes the three steps of a handover. Each step follows from the map and
+ * this node's replicas alone. An old map does no harm: a roster refuses repeats, and changes from
+ * an older map than its last. Confined to its thread, but for the ends of what it begins.
+ */
+public final class RosterChanger {
+  private static final Logger LOG = LoggerFactory.getLogger(RosterChanger.class);
+
+  private final ShardMapHolder maps;
+  private final ReplicaDirectory replicas;
+  private final Predicate<Shard> hasRoom;
+  private final Runnable refreshMap;
+  private final Executor flushing;
+  private final Runnable tickSoon;
+
+  private record Proposal(long group, RosterChange change) {}
+
+  /** Thread-safe; no more than the map has operations. */
+  private final Set<Proposal> underWay = ConcurrentHashMap.newKeySet();
+
+  /** The flush before each pending split or merge, by the id of the shard that it makes. */
+  private final Map<Long, CompletableFuture<Void>> flushes = new HashMap<>();
+
+  /** Those of them that the current tick has asked for. */
+  private final Set<Long> due = new HashSet<>();
+
+  /**
+   * @param hasRoom whether no disk that holds a shard is full
+   * @param refreshMap reads the map again soon
+   * @param flushing begins flushes, which may wait for an entry that is being applied
+   * @param tickSoon has {@link #tick} called again in a few milliseconds
+   */
+  public RosterChanger(
+      ShardMapHolder maps,
+      ReplicaDirectory replicas,
+      Predicate<Shard> hasRoom,
+      Runnable refreshMap,
+      Executor flushing,
+      Runnable tickSoon) {
+    this.maps = maps;
+    this.replicas = replicas;
+    this.hasRoom = hasRoom;
+    this.refreshMap = refreshMap;
+    this.flushing = flushing;
+    this.tickSoon = tickSoon;
+  }
+
+  /**
+   * Begins what is due; never waits. Call it every second or so, and at once when the map, a roster
+   * or a leader changes: a released shard serves nothing until it is adopted.
+   */
+  public void tick() {
+    if (!maps.confirmed()) {
+      return;
+    }
+    ShardMap map = maps.map();
+    if (!map.allows(Feature.SHARED_GROUPS)) {
+      return;
+    }
+    map.handovers().forEach(handover -> handOver(map, handover));
+    for (Group group : replicas.groups()) {
+      long number = group.number();
+      if (number == ShardMap.META_SHARD_ID || map.group(number) == null) {
+        continue;
+      }
+      if (group.founded()) {
+        group.released().forEach(released -> drop(map, group, released));
+        map.dueSplits(number).forEach(shard -> divide(map, group, shard));
+        map.dueMerges(number).forEach(merge -> merge(map, group, merge));
+      } else if (group.leads()) {
+        List<Long> shards = map.shardsOf(number).stream().map(Shard::shardId).toList();
+        propose(map, group, new RosterChange.Found(shards));
+      }
+    }
+    flushes.keySet().retainAll(due);
+    due.clear();
+  }
+
+  private void handOver(ShardMap map, Handover handover) {
+    Group from = replicas.group(handover.from());
+    Group to = replicas.group(handover.to());
+    long shardId = handover.shardId();
+    // A shard that returns waits until its earlier stay is dropped.
+    if (from == null || to == null || !to.founded() || released(to, shardId) != null) {
+      return;
+    }
+    ReleasedShard released = released(from, shardId);
+    if (released == null) {
+      if (from.founded() && from.shards().contains(shardId) && canAdopt(from, to)) {
+        propose(map, from, new RosterChange.Release(shardId, handover.id()));
+      }
+    } else if (released.handoverId() == handover.id() && !to.shards().contains(shardId)) {
+      propose(map, to, released.adoption());
+    }
+  }
+
+  /** The target's leader learns of the release from its own replica of the source. */
+  private static boolean canAdopt(Group from, Group to) {
+    String leader = to.leaderPeerId();
+    return to.leads() || (leader != null && from.successors().contains(leader));
+  }
+
+  private static @Nullable ReleasedShard released(Group group, long shardId) {
+    return group.released().stream().filter(r -> r.shardId() == shardId).findAny().orElse(null);
+  }
+
+  private void drop(ShardMap map, Group group, ReleasedShard released) {
+    if (released.handoverId() > map.version()) {
+      // This node may lead the target, and has not heard of the plan.
+      refreshMap.run();
+      return;
+    }
+    Shard shard = map.byId(released.shardId());
+    if (shard == null || shard.groupNumber() != group.number()) {
+      propose(map, group, new RosterChange.Drop(released.shardId()));
+    }
+  }
+
+  private void divide(ShardMap map, Group group, Shard shard) {
+    Split split = split(shard);
+    if (isPrepared(group, List.of(shard), split.newShardId())) {
+      propose(map, group, new RosterChange.Divide(shard.shardId(), split));
+    }
+  }
+
+  private void merge(ShardMap map, Group group, Merge merge) {
+    Shard left = Objects.requireNonNull(map.byId(merge.left()));
+    Shard right = Objects.requireNonNull(map.byId(merge.right()));
+    if (isPrepared(group, List.of(left, right), merge.newShardId())) {
+      propose(
+          map,
+          group,
+          new RosterChange.Merge(
+              merge.left(),
+              merge.right(),
+              merge.newShardId(),
+              slice(left.start()),
+              slice(right.start()),
+              end(right)));
+    }
+  }
+
+  /**
+   * Whether a new shard can be made from others now. Leader and followers flush those beforehand,
+   * so that little is left to flush when the entry is applied.
+   */
+  private boolean isPrepared(Group group, List<Shard> sources, long newShardId) {
+    List<Long> ids = sources.stream().map(Shard::shardId).toList();
+    List<Long> carried = group.shards();
+    if (carried.contains(newShardId)
+        || !carried.containsAll(ids)
+        || !sources.stream().allMatch(hasRoom)) {
+      return false;
+    }
+    due.add(newShardId);
+    return flushes.computeIfAbsent(newShardId, id -> flush(ids)).isDone();
+  }
+
+  /** A failure counts as done: the flush only saves time, and the engine reports its own faults. */
+  private CompletableFuture<Void> flush(List<Long> shardIds) {
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(
+            shardIds.stream()
+                .map(replicas::replica)
+                .filter(Objects::nonNull)
+                .map(
+                    replica ->
+                        CompletableFuture.completedFuture(replica)
+                            .thenComposeAsync(Replica::flush, flushing))
+                .toArray(CompletableFuture<?>[]::new));
+    var unused = all.whenComplete((done, failure) -> tickSoon.run());
+    return all;
+  }
+
+  /** Does nothing at a follower. */
+  private void propose(ShardMap map, Group group, RosterChange change) {
+    if (!group.leads()) {
+      return;
+    }
+    if (!group.state().ready()) {
+      // No event tells when a new leader has applied the log.
+      tickSoon.run();
+      return;
+    }
+    Proposal proposal = new Proposal(group.number(), change);
+    if (underWay.add(proposal)) {
+      var unused =
+          group
+              .change(map.version(), change)
+              .whenComplete(
+                  (accepted, failure) -> {
+                    underWay.remove(proposal);
+                    if (failure != null) {
+                      LOG.debug(
+                          "group {}: {} will be tried again", group.number(), change, failure);
+                      tickSoon.run();
+                    } else if (!accepted) {
+                      refreshMap.run();
+                    }
+                  });
+    }
+  }
+
+  /** The split that the map plans for a shard. */
+  static Split split(Shard shard) {
+    Shard.Split planned = Objects.requireNonNull(shard.split());
+    return new Split(planned.newShardId(), slice(planned.at()), end(shard));
+  }
+
+  private static Slice end(Shard shard) {
+    return slice(Objects.requireNonNullElse(shard.end(), Limits.BEHIND_ALL_KEYS));
+  }
+
+  private static Slice slice(ByteString key) {
+    return Slice.wrap(key.toByteArray());
+  }
+}

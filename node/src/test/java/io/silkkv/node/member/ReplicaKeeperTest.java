@@ -1,0 +1,234 @@
+package io.silkkv.node.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.shard.FakeReplicas;
+import io.silkkv.node.shard.FakeShard;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.GroupSpec;
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.router.Handovers;
+import io.silkkv.router.Membership;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.SplitPoints;
+import io.silkkv.router.Splitting;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+class ReplicaKeeperTest {
+  private static final long SHARD = 2;
+
+  private final FakeShard shard = new FakeShard(SHARD);
+  private final List<String> done = new ArrayList<>();
+
+  /** Shards of which the node has files. */
+  private final Set<Long> withData = new HashSet<>();
+
+  private final Set<Long> running = new HashSet<>();
+  private List<Long> kept = List.of();
+
+  /** Shards 2 and 3 in group 2, shards 4 and 5 in group 4. */
+  private static ShardMap shared() {
+    return ShardMap.initial(map().clusterId(), List.of(node("n1", 10)), SplitPoints.evenly(4), 2);
+  }
+
+  private static NodeInfo node(String id, int port) {
+    return new NodeInfo(id, "h:" + port, "h:" + (port + 1), "h:" + (port + 2));
+  }
+
+  private static ShardMap map() {
+    ShardMap three =
+        ShardMap.initial(
+            new UUID(1, 0), List.of(node("n1", 10), node("n2", 20), node("n3", 30)), List.of());
+    return Membership.join(three, node("n4", 40));
+  }
+
+  private ReplicaKeeper keeper(String peer, ShardMapHolder maps, FakeReplicas open) {
+    return new ReplicaKeeper(
+        peer,
+        maps,
+        open,
+        new ReplicaKeeper.Storage() {
+          @Override
+          public void open(GroupSpec spec) {
+            open.add(new FakeShard(spec.number()).on(peer));
+            done.add(
+                "open "
+                    + spec.number()
+                    + " "
+                    + spec.peers().stream().map(PeerSpec::peerId).toList());
+          }
+
+          @Override
+          public void introduce(List<PeerSpec> peers) {
+            done.add("introduce " + peers.stream().map(PeerSpec::raftAddress).toList());
+          }
+
+          @Override
+          public boolean hasData(long shardId) {
+            return withData.contains(shardId);
+          }
+
+          @Override
+          public void remove(UUID groupId) {
+            done.add("remove " + groupId.getLeastSignificantBits());
+          }
+
+          @Override
+          public void expect(GroupSpec spec) {
+            done.add("expect " + spec.number());
+          }
+
+          @Override
+          public Set<UUID> running() {
+            return running.stream()
+                .map(number -> ShardMap.groupId(map().clusterId(), number))
+                .collect(Collectors.toSet());
+          }
+
+          @Override
+          public void sweep(LongPredicate wanted) {
+            kept = LongStream.rangeClosed(1, 7).filter(wanted).boxed().toList();
+          }
+
+          @Override
+          public void store(ShardMap map) {
+            done.add("store");
+          }
+        },
+        () -> done.add("refresh"));
+  }
+
+  @Test
+  void aReplicaThatIsAddedStartsWithoutMembersAndFoundersKnowEachOther() {
+    ShardMap adding = Membership.add(map(), SHARD, "n4");
+    keeper("n4", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
+    keeper("n1", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
+    assertThat(done)
+        .containsExactly(
+            "introduce [h:11, h:21, h:31]",
+            "open 2 []",
+            "open 1 [n1, n2, n3]",
+            "open 2 [n1, n2, n3]");
+  }
+
+  @Test
+  void aReplicaIsDeletedOnlyWhenAMapThatWasReadNowDoesNotListIt() {
+    FakeReplicas open = new FakeReplicas().add(shard.on("n4"));
+    ShardMapHolder maps = new ShardMapHolder(map(), true);
+    running.add(SHARD);
+    ReplicaKeeper keeper = keeper("n4", maps, open);
+    keeper.follow();
+    assertThat(done).isEmpty();
+    maps.update(Membership.add(map(), SHARD, "n4"));
+    keeper.follow();
+    assertThat(done).containsExactly("store");
+    maps.update(Membership.drain(Membership.drain(map(), "n3", true), "n3", false));
+    keeper.follow();
+    assertThat(done).containsExactly("store", "store", "remove 2");
+  }
+
+  @Test
+  void aFounderOpensFurtherGroupsByTheMapThatWasWrittenAndStoresItAfterwards() {
+    ShardMap own = ShardMap.initial(map().clusterId(), shared().nodes(), SplitPoints.evenly(4), 4);
+    ShardMapHolder maps = new ShardMapHolder(own, false);
+    ReplicaKeeper keeper = keeper("n1", maps, new FakeReplicas());
+    keeper.start(Set.of());
+    keeper.follow();
+    maps.update(shared());
+    keeper.follow();
+    assertThat(done).containsExactly("open 1 [n1]", "open 2 [n1]", "open 4 [n1]", "store");
+  }
+
+  @Test
+  void aWipedFounderExpectsFilesOfGroupsThatItLearnsOfLater() {
+    ShardMapHolder maps = new ShardMapHolder(shared(), false);
+    ReplicaKeeper keeper = keeper("n1", maps, new FakeReplicas());
+    keeper.start(Set.of(1L, 2L, 4L));
+    maps.update(shared());
+    keeper.follow();
+    assertThat(done).containsSubsequence("expect 2", "open 2 [n1]", "expect 4", "open 4 [n1]");
+  }
+
+  @Test
+  void filesAreExpectedOfTheStoredMapsGroupsButNotOfNewOnes() {
+    ShardMapHolder maps = new ShardMapHolder(shared(), true);
+    ReplicaKeeper keeper = keeper("n1", maps, new FakeReplicas());
+    keeper.start(Set.of());
+    assertThat(done).startsWith("expect 1", "expect 2", "expect 4");
+    done.clear();
+    maps.update(Handovers.plan(shared(), 3, Handovers.NEW_GROUP));
+    keeper.follow();
+    assertThat(done).containsExactly("open 6 [n1]", "store");
+    assertThat(kept).as("there is no shard 6").containsExactly(1L, 2L, 3L, 4L, 5L, 7L);
+  }
+
+  @Test
+  void aGroupThatLeftTheMapIsRemovedThoughNobodyOpenedIt() {
+    running.addAll(List.of(2L, 3L));
+    ShardMapHolder maps = new ShardMapHolder(shared(), true);
+    ReplicaKeeper keeper = keeper("n1", maps, new FakeReplicas());
+    keeper.start(Set.of());
+    done.clear();
+    maps.update(shared());
+    keeper.follow();
+    assertThat(keeper.mayEnd(3)).isTrue();
+    assertThat(done).containsExactly("remove 3");
+  }
+
+  @Test
+  void theEndOfAReplicaIsExpectedOnceTheMapSaysSo() {
+    ShardMapHolder maps = new ShardMapHolder(map(), true);
+    ReplicaKeeper keeper = keeper("n3", maps, new FakeReplicas());
+    maps.update(map());
+    assertThat(keeper.mayEnd(SHARD)).isFalse();
+    assertThat(done).containsExactly("refresh");
+    maps.update(Membership.remove(map(), SHARD, "n3"));
+    assertThat(keeper.mayEnd(SHARD)).isTrue();
+  }
+
+  @Test
+  void aNewShardIsOpenedWithItsMembersOnceItsDataIsHereAndBeforeTheMapRoutesToIt() {
+    FakeReplicas open = new FakeReplicas().add(new FakeShard(1).on("n1")).add(shard.on("n1"));
+    ShardMap planned = Splitting.plan(map(), SHARD, ByteString.copyFromUtf8("m"));
+    ReplicaKeeper keeper = keeper("n1", new ShardMapHolder(planned, true), open);
+    keeper.follow();
+    assertThat(done).isEmpty();
+    withData.add(3L);
+    keeper.follow();
+    assertThat(done).containsExactly("open 3 [n1, n2, n3]");
+  }
+
+  @Test
+  void whoMissedASplitWaitsForItsOwnLogAndElseBeginsWithoutMembers() {
+    FakeReplicas open = new FakeReplicas().add(new FakeShard(1).on("n1")).add(shard.on("n1"));
+    ShardMap planned = Splitting.plan(map(), SHARD, ByteString.copyFromUtf8("m"));
+    ShardMap split = Splitting.done(planned, SHARD, Set.of("n1", "n2", "n3"));
+    ReplicaKeeper keeper = keeper("n1", new ShardMapHolder(split, true), open);
+    keeper.follow();
+    assertThat(done).as("its log will bring the data").isEmpty();
+    // It got a checkpoint from behind the split instead.
+    shard.end = Slice.utf8("m");
+    keeper.follow();
+    assertThat(done).as("it must not elect a leader without data").containsExactly("open 3 []");
+  }
+
+  @Test
+  void aNodeThatWasAwayGetsTimeToReadWhyItsReplicaEnded() {
+    ReplicaKeeper keeper = keeper("n3", new ShardMapHolder(map(), true), new FakeReplicas());
+    for (int i = 0; i < ReplicaKeeper.LOOKS_WITHOUT_MAP; i++) {
+      assertThat(keeper.mayEnd(SHARD)).isTrue();
+    }
+    assertThat(keeper.mayEnd(SHARD)).isFalse();
+  }
+}

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -67,7 +68,9 @@ public record Ownership(ShardMap map) {
     placed(node)
         .forEach(
             (group, shards) -> {
-              wanted.add(data.resolve("raft/" + ShardMap.groupId(map.clusterId(), group)));
+              UUID id = ShardMap.groupId(map.clusterId(), group);
+              wanted.add(data.resolve("raft/" + id));
+              wanted.add(data.resolve("witness/" + id));
               wanted.add(data.resolve("shards/" + group));
               for (long shard : shards) {
                 wanted.add(data.resolve("shards/" + shard));
@@ -75,6 +78,7 @@ public record Ownership(ShardMap map) {
               }
             });
     List<Path> found = new ArrayList<>(list(data.resolve("raft")));
+    found.addAll(list(data.resolve("witness")));
     for (Path shard : list(data.resolve("shards"))) {
       found.add(wanted.contains(shard) ? shard.resolve("engine") : shard);
     }

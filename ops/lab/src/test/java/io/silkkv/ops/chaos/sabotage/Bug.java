@@ -45,6 +45,8 @@ enum Bug {
       "set and scans",
       "acknowledged for good",
       "replicas"),
+  /** A group purges log that one of its shards has not flushed. */
+  NEEDED_LOG_PURGED("kill-all", ChaosPlan.Order.RANDOM, 0, "lost shards"),
   /** What was deleted comes back when memory goes to a file. */
   TOMBSTONES_DROPPED("flushes", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans");
 
@@ -71,6 +73,13 @@ enum Bug {
   /** The nemeses that bring it to light. */
   List<String> nemeses() {
     return List.of(nemeses.split(",", -1));
+  }
+
+  /** Unless the bug is in the purge, logs stay: a checkpoint would heal what a crash has left. */
+  List<String> settings() {
+    return this == NEEDED_LOG_PURGED
+        ? List.of("cluster.groups=1", "raft.unflushed-log-bytes=16KiB", "raft.keep-log-entries=1")
+        : List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=100000");
   }
 
   ChaosPlan.Order order() {

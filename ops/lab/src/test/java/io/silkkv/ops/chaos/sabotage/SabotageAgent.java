@@ -8,8 +8,10 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.flush.PendingFlush;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.shard.ReplicaStore;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Field;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import net.bytebuddy.agent.builder.AgentBuilder;
@@ -32,6 +34,11 @@ public final class SabotageAgent {
   private static final int HOLE_POLLS = 200;
 
   private static final long HOLE_POLL_MILLIS = 10;
+
+  private static final String STORE = "io.silkkv.raftsm.shard.ReplicaStore";
+
+  /** The second data shard. */
+  private static final long OVERLOOKED_SHARD = 3;
 
   private SabotageAgent() {}
 
@@ -57,11 +64,15 @@ public final class SabotageAgent {
         change(instrumentation, table, named("record"), NotRecorded.class);
       }
       case SESSIONS_LOST_IN_A_SPLIT ->
-          change(
-              instrumentation,
-              "io.silkkv.raftsm.apply.ReplicaStore",
-              named("divide"),
-              NotHandedOn.class);
+          change(instrumentation, STORE, named("copyAt"), NotHandedOn.class);
+      case NEEDED_LOG_PURGED -> {
+        change(instrumentation, STORE, named("hasFlushed"), NeedsNoLog.class);
+        change(
+            instrumentation,
+            "io.silkkv.raftsm.group.Snapshots",
+            named("overdue"),
+            NeverOverdue.class);
+      }
       case FLUSHED_AHEAD -> {
         change(
             instrumentation,
@@ -146,7 +157,7 @@ public final class SabotageAgent {
     private NotHandedOn() {}
 
     @Advice.OnMethodEnter
-    static void enter(@Advice.Argument(0) Object open) throws ReflectiveOperationException {
+    static void enter(@Advice.FieldValue("open") Object open) throws ReflectiveOperationException {
       forgetOutcomes(open);
     }
   }
@@ -168,6 +179,35 @@ public final class SabotageAgent {
     Field field = of.getClass().getDeclaredField(name);
     field.setAccessible(true);
     return field;
+  }
+
+  /** A group's snapshot does not wait for one of its shards. */
+  public static final class NeedsNoLog {
+    private NeedsNoLog() {}
+
+    // What is assigned becomes the method's result.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodExit
+    static void exit(
+        @Advice.FieldValue("shardId") long shardId,
+        @Advice.Return(readOnly = false) boolean flushed) {
+      flushed |= shardId == OVERLOOKED_SHARD;
+    }
+  }
+
+  /** Nor is that shard flushed with the others, which would hide the bug from most crashes. */
+  public static final class NeverOverdue {
+    private NeverOverdue() {}
+
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return List<?> stores) {
+      overlook(stores);
+    }
+  }
+
+  /** Advice is inlined, so it cannot hold a lambda. */
+  public static void overlook(List<?> stores) {
+    stores.removeIf(store -> ((ReplicaStore) store).shardId() == OVERLOOKED_SHARD);
   }
 
   /** Notes how far an engine is. */

@@ -13,7 +13,6 @@ import io.silkkv.ops.chaos.run.ChaosRun;
 import io.silkkv.ops.local.ClusterWish;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,11 +26,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 class SabotageIT {
-
-  /** Logs stay: a checkpoint would heal what a crash left in a replica, as it should. */
-  private static final List<String> SETTINGS =
-      List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=100000");
-
   private static final ChaosPlan.Load LOAD = new ChaosPlan.Load(300, 16, Duration.ofSeconds(2));
   private static final Duration LONGEST_HOLD = Duration.ofSeconds(4);
   private static final Duration QUIET = Duration.ofMillis(500);
@@ -46,7 +40,10 @@ class SabotageIT {
             dir.resolve("cluster"),
             ClusterWish.exactly(3, TestPorts.inARow(30), 2),
             new ProcessCluster.Options(
-                SETTINGS, 0, SabotagedLauncher.of(dir, SabotageAgent.class, bug.name()), seed),
+                bug.settings(),
+                0,
+                SabotagedLauncher.of(dir, SabotageAgent.class, bug.name()),
+                seed),
             System::nanoTime)) {
       ChaosPlan plan =
           new ChaosPlan(

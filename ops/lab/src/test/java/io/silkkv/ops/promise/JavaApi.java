@@ -63,11 +63,22 @@ final class JavaApi {
         .filter(method -> !method.getName().matches("equals|hashCode|toString"))
         .map(Method::toGenericString)
         .forEach(facts::add);
+    inheritedDefaults(type).forEach(facts::add);
     return facts.stream()
         .map(fact -> type.getName() + ": " + fact.replace(type.getName() + ".", ""))
         .map(fact -> fact.replaceAll("\\b(public|final|abstract|default|synchronized) ", ""))
         .map(fact -> fact.replaceAll("io\\.silkkv\\.|java\\.lang\\.", ""))
         .filter(fact -> !INTERNAL.matcher(fact).find());
+  }
+
+  /** A method that moves into an interface is still there for its callers. */
+  private static Stream<String> inheritedDefaults(Class<?> type) {
+    return Stream.of(type.getMethods())
+        .filter(method -> method.isDefault() && !method.isSynthetic())
+        .filter(method -> OFFERED.matcher(method.getDeclaringClass().getName()).matches())
+        .map(
+            method ->
+                method.toGenericString().replace(method.getDeclaringClass().getName() + ".", ""));
   }
 
   private static List<String> abstractMethods(Class<?> type) {

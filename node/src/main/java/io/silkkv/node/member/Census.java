@@ -87,10 +87,6 @@ public final class Census {
     return groups.getOrDefault(number, Map.of()).get(nodeId);
   }
 
-  @Nullable GroupStatus replica(String nodeId, long number) {
-    return group(nodeId, number);
-  }
-
   /** Nodes that can take a new replica. */
   Set<String> withRoom() {
     return nodes(status -> !status.getDisk().getFull());

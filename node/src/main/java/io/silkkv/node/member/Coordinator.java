@@ -96,12 +96,6 @@ public final class Coordinator {
     this.leadersSince = nanoTime.getAsLong();
   }
 
-  /** With the number of groups that suits the hardware. */
-  public Coordinator(
-      ShardMapHolder maps, MapWriter writer, Peers peers, Duration calm, LongSupplier nanoTime) {
-    this(maps, writer, peers, calm, 0, nanoTime);
-  }
-
   /** One round, when this node leads the meta shard and the last round has ended. */
   public CompletableFuture<Void> tick() {
     return run(busy, this::round);

@@ -1,10 +1,12 @@
 package io.silkkv.client;
 
+import io.silkkv.router.Shard;
 import io.silkkv.v1.StreamCall;
 
 /** One sending of a call to one node. Confined to the I/O thread. */
 final class Attempt {
   private final Operation<?> operation;
+  private final Shard shard;
   private final String nodeId;
   private final NodeStream stream;
   private final StreamCall call;
@@ -13,8 +15,14 @@ final class Attempt {
   private boolean abandoned;
 
   Attempt(
-      Operation<?> operation, String nodeId, NodeStream stream, StreamCall call, long nowNanos) {
+      Operation<?> operation,
+      Shard shard,
+      String nodeId,
+      NodeStream stream,
+      StreamCall call,
+      long nowNanos) {
     this.operation = operation;
+    this.shard = shard;
     this.nodeId = nodeId;
     this.stream = stream;
     this.call = call;
@@ -23,6 +31,11 @@ final class Attempt {
 
   Operation<?> operation() {
     return operation;
+  }
+
+  /** What it was routed by. */
+  Shard shard() {
+    return shard;
   }
 
   String nodeId() {

@@ -12,8 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends a session in the shard where it began, and in all shards that were split off since. A
- * failure is harmless: the session then expires.
+ * Ends a session in all shards that now hold keys of the one where it began. A failure is harmless:
+ * the session then expires.
  */
 final class CloseSessionOperation extends Operation<Boolean> {
   private final CloseSession request;

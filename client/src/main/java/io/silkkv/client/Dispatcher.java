@@ -58,7 +58,13 @@ final class Dispatcher implements NodeStream.Replies {
     this.streams = new NodeStreams(this::open);
     this.routes =
         new RouteCache(
-            options.endpoints(), streams, loop, sources.nanoTime(), retryPolicy, this::dispatch);
+            options.endpoints(),
+            streams,
+            loop,
+            sources.nanoTime(),
+            retryPolicy,
+            this::dispatch,
+            sessions::retain);
   }
 
   /** Takes over a call whose room the caller acquired. */
@@ -210,7 +216,7 @@ final class Dispatcher implements NodeStream.Replies {
     StreamCall request = call.build();
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
     NodeStream stream = streams.at(routes.address(node), link);
-    Attempt attempt = new Attempt(operation, node.nodeId(), stream, request, now());
+    Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, now());
     operation.begin(attempt);
     attempt.stream().send(attempt);
   }
@@ -232,7 +238,9 @@ final class Dispatcher implements NodeStream.Replies {
   }
 
   private void reroute(Operation<?> operation, Attempt attempt, ShardMap map, ErrorDetail failure) {
-    boolean healed = routes.heal(operation.target(map), failure);
+    // All calls in flight are refused together, and the first refusal heals the map for the rest.
+    boolean healed =
+        !operation.target(map).equals(attempt.shard()) || routes.heal(attempt.shard(), failure);
     boolean wrongNode = !healed && failure.getReason() != Reason.STALE_EPOCH;
     operation.avoid(wrongNode ? attempt.nodeId() : null);
     if (!healed && failure.getReason() != Reason.NOT_LEADER) {

@@ -31,6 +31,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,7 +53,11 @@ final class RouteCache {
   private final LongSupplier nanoTime;
   private final RetryPolicy retryPolicy;
   private final Consumer<Operation<?>> resume;
+  private final Consumer<ShardMap> changed;
+
+  /** By group number. */
   private final Map<Long, Leader> leaders = new HashMap<>();
+
   private List<Operation<?>> waiting = new ArrayList<>();
   private @Nullable ShardMap map;
   private boolean refreshing;
@@ -68,6 +73,7 @@ final class RouteCache {
 
   /**
    * @param resume goes on with calls that waited for the map
+   * @param changed told of each new map
    */
   RouteCache(
       List<Endpoint> endpoints,
@@ -75,7 +81,8 @@ final class RouteCache {
       ClientLoop loop,
       LongSupplier nanoTime,
       RetryPolicy retryPolicy,
-      Consumer<Operation<?>> resume) {
+      Consumer<Operation<?>> resume,
+      Consumer<ShardMap> changed) {
     this.endpoints = endpoints;
     this.addresses = new NodeAddresses(endpoints);
     this.streams = streams;
@@ -83,6 +90,7 @@ final class RouteCache {
     this.nanoTime = nanoTime;
     this.retryPolicy = retryPolicy;
     this.resume = resume;
+    this.changed = changed;
     this.refreshedAtNanos = nanoTime.getAsLong() - PERIOD_NANOS;
   }
 
@@ -134,16 +142,16 @@ final class RouteCache {
       if (healed == null || healed.equals(known)) {
         return false;
       }
-      map = healed;
       inheritLeaders(known, healed);
+      use(healed);
       return true;
     }
     String leader = failure.getLeaderNodeId();
     if (leader.isEmpty() || known.findNode(leader) == null) {
       return false;
     }
-    Leader believed = leaders.get(shard.shardId());
-    leaders.put(shard.shardId(), new Leader(leader, believed == null ? 0 : believed.term()));
+    Leader believed = leaders.get(shard.groupNumber());
+    leaders.put(shard.groupNumber(), new Leader(leader, believed == null ? 0 : believed.term()));
     return true;
   }
 
@@ -173,7 +181,7 @@ final class RouteCache {
    * @param avoided a node that just failed the call; taken only when there is no other
    */
   private NodeInfo chooseLeader(ShardMap known, Shard shard, @Nullable String avoided) {
-    Leader leader = leaders.get(shard.shardId());
+    Leader leader = leaders.get(shard.groupNumber());
     Predicate<String> allowed = nodeId -> !nodeId.equals(avoided);
     Predicate<String> usable =
         nodeId -> allowed.test(nodeId) && streams.isUsable(address(known.node(nodeId)));
@@ -309,7 +317,10 @@ final class RouteCache {
             .newCall(
                 AdminGrpc.getGetShardMapMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(TRY_MILLIS, TimeUnit.MILLISECONDS)),
-        GetShardMapRequest.newBuilder().setKnownVersion(knownVersion).build(),
+        GetShardMapRequest.newBuilder()
+            .setKnownVersion(knownVersion)
+            .setLeadersByGroup(true)
+            .build(),
         answer);
   }
 
@@ -333,15 +344,9 @@ final class RouteCache {
               + known.clusterId());
     }
     if (received != null && (known == null || received.version() > known.version())) {
-      map = received;
+      use(received);
     }
-    for (ShardLeader report : response.getLeadersList()) {
-      Leader believed = leaders.get(report.getShardId());
-      if (!report.getNodeId().isEmpty()
-          && (believed == null || report.getTerm() >= believed.term())) {
-        leaders.put(report.getShardId(), new Leader(report.getNodeId(), report.getTerm()));
-      }
-    }
+    response.getLeadersList().forEach(this::learn);
     if (received != null) {
       addresses.answered(address, received.findNode(response.getNodeId()));
     } else if (known != null && addresses.isKnown(address)) {
@@ -349,6 +354,23 @@ final class RouteCache {
     }
     failedRefreshes = 0;
     identify(known == null);
+  }
+
+  private void use(ShardMap next) {
+    map = next;
+    Set<Long> groups = next.shards().stream().map(Shard::groupNumber).collect(Collectors.toSet());
+    leaders.keySet().retainAll(groups);
+    changed.accept(next);
+  }
+
+  private void learn(ShardLeader report) {
+    // At a node that names no groups, each shard is alone in the group with its number.
+    long group = report.getGroup() == 0 ? report.getShardId() : report.getGroup();
+    Leader believed = leaders.get(group);
+    if (!report.getNodeId().isEmpty()
+        && (believed == null || report.getTerm() >= believed.term())) {
+      leaders.put(group, new Leader(report.getNodeId(), report.getTerm()));
+    }
   }
 
   /**
@@ -425,12 +447,12 @@ final class RouteCache {
     refreshedAtNanos = nanoTime.getAsLong();
   }
 
-  /** A shard that was split off begins with the leader of the one it was a part of. */
+  /** A shard that was split off into a new group begins with its parent's leader. */
   private void inheritLeaders(ShardMap old, ShardMap healed) {
     for (Shard shard : healed.shards()) {
-      Leader parent = leaders.get(old.find(shard.start()).shardId());
+      Leader parent = leaders.get(old.find(shard.start()).groupNumber());
       if (old.byId(shard.shardId()) == null && parent != null) {
-        leaders.putIfAbsent(shard.shardId(), new Leader(parent.nodeId(), 0));
+        leaders.putIfAbsent(shard.groupNumber(), new Leader(parent.nodeId(), 0));
       }
     }
   }

@@ -2,10 +2,12 @@ package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.Session;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -15,7 +17,7 @@ import java.util.function.Supplier;
  *
  * <p>There is a session per shard: a shard without a leader then holds back the acknowledgement of
  * its own writes only, and nodes forget outcomes early. A write keeps its number when the shard is
- * split, because both halves inherit the sessions.
+ * split or merged, because the new shards inherit the sessions.
  *
  * <p>A session ends when it takes no new writes and its last one is finished.
  *
@@ -142,6 +144,16 @@ final class WriteSessions {
   /** The cluster does not know the ticket's session any more: new writes must start another. */
   void expire(Ticket ticket) {
     current.remove(ticket.numbering.shard.shardId(), ticket.numbering);
+  }
+
+  /** Sessions of shards that were merged away take no new writes. */
+  void retain(ShardMap map) {
+    for (Numbering numbering : List.copyOf(current.values())) {
+      if (map.byId(numbering.shard.shardId()) == null) {
+        current.remove(numbering.shard.shardId());
+        endIfFinished(numbering);
+      }
+    }
   }
 
   /** No session takes new writes any more. */

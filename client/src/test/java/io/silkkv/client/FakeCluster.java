@@ -1,9 +1,11 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.Merging;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
@@ -102,7 +104,7 @@ final class FakeCluster implements AutoCloseable {
   }
 
   synchronized String leaderId(String key) {
-    return leaders.get(map.find(ByteString.copyFromUtf8(key)).shardId());
+    return leaders.get(map.find(ByteString.copyFromUtf8(key)).groupNumber());
   }
 
   /** From now on the map has addresses that mean nothing here, as those of another network. */
@@ -137,7 +139,7 @@ final class FakeCluster implements AutoCloseable {
   }
 
   synchronized void lead(String key, String nodeId) {
-    leaders.put(map.find(ByteString.copyFromUtf8(key)).shardId(), nodeId);
+    leaders.put(map.find(ByteString.copyFromUtf8(key)).groupNumber(), nodeId);
   }
 
   /** Cuts the shard of a key in two there; the upper half gets a new id and the same leader. */
@@ -152,8 +154,24 @@ final class FakeCluster implements AutoCloseable {
     shards.set(
         at, new Shard(old.shardId(), old.start(), point, epoch, old.replicas(), old.groupId()));
     shards.add(at + 1, new Shard(newId, point, old.end(), epoch, old.replicas(), group));
-    leaders.put(newId, leaders.get(old.shardId()));
+    leaders.put(newId, leaders.get(old.groupNumber()));
     map = new ShardMap(map.version() + 1, CLUSTER, map.meta(), shards, map.nodes());
+  }
+
+  /** Puts all shards into the group of the first; before any call. */
+  synchronized void shareOneGroup() {
+    List<ByteString> points = map.shards().stream().skip(1).map(Shard::start).toList();
+    map =
+        ShardMap.initial(CLUSTER, map.nodes(), points, 1)
+            .withFeatureLevel(Feature.SHARED_GROUPS.level());
+  }
+
+  /** Merges the shards of one group that meet at a key. */
+  synchronized void merge(String key) {
+    ByteString point = ByteString.copyFromUtf8(key);
+    long right = map.find(point).shardId();
+    ShardMap planned = Merging.plan(map, map.findBefore(point).shardId(), right);
+    map = Merging.done(planned, planned.merge(right));
   }
 
   synchronized void put(String key, String value) {
@@ -252,7 +270,7 @@ final class FakeCluster implements AutoCloseable {
       return stale;
     }
     Shard shard = map.find(start);
-    String leader = leaders.get(shard.shardId());
+    String leader = leaders.get(shard.groupNumber());
     return node.id().equals(leader) || forwarding
         ? null
         : KvErrors.notLeader(shard.shardId(), leader);

@@ -74,6 +74,32 @@ class KvClientRoutingTest {
   }
 
   @Test
+  void oneRedirectServesAllShardsOfAGroup() {
+    cluster.shareOneGroup();
+    client.get("a");
+    cluster.lead("a", "n3");
+
+    client.get("a");
+    long before = cluster.calls();
+    client.get("z");
+
+    assertThat(cluster.calls()).isEqualTo(before + 1);
+  }
+
+  @Test
+  void callsThatAreRefusedTogetherNeedNoNewMap() {
+    cluster.shareOneGroup();
+    try (KvClient timeless = cluster.client(() -> 0)) {
+      timeless.put("z", "1");
+      long asked = mapRequests();
+      cluster.merge("m");
+
+      assertThat(timeless.batchGet(List.of(bytes("a"), bytes("z"))).get(1)).isPresent();
+      assertThat(mapRequests()).isEqualTo(asked);
+    }
+  }
+
+  @Test
   void aSplitIsLearnedFromTheErrorWithoutAsking() {
     client.get("a");
     long asked = mapRequests();

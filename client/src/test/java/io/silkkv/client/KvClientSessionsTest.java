@@ -52,6 +52,28 @@ class KvClientSessionsTest {
   }
 
   @Test
+  void aWriteKeepsItsNumberThroughAMergeAndTheOldSessionsEnd() {
+    cluster.shareOneGroup();
+    client.put("i", "1");
+    AtomicBoolean merged = new AtomicBoolean();
+    cluster.script(
+        (node, call) -> {
+          if (merged.getAndSet(true)) {
+            return null;
+          }
+          cluster.execute(node, call);
+          cluster.merge("h");
+          return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
+        });
+    client.put("a", "1");
+
+    assertThat(cluster.applied()).isEqualTo(2);
+    assertThat(closes(2))
+        .extracting(close -> close.getKey().toStringUtf8())
+        .containsExactlyInAnyOrder("", "h");
+  }
+
+  @Test
   void anAttemptWithUnknownOutcomeUnsettlesTheCloseAlthoughItsRetrySucceeded() {
     putAfterOneFailure(Applied.MAYBE);
     client.close();

@@ -1,7 +1,6 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.engine.api.CorruptionException;
-import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.router.KvErrors;
@@ -105,7 +104,7 @@ final class Failures {
     return KvErrors.retryLater(
         Reason.NO_LEADER,
         NO_LEADER_RETRY_MILLIS,
-        "shard " + shardId + " has given the keys to a new shard, which has no leader yet");
+        "shard " + shardId + " is being created, split, merged or handed over; retry");
   }
 
   static ErrorDetail tooManyHops(long shardId, String nodeId, int hops) {
@@ -199,9 +198,6 @@ final class Failures {
       return KvErrors.refused(
           Reason.DATA_CORRUPT,
           "data of shard " + shardId + " on this node is damaged; use another node");
-    }
-    if (failure instanceof EngineClosedException) {
-      return ofClosed(shardId);
     }
     return KvErrors.refused(
         Reason.INTERNAL, "a read of shard " + shardId + " failed on this node; see its log");

@@ -56,14 +56,19 @@ final class Forwarder implements AutoCloseable {
 
   /** Sends the call to the shard's leader, or answers why not. */
   void forward(PendingCall call, Shard shard) {
-    int hops = call.header().getHops();
-    if (hops < 0 || hops >= MAX_HOPS) {
-      call.fail(Failures.tooManyHops(shard.shardId(), nodeId, hops));
+    String leader = leaders.leaderOf(shard);
+    if (nodeId.equals(leader)) {
+      // The shard, or the lead of its group, is just coming or going.
+      locator.moved(call, shard.shardId());
       return;
     }
-    String leader = leaders.leaderOf(shard);
-    if (leader == null || leader.equals(nodeId)) {
-      // "Itself" means that leadership is just coming or going.
+    int hops = call.header().getHops();
+    if (hops < 0 || hops >= MAX_HOPS) {
+      // This node may be about to apply what the sender has applied.
+      locator.notServed(call, shard.shardId(), Failures.tooManyHops(shard.shardId(), nodeId, hops));
+      return;
+    }
+    if (leader == null) {
       call.fail(Failures.noLeader(shard.shardId()));
       return;
     }

@@ -120,10 +120,14 @@ final class GetPath {
     if (site.lost(key)) {
       locator.moved(call, site.replica().shardId());
     } else if (site.tooOld()) {
-      call.fail(Failures.tooStale(site.replica().shardId(), "the read took long"));
+      tookLong(call, site.replica().shardId());
     } else {
       call.answer(StreamReply.newBuilder().setGet(response));
     }
+  }
+
+  private void tookLong(PendingCall call, long shardId) {
+    locator.notServed(call, shardId, Failures.tooStale(shardId, "the read took long"));
   }
 
   void batchGet(PendingCall call) {
@@ -217,7 +221,7 @@ final class GetPath {
     if (call.call().getBatchGet().getKeysList().stream().anyMatch(site::lost)) {
       locator.moved(call, site.replica().shardId());
     } else if (site.tooOld()) {
-      call.fail(Failures.tooStale(site.replica().shardId(), "the read took long"));
+      tookLong(call, site.replica().shardId());
     } else {
       answer(call, values);
     }

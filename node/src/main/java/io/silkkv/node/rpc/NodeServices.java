@@ -65,6 +65,7 @@ public final class NodeServices implements AutoCloseable {
   private final MapBootstrap bootstrap;
   private final StatusReport status;
   private final ReadSites reads;
+  private final ReadTotals readTotals;
   private final PinnedViews views;
   private final MapWriter mapWriter;
   private final HealthStatusManager healthService = new HealthStatusManager();
@@ -142,13 +143,7 @@ public final class NodeServices implements AutoCloseable {
     this.maps = maps;
     this.nanoTime = nanoTime;
     this.counters = new CallCounters(nanoTime);
-    this.timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "silkkv-call-timer");
-              thread.setDaemon(true);
-              return thread;
-            });
+    this.timer = Executors.newSingleThreadScheduledExecutor(NodeServices::timerThread);
     this.bootstrap =
         new MapBootstrap(
             maps,
@@ -160,13 +155,17 @@ public final class NodeServices implements AutoCloseable {
     this.inFlight = new InFlight(options.callsPerNode(), options.bytesPerNode());
     this.replicas = replicas;
     this.queues = RequestQueues.start(options.requests(), nanoTime);
-    ReadWork work = new ReadWork(queues, inFlight, health, nanoTime);
+    Retries retries = new Retries(inFlight, channels.threads().loops(), nanoTime, this::dispatch);
+    ShardLocator locator =
+        new ShardLocator(new ServingMap(maps, replicas), retries, bootstrap::refreshSoon);
+    ReadWork work = new ReadWork(queues, inFlight, locator, health, nanoTime);
     CallClock clock = new CallClock(nanoTime, options.defaultTimeout());
-    ShardLocator locator = new ShardLocator(maps, bootstrap::refreshSoon);
     LeaderHints leaders = new LeaderHints(nodeId, replicas);
+    maps.onUpdate(leaders::retain);
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
     Limits limits = options.limits();
-    this.reads = new ReadSites(replicas, forwarder, work, channels.threads(), nanoTime);
+    this.reads = new ReadSites(replicas, locator, forwarder, work, channels.threads(), nanoTime);
+    this.readTotals = new ReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
     this.path =
@@ -195,6 +194,16 @@ public final class NodeServices implements AutoCloseable {
     maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
     healthService.setStatus(
         "", maps.confirmed() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  }
+
+  private static Thread timerThread(Runnable task) {
+    Thread thread = new Thread(task, "silkkv-call-timer");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  private void dispatch(PendingCall call) {
+    path.dispatch(call);
   }
 
   /** Kv, Admin, health and reflection. */
@@ -258,9 +267,7 @@ public final class NodeServices implements AutoCloseable {
 
   /** What these reads cost. */
   public ReadFigures readFigures() {
-    return replicas.replicas().stream()
-        .map(replica -> replica.reads().figures())
-        .reduce(ReadFigures.NONE, ReadFigures::plus);
+    return readTotals.get();
   }
 
   /** Views that are pinned for scans. */
@@ -318,7 +325,7 @@ public final class NodeServices implements AutoCloseable {
    * no leader, before this node has read the map that says so.
    */
   private CompletableFuture<Optional<ByteString>> readMeta(ByteString key) {
-    return readMeta(key, path::handleOwn)
+    return readMeta(key, this::dispatch)
         .exceptionallyCompose(failure -> readMeta(key, forwarder::forwardToAnother));
   }
 

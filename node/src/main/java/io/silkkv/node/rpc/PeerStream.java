@@ -161,9 +161,8 @@ final class PeerStream implements AutoCloseable {
 
     private void learn(Shard shard, ErrorDetail error) {
       if (!error.getLeaderNodeId().isEmpty()) {
-        leaders.learn(shard.shardId(), error.getLeaderNodeId());
-      } else if (error.getReason() == Reason.SHARD_NOT_FOUND
-          || error.getReason() == Reason.SHUTTING_DOWN) {
+        leaders.learn(shard.groupNumber(), error.getLeaderNodeId());
+      } else if (error.getReason() == Reason.SHUTTING_DOWN) {
         leaders.disappointed(shard, peerNode);
       }
     }

@@ -52,6 +52,9 @@ abstract class PendingCall {
   /** Written by the one thread that reads for the call. */
   private volatile long valueBytes;
 
+  /** Written by the one thread that works on the call. */
+  private volatile int retries;
+
   /** Undone when the call is answered, by whoever answers it. */
   private volatile @Nullable Runnable onAnswered;
 
@@ -125,6 +128,20 @@ abstract class PendingCall {
   /** What {@link #reserveValues} was asked for. */
   final long valueBytes() {
     return valueBytes;
+  }
+
+  /** The call is to be routed again: what was read for it is dropped. */
+  final void startOver() {
+    int before = retries;
+    retries = before + 1;
+    memory.remove(valueBytes);
+    valueBytes = 0;
+    kind = CallKind.first(call);
+  }
+
+  /** How often it has started over. */
+  final int retries() {
+    return retries;
   }
 
   final long arrivalNanos() {

@@ -30,6 +30,7 @@ final class ReadSites {
   private static final Duration INDEX_TIMEOUT = Duration.ofSeconds(1);
 
   private final ReplicaDirectory replicas;
+  private final ShardLocator locator;
   private final Forwarder forwarder;
   private final ReadWork work;
   private final GrpcThreads threads;
@@ -39,11 +40,13 @@ final class ReadSites {
 
   ReadSites(
       ReplicaDirectory replicas,
+      ShardLocator locator,
       Forwarder forwarder,
       ReadWork work,
       GrpcThreads threads,
       LongSupplier nanoTime) {
     this.replicas = replicas;
+    this.locator = locator;
     this.forwarder = forwarder;
     this.work = work;
     this.threads = threads;
@@ -137,7 +140,7 @@ final class ReadSites {
     } else if (refusal.reason() == ProposalException.Reason.NOT_LEADER) {
       forwarder.forward(call, shard);
     } else {
-      call.fail(Failures.of(refusal, call, shard.shardId()));
+      locator.refused(call, shard.shardId(), refusal);
     }
   }
 
@@ -181,7 +184,8 @@ final class ReadSites {
     switch (outcome) {
       case CONFIRMED -> work.run(call, shardId, () -> read.accept(site));
       case NOT_CONFIRMED ->
-          call.fail(Failures.tooStale(shardId, "the leader did not answer in time"));
+          locator.notServed(
+              call, shardId, Failures.tooStale(shardId, "the leader did not answer in time"));
       case BEHIND -> call.fail(Failures.tooStale(shardId, "the log is not applied that far here"));
       case TOO_OLD -> call.fail(Failures.tooStale(shardId, "it took longer to find out"));
       case OVERLOADED ->

@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.node.request.QueuedRequest;
 import io.silkkv.node.request.QueuedRequest.Next;
 import io.silkkv.node.request.RequestClass;
@@ -19,12 +20,19 @@ final class ReadWork {
 
   private final RequestQueues queues;
   private final InFlight inFlight;
+  private final ShardLocator locator;
   private final NodeHealth health;
   private final LongSupplier nanoTime;
 
-  ReadWork(RequestQueues queues, InFlight inFlight, NodeHealth health, LongSupplier nanoTime) {
+  ReadWork(
+      RequestQueues queues,
+      InFlight inFlight,
+      ShardLocator locator,
+      NodeHealth health,
+      LongSupplier nanoTime) {
     this.queues = queues;
     this.inFlight = inFlight;
+    this.locator = locator;
     this.health = health;
     this.nanoTime = nanoTime;
   }
@@ -101,6 +109,8 @@ final class ReadWork {
       LOG.error("Shard {}: a read met damaged data", shardId, e);
       health.corrupt(shardId, e);
       call.fail(Failures.ofRead(e, shardId));
+    } catch (EngineClosedException e) {
+      locator.notServed(call, shardId, Failures.ofClosed(shardId));
     } catch (RuntimeException e) {
       LOG.warn("Shard {}: a call failed", shardId, e);
       call.fail(call.isWrite() ? Failures.internal(call, "a write") : Failures.ofRead(e, shardId));

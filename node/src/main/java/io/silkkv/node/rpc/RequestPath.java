@@ -48,21 +48,17 @@ final class RequestPath {
     }
   }
 
-  /** Like {@link #handle}, for this node's own read of the map that handle would wait for. */
-  void handleOwn(PendingCall call) {
-    dispatch(call);
-  }
-
   /** From now on every new call is refused. */
   void beginShutdown() {
     shuttingDown = true;
   }
 
-  /** A fault of one call must not end the stream, and with it the calls of others. */
-  private void dispatch(PendingCall call) {
+  /** Like {@link #handle} without its checks: for a retry, and this node's own read of the map. */
+  void dispatch(PendingCall call) {
     try {
       serve(call);
     } catch (RuntimeException e) {
+      // A fault of one call must not end the stream, and with it the calls of others.
       LOG.error("A call could not be handled: {}", call.call().getCallCase(), e);
       call.fail(Failures.internal(call, "a call"));
     }

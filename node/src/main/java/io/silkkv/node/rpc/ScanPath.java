@@ -145,7 +145,7 @@ final class ScanPath {
 
   /**
    * Whether a page may show the state that was pinned for it just now, however long it takes to
-   * read it. If not, the call is answered.
+   * read it. If not, the call is answered or retried.
    */
   private boolean mayShow(PendingCall call, ReadSite site, Shard shard) {
     if (site.lostBefore(ScanPages.end(call.call().getScan(), shard))) {
@@ -153,7 +153,8 @@ final class ScanPath {
       return false;
     }
     if (site.tooOld()) {
-      call.fail(Failures.tooStale(shard.shardId(), "the page waited long"));
+      locator.notServed(
+          call, shard.shardId(), Failures.tooStale(shard.shardId(), "the page waited long"));
       return false;
     }
     return true;
@@ -179,7 +180,7 @@ final class ScanPath {
 
     abstract long shardId();
 
-    /** Begins to read; null when it cannot, and the call is answered. */
+    /** Begins to read; null when it cannot, and the call is answered or retried. */
     abstract @Nullable PageRead begin();
 
     /** Answers with a page that is read. */

@@ -1,8 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.router.KeyOrder;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -16,19 +15,24 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class ShardLocator {
-  private final ShardMapHolder maps;
+  /** Shards behind the one of a key that a refusal may attach. */
+  private static final int MOST_HEIRS = 8;
+
+  private final ServingMap serving;
+  private final Retries retries;
   private final Runnable refreshSoon;
 
   /**
    * @param refreshSoon asked to read the map again when a caller seems to know a newer one
    */
-  ShardLocator(ShardMapHolder maps, Runnable refreshSoon) {
-    this.maps = maps;
+  ShardLocator(ServingMap serving, Retries retries, Runnable refreshSoon) {
+    this.serving = serving;
+    this.retries = retries;
     this.refreshSoon = refreshSoon;
   }
 
   ShardMap map() {
-    return maps.map();
+    return serving.get();
   }
 
   void refreshSoon() {
@@ -38,10 +42,10 @@ final class ShardLocator {
   /**
    * The shard that holds a key.
    *
-   * @return null when the caller's routing does not fit; the call is answered then
+   * @return null when the caller's routing does not fit; the call is answered or retried then
    */
   @Nullable Shard shardOf(PendingCall call, ByteString key) {
-    ShardMap map = maps.map();
+    ShardMap map = serving.get();
     if (call.header().getShardId() == ShardMap.META_SHARD_ID && call.call().hasGet()) {
       // The meta shard has its own key space: its keys can be read, by who names it.
       return map.meta();
@@ -53,7 +57,7 @@ final class ShardLocator {
   /**
    * Compares the caller's routing with the shard that its key is in.
    *
-   * @return false when it does not fit; the call is answered then
+   * @return false when it does not fit; the call is answered or retried then
    */
   boolean fits(PendingCall call, ShardMap map, Shard shard, ByteString key) {
     RequestHeader header = call.header();
@@ -64,7 +68,7 @@ final class ShardLocator {
     if (shardId == shard.shardId() && (!header.hasEpoch() || same(header.getEpoch(), shard))) {
       return true;
     }
-    ErrorDetail fault = Routing.checkHeader(map, header, key, KeyOrder.next(key));
+    ErrorDetail fault = Routing.checkHeader(map, header, key, reach(map, shard, header));
     if (fault == null) {
       call.fail(
           Failures.badField(
@@ -73,20 +77,62 @@ final class ShardLocator {
       return false;
     }
     Shard believed = map.byId(shardId);
-    if (believed == null || isNewer(header.getEpoch(), believed)) {
+    // Each new shard of a key has a higher id, so an unknown lower one was merged away.
+    if (believed == null ? shardId > shard.shardId() : isNewer(header.getEpoch(), believed)) {
+      // Refused now, the caller would take this node's older routing.
       refreshSoon.run();
+      retries.retry(call, fault);
+    } else {
+      call.fail(fault);
     }
-    call.fail(fault);
     return false;
   }
 
   /**
-   * Answers a call for keys that their shard has given to a new one, which the map does not route
-   * to yet.
+   * The end of the shards that may have been split off the caller's. It needs them all to replace
+   * its own without loading the map.
    */
+  private static @Nullable ByteString reach(ShardMap map, Shard shard, RequestHeader header) {
+    long known = header.getEpoch().getRangeVersion();
+    ByteString end = shard.end();
+    for (int i = 0; i < MOST_HEIRS && end != null; i++) {
+      Shard next = map.find(end);
+      if (known == 0 || next.epoch().rangeVersion() <= known) {
+        break;
+      }
+      end = next.end();
+    }
+    return end;
+  }
+
+  /** Retries a call for keys that their shard does not hold here, any more or yet. */
   void moved(PendingCall call, long shardId) {
-    refreshSoon.run();
-    call.fail(Failures.moved(shardId));
+    if (call.retries() > 0) {
+      refreshSoon.run();
+    }
+    retries.retry(call, Failures.moved(shardId));
+  }
+
+  /** Fails a call that changed nothing; retries it while its shard passes to another owner. */
+  void notServed(PendingCall call, long shardId, ErrorDetail refusal) {
+    if (serving.inTransit(shardId)) {
+      retries.retry(call, refusal);
+    } else {
+      call.fail(refusal);
+    }
+  }
+
+  /** Fails or retries a call that its replica refused. */
+  void refused(PendingCall call, long shardId, ProposalException refusal) {
+    ErrorDetail error = Failures.of(refusal, call, shardId);
+    boolean passing =
+        refusal.reason() == ProposalException.Reason.NOT_READY
+            || refusal.reason() == ProposalException.Reason.CLOSED;
+    if (passing && !refusal.maybeApplied()) {
+      notServed(call, shardId, error);
+    } else {
+      call.fail(error);
+    }
   }
 
   private static boolean same(Epoch epoch, Shard shard) {

@@ -1,7 +1,9 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
@@ -14,11 +16,13 @@ import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
+import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +34,9 @@ import org.slf4j.LoggerFactory;
  */
 final class WritePath {
   private static final Logger LOG = LoggerFactory.getLogger(WritePath.class);
+
+  /** A probe may copy a large value: more of them would hold up the event loop. */
+  private static final int MOST_PROBES = 8;
 
   private final Limits limits;
   private final ShardLocator locator;
@@ -66,12 +73,19 @@ final class WritePath {
     }
     ShardMap map = locator.map();
     ByteString firstKey = Routing.key(request.getMutations(0));
-    if (!locator.fits(call, map, map.find(firstKey), firstKey)) {
+    Shard first = map.find(firstKey);
+    if (!locator.fits(call, map, first, firstKey)) {
       return;
     }
     Routing.WriteRoute route = Routing.route(map, request);
     if (route instanceof Routing.WriteRoute.Refused refused) {
-      call.fail(refused.error());
+      if (map.merge(first.shardId()) == null) {
+        call.fail(refused.error());
+      } else {
+        // The boundary that it crosses may be gone already.
+        locator.refreshSoon();
+        locator.notServed(call, first.shardId(), refused.error());
+      }
     } else if (route instanceof Routing.WriteRoute.InShard inShard) {
       write(call, inShard.shard());
     }
@@ -106,6 +120,43 @@ final class WritePath {
       call.fail(Failures.diskFull(noRoom));
       return;
     }
+    if (call.call().getWrite().getConditionsCount() == 0) {
+      submit(call, shard, replica);
+    } else {
+      work.run(call, shard.shardId(), () -> prefetch(call, shard, replica));
+    }
+  }
+
+  /**
+   * Brings what the conditions need into the cache. All shards of the group wait while an entry is
+   * applied, so that is no time to read a file, or to find it damaged.
+   */
+  private void prefetch(PendingCall call, Shard shard, Replica replica) {
+    StorageEngine engine = replica.engine();
+    List<Condition> conditions = call.call().getWrite().getConditionsList();
+    if (conditions.size() <= MOST_PROBES
+        && conditions.stream()
+            .noneMatch(each -> engine.probe(Bytes.slice(each.getKey())) instanceof Probe.Unknown)) {
+      submit(call, shard, replica);
+      return;
+    }
+    work.submit(
+        call,
+        shard.shardId(),
+        RequestClass.DISK_READ,
+        call.call().getSerializedSize(),
+        () -> {
+          call.became(CallKind.SHORT_WRITE);
+          for (int i = 0; i < conditions.size() && !call.isAnswered(); i++) {
+            var unused = engine.get(Bytes.slice(conditions.get(i).getKey()));
+          }
+          if (!call.isAnswered()) {
+            submit(call, shard, replica);
+          }
+        });
+  }
+
+  private void submit(PendingCall call, Shard shard, Replica replica) {
     int bytes = call.call().getSerializedSize();
     if (work.queues().options().queuesWrite(bytes)) {
       // To make a log entry's bytes of so many takes as long as hundreds of small calls.
@@ -182,7 +233,7 @@ final class WritePath {
     } else if (refusal.reason() == ProposalException.Reason.NOT_LEADER && !refusal.maybeApplied()) {
       forwarder.forward(call, shard);
     } else {
-      call.fail(Failures.of(refusal, call, shard.shardId()));
+      locator.refused(call, shard.shardId(), refusal);
     }
   }
 }

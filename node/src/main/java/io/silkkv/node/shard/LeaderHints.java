@@ -2,19 +2,22 @@ package io.silkkv.node.shard;
 
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which node leads a shard, as far as this node knows. A local replica knows best; for shards
- * without one, what other nodes said in their errors is kept, and without any word the first
+ * Which node leads the group of a shard, as far as this node knows. A local member knows best; for
+ * groups without one, what other nodes said in their errors is kept, and without any word the first
  * replica is asked: it forwards or names the leader. A wrong hint costs one hop. Thread-safe.
  */
 public final class LeaderHints {
   private final String nodeId;
   private final ReplicaDirectory replicas;
+
+  /** By group number. */
   private final Map<Long, String> learned = new ConcurrentHashMap<>();
 
   /**
@@ -27,18 +30,29 @@ public final class LeaderHints {
 
   /** The node to send a call to; null when the local replica knows of no leader. */
   public @Nullable String leaderOf(Shard shard) {
+    // In a handover, the replica knows its group before the map does.
     Replica local = replicas.replica(shard.shardId());
     if (local != null) {
       String peerId = local.leaderPeerId();
       return peerId == null ? null : nodeOf(shard, peerId);
     }
-    String hint = learned.get(shard.shardId());
+    Group group = replicas.group(shard.groupNumber());
+    String leader = group == null ? null : group.leaderPeerId();
+    if (leader != null) {
+      return nodeOf(shard, leader);
+    }
+    String hint = learned.get(shard.groupNumber());
     return hint != null && shard.replicaOn(hint) != null ? hint : other(shard, 0);
   }
 
   /** Another node said who leads. */
-  public void learn(long shardId, String nodeId) {
-    learned.put(shardId, nodeId);
+  public void learn(long group, String nodeId) {
+    learned.put(group, nodeId);
+  }
+
+  /** Forgets the groups that have left the map. */
+  public void retain(ShardMap map) {
+    learned.keySet().removeIf(group -> map.group(group) == null);
   }
 
   /** The node that was asked could not serve the shard: ask the next replica from now on. */
@@ -48,7 +62,7 @@ public final class LeaderHints {
       if (all.get(i).nodeId().equals(asked)) {
         String next = other(shard, i + 1);
         if (next != null) {
-          learned.put(shard.shardId(), next);
+          learned.put(shard.groupNumber(), next);
         }
       }
     }

@@ -7,11 +7,14 @@ import static io.silkkv.node.rpc.Requests.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.node.shard.MemoryEngine;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.router.Feature;
+import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.Condition;
@@ -116,6 +119,25 @@ class WritePathTest {
         "header.read");
     assertInvalid(errorOf(() -> node.kv().scan(scan).next()), "header.read");
     assertInvalid(errorOf(() -> node.kv().batchGet(batch)), "header.read");
+  }
+
+  @Test
+  void aConditionThatMemoryCannotAnswerIsReadBeforeTheProposal() {
+    MemoryEngine engine = cluster.shard(3).engine;
+    WriteRequest conditional = put().addConditions(condition().setAbsent(true)).build();
+    assertThat(node.kv().write(conditional).getApplied()).isTrue();
+    assertThat(engine.fileReads).hasValue(0);
+
+    engine.inFiles = true;
+    assertThat(node.kv().write(conditional).getApplied()).isTrue();
+    assertThat(engine.fileReads).hasValue(1);
+
+    engine.readFailure = new CorruptionException("7.sst", 16, "bad checksum");
+    ErrorDetail error = errorOf(() -> node.kv().write(conditional));
+    assertThat(error.getReason()).isEqualTo(Reason.DATA_CORRUPT);
+    assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
+    assertThat(cluster.node(2).corrupt).containsExactly(3L);
+    assertThat(proposed).hasSize(2);
   }
 
   private void raiseLevel() {

@@ -56,6 +56,19 @@ class LeaderHintsTest {
     assertThat(hints.leaderOf(shard)).isEqualTo("n2");
   }
 
+  @Test
+  void whatIsKnownOfAGroupHoldsForAllItsShards() {
+    Shard sibling =
+        new Shard(9, shard.start(), null, shard.epoch(), shard.replicas(), shard.groupId());
+    hints.disappointed(shard, "n2");
+    assertThat(hints.leaderOf(sibling)).isEqualTo("n3");
+
+    FakeShard fake = new FakeShard(2);
+    fake.leader = "n2";
+    replicas.add(fake.groupOn("n1"));
+    assertThat(hints.leaderOf(sibling)).isEqualTo("n2");
+  }
+
   private static NodeInfo node(String id) {
     return new NodeInfo(id, id + ":1", "", "");
   }

@@ -95,29 +95,7 @@ public final class NodeServices implements AutoCloseable {
       Supplier<List<Traffic>> traffic,
       Supplier<GetEventsResponse> events,
       EngineSettings engine,
-      int processors) {
-    /** With all processors of the machine. */
-    public Identity(
-        String nodeId,
-        String peerId,
-        String version,
-        boolean createCluster,
-        Supplier<IoFigures> io,
-        Supplier<List<Traffic>> traffic,
-        Supplier<GetEventsResponse> events,
-        EngineSettings engine) {
-      this(
-          nodeId,
-          peerId,
-          version,
-          createCluster,
-          io,
-          traffic,
-          events,
-          engine,
-          Runtime.getRuntime().availableProcessors());
-    }
-  }
+      int processors) {}
 
   /**
    * Bytes of one class of traffic since the start.

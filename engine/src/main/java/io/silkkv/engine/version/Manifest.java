@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,13 +28,16 @@ final class Manifest implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Manifest.class);
 
   private final Path path;
-  private final RecordWriter writer;
+
+  /** Null when it is of an earlier run. */
+  private final @Nullable RecordWriter writer;
+
   private final long stateBytes;
 
-  private Manifest(Path path, RecordWriter writer) {
+  private Manifest(Path path, @Nullable RecordWriter writer, long stateBytes) {
     this.path = path;
     this.writer = writer;
-    this.stateBytes = writer.size();
+    this.stateBytes = stateBytes;
   }
 
   /** What the edits of a manifest add up to. */
@@ -48,7 +52,7 @@ final class Manifest implements AutoCloseable {
       writer.append(state.encode());
       writer.sync();
       done = true;
-      return new Manifest(path, writer);
+      return new Manifest(path, writer, writer.size());
     } finally {
       if (!done) {
         writer.close();
@@ -56,8 +60,16 @@ final class Manifest implements AutoCloseable {
     }
   }
 
+  /** A manifest of an earlier run that stays in use until the next edit. */
+  static Manifest inherited(FileSystem files, Path path) throws IOException {
+    return new Manifest(path, null, files.size(path));
+  }
+
   /** Appends edits and makes them durable. After a failure the manifest must not be used again. */
   void append(List<VersionEdit> edits) throws IOException {
+    if (writer == null) {
+      throw new IllegalStateException(path + " is of an earlier run");
+    }
     for (VersionEdit edit : edits) {
       writer.append(edit.encode());
     }
@@ -69,17 +81,20 @@ final class Manifest implements AutoCloseable {
   }
 
   long size() {
-    return writer.size();
+    return writer == null ? stateBytes : writer.size();
   }
 
-  /** Size that it had with nothing but the state it starts from. */
-  long stateBytes() {
-    return stateBytes;
+  /** Whether the next edits go here and not to a new manifest. */
+  boolean hasRoom(long rollBytes) {
+    // A large state must not fill a new manifest alone, or every edit would write it again.
+    return writer != null && size() < Math.max(rollBytes, 2 * stateBytes);
   }
 
   @Override
   public void close() throws IOException {
-    writer.close();
+    if (writer != null) {
+      writer.close();
+    }
   }
 
   /**

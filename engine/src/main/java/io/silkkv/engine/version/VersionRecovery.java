@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * From an engine directory to a {@link VersionSet}: CURRENT, then the manifest it names, then the
- * tables that the manifest names. Every start writes a new manifest and removes what no version
- * names: results of unfinished jobs, replaced manifests.
+ * tables that the manifest names. A start writes a new manifest and removes what no version names:
+ * results of unfinished jobs, replaced manifests. A directory with neither edits nor leftovers,
+ * such as a checkpoint, keeps its manifest: a split waits for these fsyncs.
  */
 public final class VersionRecovery {
   private static final long FIRST_FILE_NUMBER = 1;
@@ -63,8 +64,10 @@ public final class VersionRecovery {
     files.createDirectories(directory);
     List<String> names = files.list(directory);
     Manifest.State state;
+    Path current = null;
     if (names.contains(FileNames.CURRENT)) {
-      state = Manifest.read(files, directory.resolve(CurrentFile.read(files, directory)));
+      current = directory.resolve(CurrentFile.read(files, directory));
+      state = Manifest.read(files, current);
     } else {
       removeUnfinishedCreation(names);
       names = List.of();
@@ -75,15 +78,21 @@ public final class VersionRecovery {
     Manifest manifest = null;
     boolean done = false;
     try {
-      String name = FileNames.manifest(next.getAndIncrement());
-      manifest =
-          Manifest.create(
-              files,
-              directory.resolve(name),
-              VersionEdit.snapshot(next.get(), state.flushed(), state.levels()),
-              IoClass.METADATA);
-      CurrentFile.write(files, directory, name, IoClass.METADATA);
-      removeOrphans(names, state.levels());
+      if (current != null && isUntouched(state, names)) {
+        // A process may have died between renaming CURRENT and this sync.
+        files.syncDirectory(directory);
+        manifest = Manifest.inherited(files, current);
+      } else {
+        String name = FileNames.manifest(next.getAndIncrement());
+        manifest =
+            Manifest.create(
+                files,
+                directory.resolve(name),
+                VersionEdit.snapshot(next.get(), state.flushed(), state.levels()),
+                IoClass.METADATA);
+        CurrentFile.write(files, directory, name, IoClass.METADATA);
+        removeOrphans(names, state.levels());
+      }
       done = true;
       return new VersionSet(
           files,
@@ -99,6 +108,14 @@ public final class VersionRecovery {
         closeAfterFailure(manifest);
       }
     }
+  }
+
+  /**
+   * Whether there are only the tables, CURRENT, and a manifest of one record. That record was
+   * synced before CURRENT named it; a later one may be in the page cache only.
+   */
+  private static boolean isUntouched(Manifest.State state, List<String> names) {
+    return state.records() == 1 && names.size() == state.levels().count() + 2;
   }
 
   /**

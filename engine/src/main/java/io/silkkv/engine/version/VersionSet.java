@@ -200,8 +200,7 @@ public final class VersionSet implements AutoCloseable {
   private @Nullable Manifest record(List<Step> steps) {
     Path path = manifest.path();
     try {
-      // A large state must not fill a new manifest alone, or every edit would write it again.
-      if (manifest.size() < Math.max(rollBytes.getAsLong(), 2 * manifest.stateBytes())) {
+      if (manifest.hasRoom(rollBytes.getAsLong())) {
         long next = nextFileNumber.get();
         manifest.append(
             steps.stream().map(step -> step.edit.edit().withNextFileNumber(next)).toList());

@@ -12,8 +12,12 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.router.Group;
+import io.silkkv.router.Handover;
+import io.silkkv.router.Handovers;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
+import io.silkkv.router.Merging;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -37,8 +41,12 @@ import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
+import io.silkkv.v1.HandOverShardRequest;
+import io.silkkv.v1.HandOverShardResponse;
 import io.silkkv.v1.JoinClusterRequest;
 import io.silkkv.v1.JoinClusterResponse;
+import io.silkkv.v1.MergeShardsRequest;
+import io.silkkv.v1.MergeShardsResponse;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RefreshShardMapRequest;
@@ -118,25 +126,36 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     if (map.version() != request.getKnownVersion()) {
       response.setMap(map.toProto());
     }
-    for (Replica replica : replicas.replicas()) {
-      ShardLeader leader = leader(map, replica);
-      if (leader != null) {
+    for (Group group : map.groups()) {
+      ShardLeader leader = leader(map, group);
+      if (leader == null) {
+        continue;
+      }
+      if (request.getLeadersByGroup()) {
         response.addLeaders(leader);
+      } else {
+        for (Shard shard : map.shardsOf(group.number())) {
+          response.addLeaders(leader.toBuilder().setShardId(shard.shardId()));
+        }
       }
     }
     out.onNext(response.build());
     out.onCompleted();
   }
 
-  private static @Nullable ShardLeader leader(ShardMap map, Replica replica) {
-    ReplicaState state = replica.state();
-    String node = StatusReport.leaderNode(map, replica.shardId(), state);
+  private @Nullable ShardLeader leader(ShardMap map, Group group) {
+    var member = replicas.group(group.number());
+    if (member == null) {
+      return null;
+    }
+    ReplicaState state = member.state();
+    String node = StatusReport.leaderNode(map, state);
     return node.isEmpty()
         ? null
         : ShardLeader.newBuilder()
-            .setShardId(replica.shardId())
+            .setGroup(group.number())
             .setNodeId(node)
-            .setTerm(state.term())
+            .setTerm(group.termBase() + state.term())
             .build();
   }
 
@@ -175,6 +194,37 @@ final class AdminService extends AdminGrpc.AdminImplBase {
           return SplitShardResponse.newBuilder()
               .setShardMapVersion(map.version())
               .setNewShardId(Objects.requireNonNull(split).newShardId())
+              .build();
+        });
+  }
+
+  @Override
+  public void mergeShards(MergeShardsRequest request, StreamObserver<MergeShardsResponse> out) {
+    long left = request.getLeftShardId();
+    membership.answer(
+        membership.changeShard(left, map -> Merging.plan(map, left, request.getRightShardId())),
+        out,
+        map ->
+            MergeShardsResponse.newBuilder()
+                .setShardMapVersion(map.version())
+                .setNewShardId(Objects.requireNonNull(map.merge(left)).newShardId())
+                .build());
+  }
+
+  @Override
+  public void handOverShard(
+      HandOverShardRequest request, StreamObserver<HandOverShardResponse> out) {
+    long shardId = request.getShardId();
+    membership.answer(
+        membership.changeShard(
+            shardId, map -> Handovers.plan(map, shardId, request.getTargetGroup())),
+        out,
+        map -> {
+          // There is none when the shard is in that group already.
+          Handover handover = map.handover(shardId);
+          return HandOverShardResponse.newBuilder()
+              .setShardMapVersion(map.version())
+              .setTargetGroup(handover == null ? request.getTargetGroup() : handover.to())
               .build();
         });
   }
@@ -284,20 +334,20 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     answerWhenDone(
         target.nodeId().equals(nodeId)
             ? replica.group().readBarrier()
-            : handOver(replica, target, TARGET_LOOKS),
+            : transfer(replica, target, TARGET_LOOKS),
         out,
         TransferLeadershipResponse.getDefaultInstance(),
         "moving the leadership of shard " + shard.shardId());
   }
 
   /** Only to a voter that answers: Raft refuses writes for as long as it waits for the target. */
-  private static CompletableFuture<Void> handOver(Replica replica, ReplicaRef target, int looks) {
+  private static CompletableFuture<Void> transfer(Replica replica, ReplicaRef target, int looks) {
     if (replica.group().successors().contains(target.peerId())) {
       return replica.group().transferLeadership(target.peerId());
     }
     if (looks > 0) {
       return CompletableFuture.completedFuture(looks - 1)
-          .thenComposeAsync(left -> handOver(replica, target, left), NEXT_LOOK);
+          .thenComposeAsync(left -> transfer(replica, target, left), NEXT_LOOK);
     }
     String why =
         "node "

@@ -77,6 +77,7 @@ final class StatusReport {
             .setPeerId(identity.peerId())
             .setVersion(identity.version())
             .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+            .setProcessors(identity.processors())
             .setReady(health.ready())
             .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)

@@ -76,6 +76,16 @@ class AdminServiceTest {
   }
 
   @Test
+  void leadersComeByGroupOnRequest() {
+    GetShardMapRequest request = GetShardMapRequest.newBuilder().setLeadersByGroup(true).build();
+
+    assertThat(cluster.node(2).admin().getShardMap(request).getLeadersList())
+        .allMatch(leader -> leader.getShardId() == 0)
+        .extracting(ShardLeader::getGroup)
+        .containsExactly(1L, 2L, 3L);
+  }
+
+  @Test
   void aKnownMapIsNotSentAgain() {
     GetShardMapResponse response =
         cluster

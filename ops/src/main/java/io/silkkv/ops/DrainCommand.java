@@ -5,6 +5,8 @@ import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.status.ShardText;
+import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import java.util.List;
@@ -84,16 +86,27 @@ final class DrainCommand implements Callable<Integer> {
             .map(Shard::shardId)
             .filter(id -> map.leaders().getOrDefault(id, node).equals(node))
             .toList();
-    if (leadersOnly ? leads.isEmpty() : holds.isEmpty()) {
+    if (leadersOnly && leads.isEmpty()) {
       return "";
+    }
+    if (holds.isEmpty()) {
+      // A group outlives its last shard for a moment.
+      List<Long> groups =
+          map.shards().groups().stream()
+              .filter(group -> group.replicaOn(node) != null)
+              .map(Group::number)
+              .toList();
+      return groups.isEmpty()
+          ? ""
+          : "node " + node + " is still in groups " + ShardText.ids(groups);
     }
     boolean stuck = !leadersOnly && holds.stream().noneMatch(shard -> canMove(map, shard));
     return "node "
         + node
         + " leads shards "
-        + leads
+        + ShardText.ids(leads)
         + " and holds replicas of "
-        + holds.stream().map(Shard::shardId).toList()
+        + ShardText.ids(holds.stream().map(Shard::shardId).toList())
         + (stuck ? "; no other node can take them: add one, or use --leaders-only" : "");
   }
 

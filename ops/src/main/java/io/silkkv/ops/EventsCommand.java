@@ -6,12 +6,15 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Event;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -28,6 +31,10 @@ import picocli.CommandLine.Option;
 final class EventsCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 3;
 
+  /** Events whose number is never a group's. */
+  private static final Set<String> OF_ONE_SHARD =
+      Set.of("split", "damaged", "repair_started", "repair_failed", "repaired");
+
   private final Console console;
 
   @Mixin private Cluster cluster = new Cluster();
@@ -35,7 +42,7 @@ final class EventsCommand implements Callable<Integer> {
   @Option(
       names = "--shard",
       paramLabel = "ID",
-      description = "Only the events of this shard (default: all).")
+      description = "Only the events of this shard and of its group (default: all).")
   private long shardId;
 
   @Option(names = "--last", paramLabel = "N", description = "At most so many (default: 50).")
@@ -53,7 +60,8 @@ final class EventsCommand implements Callable<Integer> {
     int code = ExitCode.OK;
     try (AdminClient admin =
         new AdminClient(cluster.endpoints(), cluster.deadline(DEADLINE_SECONDS))) {
-      for (NodeInfo node : admin.map().shards().nodes()) {
+      ShardMap map = admin.map().shards();
+      for (NodeInfo node : map.nodes()) {
         try {
           admin.events(node.address()).forEach(event -> all.add(new At(node.nodeId(), event)));
         } catch (StatusRuntimeException e) {
@@ -61,8 +69,8 @@ final class EventsCommand implements Callable<Integer> {
           console.err().println("silkkv: node " + node.nodeId() + ": " + e.getStatus());
         }
       }
+      all.removeIf(at -> shardId != 0 && !concerns(at.event(), map, shardId));
     }
-    all.removeIf(at -> shardId != 0 && at.event().getShardId() != shardId);
     all.sort(Comparator.comparingLong(at -> at.event().getUnixMillis()));
     Table table = new Table("TIME", "NODE", "SHARD", "EVENT", "DETAILS");
     for (At at : all.subList(Math.max(0, all.size() - last), all.size())) {
@@ -78,5 +86,14 @@ final class EventsCommand implements Callable<Integer> {
     }
     console.out().print(table);
     return code;
+  }
+
+  /** Elections and the like happen to a shard's group, and carry the group's number. */
+  static boolean concerns(Event event, ShardMap map, long shardId) {
+    Shard shard = map.byId(shardId);
+    return event.getShardId() == shardId
+        || (shard != null
+            && event.getShardId() == shard.groupNumber()
+            && !OF_ONE_SHARD.contains(event.getKind()));
   }
 }

@@ -4,6 +4,7 @@ import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -157,7 +158,7 @@ final class LoadCommand implements Callable<Integer> {
                 "loaded %,d records from %,d lines (%s) in %.1f s, %,.0f/s; skipped %,d%n",
                 totals.loaded(),
                 totals.lines(),
-                StatusCommand.bytes(reader.bytesRead()),
+                ByteSize.rounded(reader.bytesRead()),
                 seconds,
                 (totals.loaded() - start.done().loaded()) / seconds,
                 totals.skipped()));

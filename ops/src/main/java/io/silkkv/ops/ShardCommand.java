@@ -7,14 +7,11 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
+import io.silkkv.ops.status.ShardText;
 import io.silkkv.router.KeyText;
-import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
-import io.silkkv.router.ShardMap;
-import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -24,10 +21,10 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Which nodes hold a shard, and which of them leads it. */
+/** Which keys a shard has, which group and nodes hold it, and which node leads it. */
 @Command(
     name = "shard",
-    description = "Shows and changes the replicas of shards.",
+    description = "Shows and changes shards: their ranges, replicas and groups.",
     mixinStandardHelpOptions = true)
 final class ShardCommand implements Runnable {
   @Spec private @Nullable CommandSpec spec;
@@ -43,7 +40,9 @@ final class ShardCommand implements Runnable {
         .addSubcommand(new ReplaceReplica(console))
         .addSubcommand(new CancelChange(console))
         .addSubcommand(new SplitShard(console))
-        .addSubcommand(new TransferLeader(console));
+        .addSubcommand(new TransferLeader(console))
+        .addSubcommand(new MergeShards(console))
+        .addSubcommand(new HandOver(console));
   }
 
   @Override
@@ -53,72 +52,10 @@ final class ShardCommand implements Runnable {
         group, "name a command: " + String.join(", ", group.getSubcommands().keySet()));
   }
 
-  /**
-   * What is left of a change of replicas, as text; empty when it is made.
-   *
-   * @throws OpsException when it has ended in another way
-   */
-  static String left(Shard shard, @Nullable String to, @Nullable String from) {
-    ReplicaRef added = to == null ? null : shard.replicaOn(to);
-    ReplicaRef removed = from == null ? null : shard.replicaOn(from);
-    if ((to != null && added == null) || isVoter(removed)) {
-      throw new OpsException(
-          ExitCode.UNAVAILABLE,
-          "not done: the change was cancelled, or another one came first; " + describe(shard));
-    }
-    return removed == null && (to == null || isVoter(added)) ? "" : describe(shard);
-  }
-
-  /** Like {@link #left}, for a withdrawal. */
-  static String leftToCancel(Shard before, Shard now) {
-    if (now.withdrawing()) {
-      return describe(now);
-    }
-    if (!voters(now).equals(voters(before))) {
-      throw new OpsException(
-          ExitCode.UNAVAILABLE, "too late, the voters have changed; " + describe(now));
-    }
-    return "";
-  }
-
-  private static List<String> voters(Shard shard) {
-    return shard.replicas().stream()
-        .filter(replica -> replica.role() != ReplicaRef.Role.LEARNER)
-        .map(ReplicaRef::peerId)
-        .toList();
-  }
-
-  private static boolean isVoter(@Nullable ReplicaRef replica) {
-    return replica != null && replica.role() == ReplicaRef.Role.VOTER;
-  }
-
-  private static Shard shard(ClusterMap map, long shardId) {
-    Shard shard = map.shards().byId(shardId);
-    if (shard == null) {
-      throw new OpsException(ExitCode.BAD_INPUT, "there is no shard " + shardId);
-    }
-    return shard;
-  }
-
-  static String describe(Shard shard) {
-    return "shard " + shard.shardId() + ": " + replicas(shard) + split(shard);
-  }
-
-  private static String split(Shard shard) {
-    Shard.Split split = shard.split();
-    return split == null
-        ? ""
-        : "; splits at " + KeyText.format(split.at()) + " into shard " + split.newShardId();
-  }
-
-  private static String replicas(Shard shard) {
-    return shard.replicas().stream().map(ReplicaRef::describe).collect(Collectors.joining(", "));
-  }
-
   /** Shows them. */
   @Command(
       name = "list",
-      description = "Shows the shards, their key ranges, replicas and leaders.",
+      description = "Shows the shards: key ranges, leaders, replicas, groups and pending changes.",
       mixinStandardHelpOptions = true)
   private static final class ListShards implements Callable<Integer> {
     private static final int DEADLINE_SECONDS = 5;
@@ -135,17 +72,19 @@ final class ShardCommand implements Runnable {
       try (AdminClient admin =
           new AdminClient(cluster.endpoints(), cluster.deadline(DEADLINE_SECONDS))) {
         ClusterMap map = admin.map();
-        Table table = new Table("SHARD", "FROM", "TO", "EPOCH", "LEADER", "REPLICAS");
+        Table table =
+            new Table("SHARD", "FROM", "TO", "EPOCH", "LEADER", "REPLICAS", "GROUP", "PENDING");
         for (Shard shard : map.shards().all()) {
-          boolean meta = shard.shardId() == ShardMap.META_SHARD_ID;
-          ByteString end = shard.end();
           table.row(
               shard.shardId(),
-              meta ? "(meta)" : shard.start().isEmpty() ? "-" : KeyText.format(shard.start()),
-              meta ? "" : end == null ? "-" : KeyText.format(end),
+              ShardText.from(shard),
+              ShardText.to(shard),
               shard.epoch(),
               map.leaders().getOrDefault(shard.shardId(), "none"),
-              replicas(shard) + split(shard));
+              ShardText.replicas(shard.replicas()),
+              ShardText.group(shard.groupNumber())
+                  + (map.shards().pinned(shard.shardId()) ? " (pinned)" : ""),
+              String.join("; ", ShardText.operations(map.shards(), shard)));
         }
         console.out().print(table);
         return ExitCode.OK;
@@ -175,7 +114,8 @@ final class ShardCommand implements Runnable {
     public final Integer call() {
       try (AdminClient admin = options.connect()) {
         admin.changeReplicas(shard, to(), from());
-        return options.await(console, admin, map -> left(shard(map, shard), to(), from()));
+        return options.await(
+            console, admin, map -> ChangeProgress.ofReplicas(map.shards(), shard, to(), from()));
       }
     }
   }
@@ -274,9 +214,12 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       try (AdminClient admin = options.connect()) {
-        Shard before = shard(admin.map(), shard);
+        Shard before = admin.map().shards().byId(shard);
+        if (before == null) {
+          throw new OpsException(ExitCode.BAD_INPUT, "there is no shard " + shard);
+        }
         admin.cancelChange(shard);
-        return options.await(console, admin, map -> leftToCancel(before, shard(map, shard)));
+        return options.await(console, admin, map -> ChangeProgress.ofCancel(map.shards(), before));
       }
     }
   }
@@ -306,12 +249,10 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       try (AdminClient admin = options.connect()) {
-        ByteString at = at();
-        admin.splitShard(shard, at);
+        long child = admin.splitShard(shard, at());
+        console.err().println("the new shard is " + child);
         return options.await(
-            console,
-            admin,
-            map -> map.shards().find(at).start().equals(at) ? "" : describe(shard(map, shard)));
+            console, admin, map -> ChangeProgress.ofSplit(map.shards(), shard, child));
       }
     }
 
@@ -324,10 +265,89 @@ final class ShardCommand implements Runnable {
     }
   }
 
+  /** Makes one of two. */
+  @Command(
+      name = "merge",
+      description = "Merges two adjacent shards on the same nodes into one with a new number.",
+      mixinStandardHelpOptions = true)
+  private static final class MergeShards implements Callable<Integer> {
+    private final Console console;
+    @Mixin private MemberOptions options = new MemberOptions();
+
+    @Parameters(index = "0", paramLabel = "LEFT", description = "The shard with the lower keys.")
+    private long left;
+
+    @Parameters(index = "1", paramLabel = "RIGHT", description = "The shard that follows it.")
+    private long right;
+
+    MergeShards(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      try (AdminClient admin = options.connect()) {
+        long merged = admin.mergeShards(left, right);
+        console.err().println("the new shard is " + merged);
+        return options.await(
+            console, admin, map -> ChangeProgress.ofMerge(map.shards(), left, right));
+      }
+    }
+  }
+
+  /** Moves one to another group. */
+  @Command(
+      name = "handover",
+      description =
+          "Moves a shard to another Raft group on the same nodes, and pins it there. Copies no data.",
+      mixinStandardHelpOptions = true)
+  private static final class HandOver implements Callable<Integer> {
+    private final Console console;
+    @Mixin private MemberOptions options = new MemberOptions();
+
+    @Parameters(index = "0", paramLabel = "SHARD", description = "Number of the shard.")
+    private long shard;
+
+    @Parameters(
+        index = "1",
+        paramLabel = "GROUP",
+        description = "The group that gets it, such as g2 or 2; 'new' for a group of its own.")
+    private String group = "";
+
+    HandOver(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      long wanted = wanted();
+      try (AdminClient admin = options.connect()) {
+        long target = admin.handOver(shard, wanted);
+        if (wanted == AdminClient.NEW_GROUP) {
+          console.err().println("the new group is " + target);
+        }
+        return options.await(
+            console, admin, map -> ChangeProgress.ofHandover(map.shards(), shard, target));
+      }
+    }
+
+    private long wanted() {
+      if (group.equals("new")) {
+        return AdminClient.NEW_GROUP;
+      }
+      if (!group.matches("g?[1-9][0-9]{0,17}")) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT,
+            "GROUP is '" + group + "'; name one that 'silkkv status' shows, such as g2, or 'new'");
+      }
+      return Long.parseLong(group.replace("g", ""));
+    }
+  }
+
   /** Moves the lead. */
   @Command(
       name = "transfer-leader",
-      description = "Makes another replica lead a shard.",
+      description = "Makes another replica lead a shard, and with it all shards of its group.",
       mixinStandardHelpOptions = true)
   private static final class TransferLeader implements Callable<Integer> {
     private final Console console;

@@ -40,8 +40,16 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--shards",
       paramLabel = "N",
-      description = "Shards of a new cluster (default 1, or as many as --split-at makes).")
+      description =
+          "Shards of a new cluster (at most 1000; default 1, or as many as --split-at makes).")
   private @Nullable Integer shards;
+
+  @Option(
+      names = "--groups",
+      paramLabel = "N",
+      description =
+          "Raft groups that carry the data shards, from now on; 0 chooses by nodes and CPUs (the default of a new cluster).")
+  private @Nullable Integer groups;
 
   @Option(
       names = "--split-at",
@@ -79,7 +87,7 @@ final class UpCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClusterWish.checkSettings(settings);
     Path root = dir == null ? Path.of(System.getProperty("user.home"), ".silkkv") : dir;
-    ClusterWish wish = new ClusterWish(nodes, basePort, shards, splitAt, UUID::randomUUID);
+    ClusterWish wish = new ClusterWish(nodes, basePort, shards, splitAt, groups, UUID::randomUUID);
     long started = console.nanoClock().getAsLong();
     try (LocalCluster cluster =
         LocalCluster.open(root, wish, Launcher.ofThisProcess(), console.nanoClock())) {

@@ -38,6 +38,15 @@ class OpsMainTest {
     return stream.toString(StandardCharsets.UTF_8);
   }
 
+  @ParameterizedTest
+  @CsvSource({"verify, shards/7", "digest, shards/7", "stats, shards/7/engine"})
+  void theDirectoryOfAGroupIsNeitherADamagedEngineNorAnEmptyOne(String command, String path)
+      throws IOException {
+    Files.createDirectories(dir.resolve("shards/7"));
+    assertThat(run("engine", command, dir.resolve(path).toString())).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(text(err)).contains("there is no engine in");
+  }
+
   @Test
   void withoutACommandTheCommandsAreListed() {
     assertThat(run()).isEqualTo(ExitCode.BAD_INPUT);
@@ -69,6 +78,8 @@ class OpsMainTest {
         "shard|name a command: list, add-replica, remove-replica, replace-replica, cancel, split, transfer-leader",
         "shard add-replica 2|Missing required parameter: 'NODE'",
         "shard replace-replica x n1 n2|'x' is not a long",
+        "shard merge 2|Missing required parameter: 'RIGHT'",
+        "shard handover 2 0|GROUP is '0'; name one",
         "drain|Missing required parameter: 'NODE'",
         "kv del|give one of KEY, --prefix and --range",
         "kv del --prefix a k|give one of KEY, --prefix and --range",

@@ -8,6 +8,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.Handovers;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
@@ -70,9 +71,12 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminClient implements AutoCloseable {
   /** As the target of a handover: a group that is made for it. */
-  public static final long NEW_GROUP = 0;
+  public static final long NEW_GROUP = Handovers.NEW_GROUP;
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminClient.class);
+
+  private static final GetShardMapRequest MAP_REQUEST =
+      GetShardMapRequest.newBuilder().setLeadersByGroup(true).build();
 
   private static final int ATTEMPTS = 20;
   private static final long RETRY_MILLIS = 250;
@@ -120,7 +124,7 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private GetShardMapResponse shardMap(String endpoint) {
-    return stub(endpoint).getShardMap(GetShardMapRequest.getDefaultInstance());
+    return stub(endpoint).getShardMap(MAP_REQUEST);
   }
 
   /** One node's map may be behind, so the others are asked too, all at once. */
@@ -162,7 +166,7 @@ public final class AdminClient implements AutoCloseable {
     var answer =
         stub(address, AdminGrpc::newFutureStub)
             .withDeadlineAfter(Math.min(OTHERS_MILLIS, deadline.toMillis()), TimeUnit.MILLISECONDS)
-            .getShardMap(GetShardMapRequest.getDefaultInstance());
+            .getShardMap(MAP_REQUEST);
     answer.addListener(() -> answers.add(answer), Runnable::run);
   }
 
@@ -303,12 +307,14 @@ public final class AdminClient implements AutoCloseable {
    * Makes two shards of one; returns when that is decided.
    *
    * @param at first key of the new shard
+   * @return id of the new shard
    * @throws OpsException with what is wrong
    */
-  public void splitShard(long shardId, ByteString at) {
+  public long splitShard(long shardId, ByteString at) {
     SplitShardRequest request =
         SplitShardRequest.newBuilder().setShardId(shardId).setAt(at).build();
-    decide(admin -> admin.splitShard(request), SplitShardResponse::getShardMapVersion);
+    return decide(admin -> admin.splitShard(request), SplitShardResponse::getShardMapVersion)
+        .getNewShardId();
   }
 
   /**
@@ -358,7 +364,10 @@ public final class AdminClient implements AutoCloseable {
     return answer;
   }
 
-  /** The lead may move, or the leader die, between the question who has it and the call. */
+  /**
+   * The lead may move, or the leader die, between the question who has it and the call. The leader
+   * may also not know of a new shard yet.
+   */
   private <R> R atLeader(long shardId, Function<AdminGrpc.AdminBlockingStub, R> call) {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
       ClusterMap known = map();
@@ -372,11 +381,12 @@ public final class AdminClient implements AutoCloseable {
         }
       } catch (StatusRuntimeException e) {
         Reason reason = KvErrors.fromStatus(e).getReason();
-        boolean election =
+        boolean passing =
             reason == Reason.NOT_LEADER
                 || reason == Reason.NO_LEADER
+                || reason == Reason.SHARD_NOT_FOUND
                 || e.getCause() instanceof ConnectException;
-        if (!election || attempt == ATTEMPTS) {
+        if (!passing || attempt == ATTEMPTS) {
           throw explain(e);
         }
       }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.admin;
 
+import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.ShardLeader;
@@ -9,7 +10,7 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Merges what nodes say of their cluster: the newest map, and each shard's leader of the highest
+ * Merges what nodes say of their cluster: the newest map, and each group's leader of the highest
  * term. Confined to one thread.
  */
 final class MapSurvey {
@@ -37,7 +38,9 @@ final class MapSurvey {
       if (leader.getNodeId().isEmpty()) {
         continue;
       }
-      leaders.merge(leader.getShardId(), leader, (a, b) -> a.getTerm() >= b.getTerm() ? a : b);
+      // An older release names no group: it has the number of its only shard.
+      long group = leader.getGroup() == 0 ? leader.getShardId() : leader.getGroup();
+      leaders.merge(group, leader, (a, b) -> a.getTerm() >= b.getTerm() ? a : b);
       if (leader.getNodeId().equals(answer.getNodeId())) {
         confirmed.add(leader);
       }
@@ -51,13 +54,17 @@ final class MapSurvey {
   /** Whether the leaders of all shards have answered. That of the meta shard writes the map. */
   boolean complete() {
     return newest.all().stream()
-        .allMatch(shard -> confirmed.contains(leaders.get(shard.shardId())));
+        .allMatch(shard -> confirmed.contains(leaders.get(shard.groupNumber())));
   }
 
   ClusterMap result() {
     Map<Long, String> nodes = new HashMap<>();
-    leaders.forEach((shardId, leader) -> nodes.put(shardId, leader.getNodeId()));
-    nodes.values().removeIf(nodeId -> newest.findNode(nodeId) == null);
+    for (Shard shard : newest.all()) {
+      ShardLeader leader = leaders.get(shard.groupNumber());
+      if (leader != null && newest.findNode(leader.getNodeId()) != null) {
+        nodes.put(shard.shardId(), leader.getNodeId());
+      }
+    }
     return new ClusterMap(newest, nodes);
   }
 }

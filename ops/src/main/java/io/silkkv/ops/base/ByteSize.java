@@ -87,4 +87,19 @@ public final class ByteSize {
     return (number.endsWith(".0") ? number.substring(0, number.length() - 2) : number)
         + new String[] {"B", "KB", "MB", "GB"}[unit];
   }
+
+  /** In binary units, with two to four digits. */
+  public static String rounded(long bytes) {
+    if (bytes < 1 << 10) {
+      return bytes + "B";
+    }
+    String[] units = {"KiB", "MiB", "GiB", "TiB"};
+    double value = bytes;
+    int unit = -1;
+    while (value >= 1024 && unit < units.length - 1) {
+      value /= 1024;
+      unit++;
+    }
+    return String.format(Locale.ROOT, value < 10 ? "%.1f%s" : "%.0f%s", value, units[unit]);
+  }
 }

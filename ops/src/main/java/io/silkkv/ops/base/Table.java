@@ -2,6 +2,7 @@ package io.silkkv.ops.base;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Text in columns: each as wide as its widest cell, two spaces between them. */
 public final class Table {
@@ -22,12 +23,13 @@ public final class Table {
 
   @Override
   public String toString() {
+    int[] widths = IntStream.range(0, rows.get(0).size()).map(this::width).toArray();
     StringBuilder text = new StringBuilder();
     for (List<String> row : rows) {
       StringBuilder line = new StringBuilder();
       for (int column = 0; column < row.size(); column++) {
         line.append(row.get(column))
-            .append(" ".repeat(width(column) - row.get(column).length() + 2));
+            .append(" ".repeat(widths[column] - row.get(column).length() + 2));
       }
       text.append(line.toString().stripTrailing()).append('\n');
     }

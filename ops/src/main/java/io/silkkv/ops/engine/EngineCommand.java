@@ -53,10 +53,32 @@ public final class EngineCommand implements Runnable {
 
   private static Path directory(@Nullable Path given) {
     Path path = Objects.requireNonNull(given);
+    Path whole = path.toAbsolutePath().normalize();
+    if (isShardDirectory(whole) && Files.isDirectory(whole.resolve("engine"))) {
+      return path.resolve("engine");
+    }
+    if (isShardDirectory(whole)
+        || (whole.endsWith("engine")
+            && !Files.exists(whole)
+            && isShardDirectory(whole.getParent()))) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "there is no engine in "
+              + path
+              + ": its number may be a Raft group's only; 'silkkv shard list' shows the shards");
+    }
     if (!Files.isDirectory(path)) {
       throw new OpsException(ExitCode.BAD_INPUT, path + " is not a directory");
     }
     return path;
+  }
+
+  /** Whether it is {@code shards/N} of a node, which holds an engine, a group's files, or both. */
+  private static boolean isShardDirectory(@Nullable Path path) {
+    return path != null
+        && path.resolveSibling("").endsWith("shards")
+        && Files.isDirectory(path)
+        && !Files.exists(path.resolve("CURRENT"));
   }
 
   private static Path file(@Nullable Path given) {

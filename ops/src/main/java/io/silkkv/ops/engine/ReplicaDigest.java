@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  * What the files of a stopped replica hold.
  *
  * @param sequence of the last mutation that they reflect
- * @param index of the last log entry that they reflect
+ * @param index of the last log entry that they reflect, by the shard's own clock
  * @param entries live keys
  * @param sha256 over all keys, values and versions
  */

@@ -109,7 +109,8 @@ public final class ClusterDirectory implements AutoCloseable {
               number(map, "nodes"),
               number(map, "base-port"),
               number(map, "shards"),
-              texts(map.get("split-at")));
+              texts(map.get("split-at")),
+              map.containsKey("groups") ? number(map, "groups") : 0);
       return Optional.of(new Stored(spec, Boolean.TRUE.equals(map.get("founded"))));
     } catch (IllegalArgumentException | YamlEngineException e) {
       throw new OpsException(
@@ -148,6 +149,7 @@ public final class ClusterDirectory implements AutoCloseable {
         base-port: %d
         shards: %d
         split-at: %s
+        groups: %d
         founded: %b
         """,
             FORMAT,
@@ -156,6 +158,7 @@ public final class ClusterDirectory implements AutoCloseable {
             spec.basePort(),
             spec.shards(),
             quoteAll(spec.splitAt()),
+            spec.groups(),
             stored.founded()));
   }
 
@@ -186,7 +189,7 @@ public final class ClusterDirectory implements AutoCloseable {
           bootstrap: %b
           shards: %d
           split-at: %s
-          nodes:
+        %s  nodes:
         %snode:
           id: %s
           data-dir: %s
@@ -195,6 +198,8 @@ public final class ClusterDirectory implements AutoCloseable {
             bootstrap,
             spec.shards(),
             quoteAll(spec.splitAt()),
+            // Left out when not asked for: nodes of an older release refuse the setting.
+            spec.groups() == 0 ? "" : "  groups: " + spec.groups() + "\n",
             members,
             nodeId,
             quote(dataDirectory(nodeId).toString())));

@@ -1,21 +1,24 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.router.ShardMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 
 /**
- * What a local cluster is; fixed when it is created.
+ * What a local cluster is. All but the number of groups is fixed when it is created.
  *
  * @param clusterId identity of the cluster
  * @param nodes number of node processes, 1 to 9
  * @param basePort first port; node number i (from 0) uses basePort + 10 * i and the two after it
  * @param shards data shards at creation
  * @param splitAt keys at which the shards are cut, one less than shards; empty means evenly
+ * @param groups Raft groups for the data shards; 0 leaves that to the nodes
  */
 public record ClusterSpec(
-    UUID clusterId, int nodes, int basePort, int shards, List<String> splitAt) {
+    UUID clusterId, int nodes, int basePort, int shards, List<String> splitAt, int groups) {
   private static final int NODES_MAX = 9;
+  private static final int SHARDS_MAX = 1000;
   private static final int PORTS_PER_NODE = 10;
   private static final int PORT_MAX = 65_535;
 
@@ -40,6 +43,22 @@ public record ClusterSpec(
     if (shards < 1) {
       throw new IllegalArgumentException("a cluster has at least 1 shard, not " + shards);
     }
+    if (shards > SHARDS_MAX) {
+      throw new IllegalArgumentException(
+          "a cluster starts with at most "
+              + SHARDS_MAX
+              + " shards, not "
+              + shards
+              + "; split them later");
+    }
+    if (groups < 0 || groups > ShardMap.MAX_GROUPS) {
+      throw new IllegalArgumentException(
+          "a cluster has 1 to "
+              + ShardMap.MAX_GROUPS
+              + " groups, not "
+              + groups
+              + "; 0 chooses by nodes and CPUs");
+    }
     if (!splitAt.isEmpty() && splitAt.size() + 1 != shards) {
       throw new IllegalArgumentException(
           splitAt.size()
@@ -49,6 +68,10 @@ public record ClusterSpec(
               + shards
               + "; leave one of the two out or make them agree");
     }
+  }
+
+  ClusterSpec withGroups(int wanted) {
+    return new ClusterSpec(clusterId, nodes, basePort, shards, splitAt, wanted);
   }
 
   /** The ids of the nodes: n1, n2, ... */

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What a user asked for. A field that is null was not asked for: a new cluster takes the default,
  * an existing one stays as it is. A field that was asked for must agree with an existing cluster.
  *
+ * @param groups the one field that changes an existing cluster
  * @param clusterId makes the identity of a new cluster
  */
 public record ClusterWish(
@@ -20,12 +21,23 @@ public record ClusterWish(
     @Nullable Integer basePort,
     @Nullable Integer shards,
     @Nullable List<String> splitAt,
+    @Nullable Integer groups,
     Supplier<UUID> clusterId) {
   /** Nodes of a new cluster. */
   public static final int DEFAULT_NODES = 3;
 
   /** First port of a new cluster. */
   public static final int DEFAULT_BASE_PORT = 7400;
+
+  /** Does not ask for a number of groups. */
+  public ClusterWish(
+      @Nullable Integer nodes,
+      @Nullable Integer basePort,
+      @Nullable Integer shards,
+      @Nullable List<String> splitAt,
+      Supplier<UUID> clusterId) {
+    this(nodes, basePort, shards, splitAt, null, clusterId);
+  }
 
   /** Asks for a cluster of this shape, wherever it is. */
   public static ClusterWish exactly(int nodes, int basePort, int shards) {
@@ -39,10 +51,16 @@ public record ClusterWish(
 
   ClusterDirectory.Stored resolve(ClusterDirectory directory) throws IOException {
     ClusterDirectory.Stored stored = directory.read().orElse(null);
-    if (stored == null) {
-      return new ClusterDirectory.Stored(create(), false);
+    try {
+      return stored == null
+          ? new ClusterDirectory.Stored(create(), false)
+          : new ClusterDirectory.Stored(resume(stored.spec(), directory), stored.founded());
+    } catch (IllegalArgumentException e) {
+      throw new OpsException(ExitCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
     }
-    ClusterSpec spec = stored.spec();
+  }
+
+  private ClusterSpec resume(ClusterSpec spec, ClusterDirectory directory) {
     List<String> differences = new ArrayList<>();
     compare(differences, "--nodes", nodes, spec.nodes());
     compare(differences, "--base-port", basePort, spec.basePort());
@@ -57,7 +75,7 @@ public record ClusterWish(
               + String.join(", ", differences)
               + ". Leave the option out to go on with it, or name another --dir for a new cluster");
     }
-    return stored;
+    return groups == null ? spec : spec.withGroups(groups);
   }
 
   private static void compare(
@@ -68,17 +86,14 @@ public record ClusterWish(
   }
 
   private ClusterSpec create() {
-    try {
-      List<String> splits = splitAt == null ? List.of() : splitAt;
-      return new ClusterSpec(
-          clusterId.get(),
-          nodes == null ? DEFAULT_NODES : nodes,
-          basePort == null ? DEFAULT_BASE_PORT : basePort,
-          shards == null ? splits.size() + 1 : shards,
-          splits);
-    } catch (IllegalArgumentException e) {
-      throw new OpsException(ExitCode.BAD_INPUT, String.valueOf(e.getMessage()), e);
-    }
+    List<String> splits = splitAt == null ? List.of() : splitAt;
+    return new ClusterSpec(
+        clusterId.get(),
+        nodes == null ? DEFAULT_NODES : nodes,
+        basePort == null ? DEFAULT_BASE_PORT : basePort,
+        shards == null ? splits.size() + 1 : shards,
+        splits,
+        groups == null ? 0 : groups);
   }
 
   /** What belongs to the cluster and not to one run has options of its own. */
@@ -94,8 +109,8 @@ public record ClusterWish(
             ExitCode.BAD_INPUT,
             "--set "
                 + setting
-                + " cannot be given here: it is decided by --nodes, --shards, --split-at, --dir and"
-                + " --base-port");
+                + " cannot be given here: it is decided by --nodes, --shards, --groups, --split-at,"
+                + " --dir and --base-port");
       }
     }
   }

@@ -45,4 +45,12 @@ class ByteSizeTest {
   void theTextIsShort(long bytes, String text) {
     assertThat(ByteSize.text(bytes)).isEqualTo(text);
   }
+
+  @Test
+  void bytesAreShownWithTheUnitThatFits() {
+    assertThat(ByteSize.rounded(0)).isEqualTo("0B");
+    assertThat(ByteSize.rounded(1_536)).isEqualTo("1.5KiB");
+    assertThat(ByteSize.rounded(64L << 20)).isEqualTo("64MiB");
+    assertThat(ByteSize.rounded(3L << 40)).isEqualTo("3.0TiB");
+  }
 }

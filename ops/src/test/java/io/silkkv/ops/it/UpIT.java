@@ -65,13 +65,22 @@ class UpIT {
         .doesNotContain("node n1");
   }
 
+  private void assertShardsChangeGroupsAndMerge(String endpoint) throws Exception {
+    assertThat(run(endpoint, "shard", "handover", "2", "new").out()).isEqualTo("done\n");
+    assertThat(run(endpoint, "shard", "list").out())
+        .containsPattern("(?m)^2 .* g4 ")
+        .containsPattern("(?m)^3 .* g2$");
+    assertThat(run(endpoint, "shard", "merge", "2", "3").out()).isEqualTo("done\n");
+    assertThat(run(endpoint, "shard", "list").out()).containsPattern("(?m)^5 +- +- ");
+  }
+
   @Test
   void aClusterComesUpServesStopsCleanlyAndGoesOnWithItsData() throws Exception {
     int port = TestPorts.inARow(30);
     String endpoint = "127.0.0.1:" + (port + 10);
     Path out = dir.resolve("up-out");
     Path err = dir.resolve("up-err");
-    Process first = up(port, out, err, "--shards", "2");
+    Process first = up(port, out, err, "--shards", "2", "--groups", "1");
     try {
       awaitReady(first, out, err);
       assertThat(run(endpoint, "kv", "put", "city/paris", "48.85,2.35").exitCode()).isZero();
@@ -84,6 +93,7 @@ class UpIT {
       assertThat(status.exitCode()).isZero();
       assertThat(status.out()).contains("NODE", "n1", "n2", "n3", "ready", "SHARD", "LEADER");
       assertOptionsChangeWhileNodesRun(endpoint);
+      assertShardsChangeGroupsAndMerge(endpoint);
       killNode(err, "n2");
       stop(first);
     } finally {

@@ -63,6 +63,30 @@ class LocalClusterTest {
     }
   }
 
+  private String configWithGroups(Integer groups) throws IOException {
+    try (LocalCluster cluster =
+        open(new ClusterWish(1, 17400, 8, null, groups, () -> ID), good())) {
+      cluster.directory().writeNodeConfig(cluster.spec(), "n1", true);
+      return Files.readString(cluster.directory().configFile("n1"));
+    }
+  }
+
+  @Test
+  void theNumberOfGroupsHoldsUntilAnotherIsAskedFor() throws IOException {
+    assertThat(configWithGroups(3)).contains("\n  groups: 3\n  nodes:\n");
+    assertThatThrownBy(() -> configWithGroups(257))
+        .isInstanceOf(OpsException.class)
+        .hasMessageContaining("1 to 256 groups");
+    assertThat(configWithGroups(null)).contains("groups: 3");
+    assertThat(configWithGroups(0)).doesNotContain("groups:");
+  }
+
+  @Test
+  void tooManyShardsLeaveNoClusterBehind() {
+    assertThatThrownBy(() -> open(wish(1, 1001, null), good())).hasMessageContaining("1000");
+    assertThat(dir.resolve("cluster/cluster.yaml")).doesNotExist();
+  }
+
   @Test
   void ctrlCInTheTerminalIsForWhoeverStartedTheNodes() throws Exception {
     try (LocalCluster cluster = open(wish(1, null, null), good())) {

@@ -1,0 +1,302 @@
+package io.silkkv.ops.status;
+
+import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.Table;
+import io.silkkv.router.Group;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.LevelStatus;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.RepairStatus;
+import io.silkkv.v1.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A cluster's state as tables and notes. With more than {@value #MOST_SHARDS} data shards the text
+ * is brief: it names only shards that need attention, and at most so many.
+ */
+public final class StatusText {
+  /** Data shards that fit a screen. */
+  public static final int MOST_SHARDS = 32;
+
+  private final ClusterStatus status;
+  private final ShardMap map;
+  private final boolean brief;
+
+  private StatusText(ClusterStatus status, boolean allShards) {
+    this.status = status;
+    this.map = status.map();
+    this.brief = !allShards && map.shards().size() > MOST_SHARDS;
+  }
+
+  /**
+   * The text, with a line break at its end.
+   *
+   * @param allShards never to be brief
+   */
+  public static String of(ClusterStatus status, boolean allShards) {
+    return new StatusText(status, allShards).text();
+  }
+
+  private String text() {
+    List<Shard> wanted =
+        brief ? map.all().stream().filter(this::needsAttention).toList() : map.all();
+    List<Shard> shown = brief ? wanted.stream().limit(MOST_SHARDS).toList() : wanted;
+    String notes =
+        Stream.of(groupChanges(), shardChanges(shown), outdated(), lacking(), damage(shown))
+            .flatMap(List::stream)
+            .map(line -> line + "\n")
+            .collect(Collectors.joining());
+    return Stream.of(
+            head(), nodes(), groups(), shards(shown), brief ? totals(wanted.size()) : "", notes)
+        .filter(block -> !block.isEmpty())
+        .collect(Collectors.joining("\n"));
+  }
+
+  /** What all shards of a group have in common is said of the group. */
+  private boolean needsAttention(Shard shard) {
+    return !ShardText.operations(map, shard).isEmpty()
+        || !shard.replicas().equals(map.groupOf(shard).replicas())
+        || (shard.changing() && map.shardsOf(shard.groupNumber()).size() == 1)
+        || status.replicas(shard).values().stream()
+            .anyMatch(replica -> !replica.getRepair().getDamage().isEmpty());
+  }
+
+  private String head() {
+    return "cluster "
+        + map.clusterId()
+        + "  shard map "
+        + map.version()
+        + "  feature level "
+        + map.featureLevel()
+        + "\n";
+  }
+
+  private String nodes() {
+    Table table = new Table("NODE", "ADDRESS", "HTTP", "STATE", "UP", "LEADS", "VERSION");
+    for (Map.Entry<NodeInfo, StatusOrFailure> entry : status.nodes().entrySet()) {
+      NodeInfo node = entry.getKey();
+      NodeStatus answer = entry.getValue().status();
+      table.row(
+          node.nodeId(),
+          node.address(),
+          node.httpAddress(),
+          ClusterStatus.state(entry.getValue()) + (node.draining() ? ", draining" : ""),
+          answer == null ? "-" : upTime(answer.getUptimeMillis()),
+          map.all().stream()
+              .filter(shard -> status.leader(shard.groupNumber()).equals(node.nodeId()))
+              .count(),
+          answer == null ? "-" : answer.getVersion());
+    }
+    return table.toString();
+  }
+
+  private String groups() {
+    Table table =
+        new Table(
+            "GROUP",
+            "SHARDS",
+            "LEADER",
+            "TERM",
+            "APPLIED",
+            "LAG",
+            "MEMTABLES",
+            "FILES",
+            "REPLICAS");
+    for (Group group : map.groups()) {
+      String leader = status.leader(group.number());
+      Map<String, GroupStatus> members = status.members(group.number());
+      GroupStatus lead = members.get(leader);
+      List<Shard> shards = map.shardsOf(group.number());
+      table.row(
+          ShardText.group(group.number()),
+          group.number() == map.meta().groupNumber() ? "(meta)" : shards.size(),
+          lead == null ? "none" : leader,
+          lead == null ? "-" : lead.getTerm(),
+          lead == null ? "-" : lead.getAppliedIndex(),
+          lags(members, leader, status::lag),
+          lead == null ? "-" : sum(shards, ReplicaStatus::getMemtableBytes),
+          lead == null ? "-" : sum(shards, StatusText::fileBytes),
+          ShardText.replicas(group.replicas()));
+    }
+    return table.toString();
+  }
+
+  private String shards(List<Shard> shown) {
+    Table table =
+        new Table(
+            "SHARD",
+            "FROM",
+            "TO",
+            "LEADER",
+            "TERM",
+            "APPLIED",
+            "LAG",
+            "MEMTABLE",
+            "LEVELS",
+            "GROUP");
+    for (Shard shard : shown) {
+      String leader = status.leader(shard.groupNumber());
+      ReplicaStatus lead = status.atLeader(shard);
+      table.row(
+          shard.shardId(),
+          ShardText.from(shard),
+          ShardText.to(shard),
+          leader.isEmpty() ? "none" : leader,
+          lead == null ? "-" : lead.getTerm(),
+          lead == null ? "-" : lead.getAppliedIndex(),
+          lags(status.replicas(shard), leader, status::lag),
+          lead == null ? "-" : ByteSize.rounded(lead.getMemtableBytes()),
+          lead == null ? "-" : levels(lead.getLevelsList()),
+          ShardText.group(shard.groupNumber()));
+    }
+    return shown.isEmpty() ? "" : table.toString();
+  }
+
+  private String totals(int needAttention) {
+    return map.shards().size()
+        + " data shards: "
+        + sum(map.shards(), ReplicaStatus::getMemtableBytes)
+        + " in memtables, "
+        + sum(map.shards(), StatusText::fileBytes)
+        + " in files, "
+        + needAttention
+        + " changing or damaged; --all lists every shard\n";
+  }
+
+  private List<String> groupChanges() {
+    return map.groups().stream()
+        .filter(group -> group.changing() && map.shardsOf(group.number()).size() != 1)
+        .map(
+            group ->
+                "pending in group " + group.number() + ": " + ShardText.replicas(group.replicas()))
+        .toList();
+  }
+
+  private List<String> shardChanges(List<Shard> shown) {
+    return shown.stream()
+        .filter(shard -> !map.atRest(shard.shardId()))
+        .map(shard -> "pending in " + ShardText.describe(map, shard))
+        .toList();
+  }
+
+  /** One line per node whose release supports less than the cluster or another node. */
+  private List<String> outdated() {
+    List<NodeStatus> nodes =
+        status.nodes().values().stream()
+            .map(StatusOrFailure::status)
+            .filter(Objects::nonNull)
+            .toList();
+    int highest =
+        nodes.stream()
+            .mapToInt(NodeStatus::getSupportedFeatureLevel)
+            .reduce(map.featureLevel(), Math::max);
+    return nodes.stream()
+        .filter(node -> node.getSupportedFeatureLevel() < highest)
+        .map(
+            node ->
+                "node "
+                    + node.getNodeId()
+                    + " does not support feature level "
+                    + highest
+                    + "; upgrade it")
+        .toList();
+  }
+
+  private List<String> lacking() {
+    List<String> lines = new ArrayList<>();
+    for (Group group : map.groups()) {
+      for (Map.Entry<String, GroupStatus> member : status.members(group.number()).entrySet()) {
+        List<Long> ids = ClusterStatus.lacking(member.getValue());
+        if (!ids.isEmpty()) {
+          lines.add(
+              "group "
+                  + group.number()
+                  + " on "
+                  + member.getKey()
+                  + " lacks data of shards "
+                  + (brief ? ShardText.ids(ids) : ids));
+        }
+      }
+    }
+    return lines;
+  }
+
+  /** One line per replica with damaged files. */
+  private List<String> damage(List<Shard> shown) {
+    List<String> lines = new ArrayList<>();
+    for (Shard shard : shown) {
+      for (Map.Entry<String, ReplicaStatus> replica : status.replicas(shard).entrySet()) {
+        RepairStatus repair = replica.getValue().getRepair();
+        if (!repair.getDamage().isEmpty()) {
+          lines.add(
+              String.format(
+                  Locale.ROOT,
+                  "shard %d on %s is being repaired (%s %s): %s",
+                  shard.shardId(),
+                  replica.getKey(),
+                  repair.getPhase(),
+                  repair.getDetail(),
+                  repair.getDamage()));
+        }
+      }
+    }
+    return lines;
+  }
+
+  /** Bytes at the leaders. */
+  private String sum(List<Shard> shards, ToLongFunction<ReplicaStatus> bytes) {
+    return ByteSize.rounded(
+        shards.stream().map(status::atLeader).filter(Objects::nonNull).mapToLong(bytes).sum());
+  }
+
+  private static long fileBytes(ReplicaStatus replica) {
+    return replica.getLevelsList().stream().mapToLong(LevelStatus::getBytes).sum();
+  }
+
+  private static <T> String lags(Map<String, T> byNode, String leader, ToLongFunction<T> lag) {
+    String lags =
+        byNode.entrySet().stream()
+            .filter(node -> !node.getKey().equals(leader))
+            .map(node -> node.getKey() + ":" + lag.applyAsLong(node.getValue()))
+            .collect(Collectors.joining(" "));
+    return lags.isEmpty() ? "-" : lags;
+  }
+
+  private static String levels(List<LevelStatus> levels) {
+    List<String> texts = new ArrayList<>();
+    for (LevelStatus level : levels) {
+      if (level.getFiles() > 0) {
+        texts.add(
+            "L"
+                + level.getLevel()
+                + ":"
+                + level.getFiles()
+                + "/"
+                + ByteSize.rounded(level.getBytes()));
+      }
+    }
+    return texts.isEmpty() ? "-" : String.join(" ", texts);
+  }
+
+  private static String upTime(long millis) {
+    long seconds = millis / 1000;
+    if (seconds < 60) {
+      return seconds + "s";
+    }
+    long minutes = seconds / 60;
+    return minutes < 60
+        ? minutes + "m" + seconds % 60 + "s"
+        : minutes / 60 + "h" + minutes % 60 + "m";
+  }
+}

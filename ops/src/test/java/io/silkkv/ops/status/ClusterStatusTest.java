@@ -1,0 +1,139 @@
+package io.silkkv.ops.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Group;
+import io.silkkv.router.Handovers;
+import io.silkkv.router.Membership;
+import io.silkkv.router.Merging;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.SoloGroups;
+import io.silkkv.router.SplitPoints;
+import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.ReplicaStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** What status says of two nodes: n1 leads everything, and n2 is three entries behind. */
+class ClusterStatusTest {
+  private static final NodeInfo N1 = new NodeInfo("n1", "h:1", "h:2", "h:3");
+  private static final NodeInfo N2 = new NodeInfo("n2", "h:4", "h:5", "h:6");
+
+  private final NodeStatus.Builder n1 = NodeStatus.newBuilder().setNodeId("n1");
+  private final NodeStatus.Builder n2 = NodeStatus.newBuilder().setNodeId("n2");
+
+  private ShardMap cluster(int shards, int groups) {
+    ShardMap map =
+        ShardMap.initial(new UUID(1, 0), List.of(N1, N2), SplitPoints.evenly(shards), groups)
+            .withFeatureLevel(Feature.SUPPORTED_LEVEL);
+    report(n1, map, "LEADER", 10);
+    report(n2, map, "FOLLOWER", 7);
+    return map;
+  }
+
+  private static void report(NodeStatus.Builder node, ShardMap map, String role, long index) {
+    node.setReady(true).setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL);
+    for (Group group : map.groups()) {
+      List<Long> ids = map.shardsOf(group.number()).stream().map(Shard::shardId).toList();
+      node.addGroups(
+          GroupStatus.newBuilder()
+              .setNumber(group.number())
+              .setRole(role)
+              .setCommittedIndex(index)
+              .setAppliedIndex(index)
+              .setWhole(true)
+              .addAllShards(ids)
+              .addAllHeld(ids));
+      for (long id : ids) {
+        node.addReplicas(
+            ReplicaStatus.newBuilder()
+                .setShardId(id)
+                .setGroup(group.number())
+                .setRole(role)
+                .setCommittedIndex(index)
+                .setAppliedIndex(index)
+                .setMemtableBytes(1024));
+      }
+    }
+  }
+
+  private ClusterStatus status(ShardMap map) {
+    return new ClusterStatus(
+        map,
+        Map.of(
+            N1, new StatusOrFailure(SoloGroups.fillIn(n1.build()), ""),
+            N2, new StatusOrFailure(SoloGroups.fillIn(n2.build()), "")));
+  }
+
+  private List<String> lines(ShardMap map, boolean all) {
+    return StatusText.of(status(map), all).replaceAll(" +", " ").lines().toList();
+  }
+
+  @Test
+  void aSmallClusterShowsItsGroupsAndEveryShard() {
+    assertThat(lines(cluster(2, 1), false))
+        .contains(
+            "g2 2 n1 0 10 n2:3 2.0KiB 0B n1, n2",
+            "2 - i n1 0 10 n2:3 1.0KiB - g2",
+            "3 i - n1 0 10 n2:3 1.0KiB - g2");
+  }
+
+  @Test
+  void nodesThatReportNoGroupsLookTheSame() {
+    ShardMap map = cluster(2, 2);
+    List<String> expected = lines(map, false);
+    for (NodeStatus.Builder node : List.of(n1, n2)) {
+      node.clearGroups().getReplicasBuilderList().forEach(ReplicaStatus.Builder::clearGroup);
+    }
+    assertThat(lines(map, false)).isEqualTo(expected);
+  }
+
+  @Test
+  void ofAThousandShardsOnlyThoseThatNeedAttentionAreShown() {
+    ShardMap map = Merging.plan(cluster(1000, 1), 5, 6);
+    n2.getReplicasBuilder(699).getRepairBuilder().setDamage("bad block");
+
+    assertThat(lines(map, false))
+        .filteredOn(line -> line.endsWith(" g2"))
+        .map(line -> line.substring(0, line.indexOf(' ')))
+        .containsExactly("5", "6", "700");
+    assertThat(StatusText.of(status(map), false))
+        .contains("1000 data shards: 1000KiB in memtables", "merges with shard 6", "bad block");
+    assertThat(lines(map, true)).filteredOn(line -> line.endsWith(" g2")).hasSize(1000);
+    assertThat(
+            JsonParser.parseString(StatusJson.of(status(map)))
+                .getAsJsonObject()
+                .getAsJsonArray("shards"))
+        .hasSize(1001);
+  }
+
+  @Test
+  void theTextStaysShortWhenEveryShardIsAffected() {
+    ShardMap map =
+        Membership.join(cluster(1000, 1), new NodeInfo("n2", "h:4", "h:5", "h:6", "n2-b", false));
+    n2.getGroupsBuilder(1).setWhole(false).clearHeld();
+    n2.getReplicasBuilderList().forEach(each -> each.getRepairBuilder().setDamage("bad block"));
+
+    assertThat(lines(map, false))
+        .hasSizeLessThan(120)
+        .allMatch(line -> line.length() < 120)
+        .contains("pending in group 2: n1, n2 (learner)")
+        .anyMatch(line -> line.endsWith("(+990 more)"));
+  }
+
+  @Test
+  void onlyGroupsWithShardsNeedALeader() {
+    ShardMap map = Handovers.plan(cluster(2, 1), 3, Handovers.NEW_GROUP);
+    assertThat(status(map).healthy()).isTrue();
+    n1.getGroupsBuilder(1).setRole("CANDIDATE");
+    assertThat(status(map).healthy()).isFalse();
+  }
+}

@@ -161,7 +161,7 @@ final class AdminService extends AdminGrpc.AdminImplBase {
 
   @Override
   public void getNodeStatus(GetNodeStatusRequest request, StreamObserver<NodeStatus> out) {
-    out.onNext(status.now());
+    out.onNext(request.getGroupsOnly() ? status.brief() : status.now());
     out.onCompleted();
   }
 

@@ -12,6 +12,7 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.raftsm.GroupMembers;
+import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.router.Feature;
@@ -25,6 +26,7 @@ import io.silkkv.v1.IoTraffic;
 import io.silkkv.v1.LevelStatus;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.ReadsStatus;
+import io.silkkv.v1.ReleasedShardStatus;
 import io.silkkv.v1.ReplicaStatus;
 import io.silkkv.v1.RequestClassStatus;
 import io.silkkv.v1.StallStatus;
@@ -178,14 +180,12 @@ final class StatusReport {
         .orElse("");
   }
 
-  static String leaderNode(ShardMap map, long shardId, ReplicaState state) {
-    return map.byId(shardId) == null ? "" : leaderNode(map, state);
-  }
-
   private GroupStatus groupStatus(ShardMap map, Group group) {
-    // In this order: haltedAt vouches for the members, and whole for the applied index.
+    // The order matters: haltedAt vouches for the members, the applied index covers the releases,
+    // and whole and held vouch for the applied index.
     long haltedAt = maps.haltedAt(group.number());
     GroupMembers members = group.members();
+    List<ReleasedShard> released = group.released();
     ReplicaState state = group.state();
     return GroupStatus.newBuilder()
         .setNumber(group.number())
@@ -204,6 +204,14 @@ final class StatusReport {
         .setWhole(group.whole())
         .addAllShards(group.shards())
         .addAllHeld(group.held())
+        .addAllReleased(released.stream().map(StatusReport::releasedStatus).toList())
+        .build();
+  }
+
+  private static ReleasedShardStatus releasedStatus(ReleasedShard shard) {
+    return ReleasedShardStatus.newBuilder()
+        .setShardId(shard.shardId())
+        .setHandoverId(shard.handoverId())
         .build();
   }
 

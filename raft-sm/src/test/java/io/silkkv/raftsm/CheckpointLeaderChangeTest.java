@@ -2,22 +2,25 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.LsmEngine;
-import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.host.GroupEnvironment;
+import io.silkkv.raftsm.host.KvStateMachine;
+import io.silkkv.raftsm.host.RaftHost;
+import io.silkkv.raftsm.host.ReplicaFiles;
+import io.silkkv.raftsm.host.ReplicaThreads;
+import io.silkkv.raftsm.repair.PlayedPeers;
+import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.shard.Stores;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -31,6 +34,7 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,14 +46,13 @@ import org.junit.jupiter.api.io.TempDir;
 class CheckpointLeaderChangeTest {
   private static final UUID GROUP = new UUID(0x51, 2);
 
-  /** A download that the replica asked for, and its end, which the test decides. */
-  private record Fetch(String from, CompletableFuture<LogPosition> end) {}
-
   @TempDir Path directory;
-  private final List<Fetch> fetches = new CopyOnWriteArrayList<>();
+  private final ReplicaThreads threads = new ReplicaThreads("n1");
   private final List<String> fatals = new CopyOnWriteArrayList<>();
   private final AtomicLong callId = new AtomicLong();
   private EngineResources resources;
+  private PlayedPeers peers;
+  private ShardStores stores;
   private RaftHost host;
 
   @BeforeEach
@@ -71,6 +74,11 @@ class CheckpointLeaderChangeTest {
             TransferOptions.DEFAULT,
             1);
     ReplicaListener listener = (what, cause) -> fatals.add(what + ": " + cause);
+    peers = new PlayedPeers(resources);
+    stores =
+        new ShardStores(
+            Stores.setup(
+                files, options.shardsDirectory(), Stores.lsm(resources), SessionOptions.DEFAULT));
     host =
         RaftHost.start(
             options,
@@ -80,18 +88,19 @@ class CheckpointLeaderChangeTest {
                     2,
                     ReplicaFiles.of(files, options, GROUP),
                     Members.ALONE,
-                    new KvStateMachine.Environment(
+                    new GroupEnvironment(
                         files,
-                        (d, l) -> LsmEngine.open(d, EngineOptions.DEFAULTS, resources, l),
+                        stores,
                         ReplicaOptions.DEFAULT,
                         listener,
-                        this::fetch,
-                        Runnable::run,
+                        peers,
+                        shardId -> false,
+                        threads::of,
+                        System::nanoTime,
                         new LongAdder())),
             listener);
     host.open(
-        new ShardSpec(
-            2,
+        new GroupSpec(
             GROUP,
             List.of(
                 new PeerSpec("n1", "127.0.0.1:" + port),
@@ -102,6 +111,8 @@ class CheckpointLeaderChangeTest {
   @AfterEach
   void stop() {
     host.close();
+    stores.close();
+    threads.close();
     resources.close();
     assertThat(fatals).isEmpty();
   }
@@ -113,7 +124,7 @@ class CheckpointLeaderChangeTest {
     assertThat(append("n2", 5)).isEqualTo(AppendResult.INCONSISTENCY);
 
     append("n3", 6);
-    fetches.get(0).end().complete(new LogPosition(4, 1_000, 1));
+    peers.give(4, 1_000);
 
     assertThat(append("n3", 6)).isEqualTo(AppendResult.SUCCESS);
   }
@@ -121,38 +132,35 @@ class CheckpointLeaderChangeTest {
   @Test
   void theOldLeadersCheckpointServesANewLeaderWhoseLogBeginsEarlier() throws IOException {
     offer("n2", 5, 1_000);
+    peers.awaitRequests(1);
 
     assertThat(offer("n3", 6, 500)).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
-    fetches.get(0).end().complete(new LogPosition(4, 1_000, 1));
+    peers.give(4, 1_000);
 
-    assertThat(offer("n3", 6, 500)).isEqualTo(InstallSnapshotResult.SNAPSHOT_INSTALLED);
-    assertThat(fetches).extracting(Fetch::from).containsExactly("n2");
+    awaitInstalled(500);
+    assertThat(peers.requests()).extracting(PlayedPeers.Request::from).containsExactly("n2");
   }
 
   @Test
   void aNewLeaderWhoseLogBeginsLaterGivesItsOwnCheckpoint() throws IOException {
     offer("n2", 5, 1_000);
+    peers.awaitRequests(1);
 
     assertThat(offer("n3", 6, 1_500)).isEqualTo(InstallSnapshotResult.IN_PROGRESS);
     // Two downloads must not write into the same directory.
-    assertThat(fetches).extracting(Fetch::from).containsExactly("n2");
-    fetches.get(0).end().complete(new LogPosition(4, 1_000, 1));
-    assertThat(fetches).extracting(Fetch::from).containsExactly("n2", "n3");
-    fetches.get(1).end().complete(new LogPosition(4, 1_600, 1));
+    assertThat(peers.requests()).extracting(PlayedPeers.Request::from).containsExactly("n2");
+    peers.give(4, 1_000);
+    peers.awaitRequests(2);
+    assertThat(peers.requests()).extracting(PlayedPeers.Request::from).containsExactly("n2", "n3");
+    peers.give(4, 1_600);
 
-    assertThat(offer("n3", 6, 1_500)).isEqualTo(InstallSnapshotResult.SNAPSHOT_INSTALLED);
+    awaitInstalled(1_500);
   }
 
-  private CompletableFuture<LogPosition> fetch(
-      long shard, String from, long minIndex, Path incoming, boolean urgent) {
-    try {
-      Files.createDirectories(incoming);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    Fetch fetch = new Fetch(from, new CompletableFuture<>());
-    fetches.add(fetch);
-    return fetch.end();
+  private void awaitInstalled(long firstIndex) {
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .until(() -> offer("n3", 6, firstIndex) == InstallSnapshotResult.SNAPSHOT_INSTALLED);
   }
 
   private InstallSnapshotResult offer(String leader, long term, long firstIndex)

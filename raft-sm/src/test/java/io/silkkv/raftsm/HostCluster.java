@@ -3,6 +3,7 @@ package io.silkkv.raftsm;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.raftsm.host.RaftHost;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.raftsm.transport.ReadGate;
 import java.io.IOException;
@@ -26,19 +27,19 @@ import org.apache.ratis.server.RaftServer;
 import org.awaitility.Awaitility;
 
 /** Three Raft hosts in this process, connected over loopback, with one group of tally machines. */
-final class HostCluster implements AutoCloseable {
+public final class HostCluster implements AutoCloseable {
   static final long SHARD = 2;
 
   private final Path directory;
   private final RaftSettings settings;
-  private final ShardSpec spec;
+  private final GroupSpec spec;
   private final List<Integer> ports = new ArrayList<>();
   private final Map<String, RaftHost> hosts = new TreeMap<>();
   private final Map<String, TallyMachine> machines = new ConcurrentHashMap<>();
   private final List<String> fatals = new ArrayList<>();
   private final AtomicLong callId = new AtomicLong();
 
-  HostCluster(Path directory, RaftSettings settings) throws IOException {
+  public HostCluster(Path directory, RaftSettings settings) throws IOException {
     this.directory = directory;
     this.settings = settings;
     List<PeerSpec> peers = new ArrayList<>();
@@ -46,10 +47,10 @@ final class HostCluster implements AutoCloseable {
       ports.add(TestPorts.one());
       peers.add(new PeerSpec("n" + i, "127.0.0.1:" + ports.get(i - 1)));
     }
-    spec = new ShardSpec(SHARD, new UUID(0x51, SHARD), peers);
+    spec = new GroupSpec(new UUID(0x51, SHARD), peers);
   }
 
-  static RaftSettings fast() {
+  public static RaftSettings fast() {
     return RaftSettings.defaults()
         .withElectionTimeouts(Duration.ofMillis(1000), Duration.ofMillis(1500));
   }
@@ -58,15 +59,15 @@ final class HostCluster implements AutoCloseable {
     return RaftGroupId.valueOf(spec.groupId());
   }
 
-  ShardSpec spec() {
+  GroupSpec spec() {
     return spec;
   }
 
-  List<String> names() {
+  public List<String> names() {
     return spec.peers().stream().map(PeerSpec::peerId).toList();
   }
 
-  List<String> others(String name) {
+  public List<String> others(String name) {
     return names().stream().filter(other -> !other.equals(name)).toList();
   }
 
@@ -83,7 +84,7 @@ final class HostCluster implements AutoCloseable {
         1);
   }
 
-  HostCluster startAll() throws IOException {
+  public HostCluster startAll() throws IOException {
     for (String name : names()) {
       start(name);
     }
@@ -116,7 +117,7 @@ final class HostCluster implements AutoCloseable {
     }
   }
 
-  RaftHost host(String name) {
+  public RaftHost host(String name) {
     return hosts.get(name);
   }
 
@@ -124,13 +125,13 @@ final class HostCluster implements AutoCloseable {
     return machines.get(name);
   }
 
-  List<String> fatals() {
+  public List<String> fatals() {
     synchronized (fatals) {
       return List.copyOf(fatals);
     }
   }
 
-  RaftServer.Division division(String name) {
+  public RaftServer.Division division(String name) {
     try {
       return hosts.get(name).server().getDivision(group());
     } catch (IOException e) {
@@ -142,7 +143,7 @@ final class HostCluster implements AutoCloseable {
     return hosts.get(name).gate(group());
   }
 
-  String awaitLeader() {
+  public String awaitLeader() {
     return Awaitility.await()
         .atMost(Duration.ofSeconds(30))
         .pollInterval(Duration.ofMillis(20))

@@ -1,13 +1,14 @@
 package io.silkkv.raftsm;
 
+import io.silkkv.raftsm.group.GroupMember;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Members of groups that need no Raft. */
-final class Members {
+public final class Members {
   /** Knows nobody else and leads nothing. */
-  static final GroupMember ALONE =
+  public static final GroupMember ALONE =
       new GroupMember() {
         @Override
         public boolean leads() {

@@ -3,6 +3,9 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import java.lang.reflect.Field;
 import java.nio.file.Path;
@@ -30,14 +33,17 @@ class MissedCommitTest {
             .startAll()) {
       cluster.put(1, "first", new byte[1]);
       ShardReplica leader = cluster.replica("n1", 1);
-      Object state = read(read(leader, "division"), "state");
+      Object state = read(read(leader.group(), "division"), "state");
       Object updater = ((Supplier<?>) read(state, "stateMachineUpdater")).get();
       LossySignal signal = new LossySignal();
       field(updater, "awaitForSignal").set(updater, signal);
       signal.waiting.await();
       signal.loseNext.set(true);
 
-      assertThat(leader.propose(BatcherFixture.command("second", 1)).get(30, TimeUnit.SECONDS))
+      assertThat(
+              leader
+                  .propose(Command.of(new WriteBatch().delete(Slice.utf8("first"))))
+                  .get(30, TimeUnit.SECONDS))
           .isEqualTo(new CommandResult.Applied(2));
       assertThat(signal.loseNext).isFalse();
     }

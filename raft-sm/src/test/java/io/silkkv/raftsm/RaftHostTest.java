@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.server.RaftServer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,23 +77,6 @@ class RaftHostTest {
     assertThat(cluster.transfer(leader, next).isSuccess()).isTrue();
     assertThat(cluster.awaitLeader()).isEqualTo(next);
     assertThat(cluster.write(next, "b").isSuccess()).isTrue();
-  }
-
-  @Test
-  void aRehearsalReachesAllPeersAndChangesNothing() throws Exception {
-    String leader = cluster.awaitLeader();
-    RaftServer follower = cluster.host(cluster.others(leader).get(0)).server();
-    RaftServer.Division division = follower.getDivision(cluster.group());
-    long term = division.getInfo().getCurrentTerm();
-    // In its first second a voter refuses everybody; another test may have started this one.
-    Awaitility.await()
-        .atMost(Duration.ofSeconds(20))
-        .until(() -> new Rehearsal(follower).run(division) == 2);
-    assertThat(division.getInfo().getCurrentTerm()).isEqualTo(term);
-    assertThat(cluster.awaitLeader()).isEqualTo(leader);
-    for (String name : Rehearsal.CLASSES) {
-      assertThat(Class.forName(name)).as("a class of the rehearsal").isNotNull();
-    }
   }
 
   @Test

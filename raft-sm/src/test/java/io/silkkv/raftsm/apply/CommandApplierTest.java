@@ -12,11 +12,13 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.Condition;
-import io.silkkv.raftsm.command.EntryCodec;
-import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.RandomCommands;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.Stores;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -178,7 +180,7 @@ class CommandApplierTest {
               default -> when(new Condition.Absent(key), key, ONE);
             });
       }
-      LogEntry entry = new LogEntry(1_000, 0, commands);
+      ShardEntry entry = new ShardEntry(1_000, 0, commands);
       assertThat(replica.apply(entry)).as("seed %d", seed).isEqualTo(model.apply(entry));
     }
   }
@@ -186,7 +188,7 @@ class CommandApplierTest {
   @Test
   void raftsOwnEntriesOnlyMoveThePosition() {
     replica.apply(put(KEY, ONE));
-    replica.store.skip(1, replica.nextIndex++);
+    replica.store.skip(Stores.step(1, replica.nextIndex++));
     assertThat(replica.engine.applied().sequence()).isEqualTo(1);
     assertThat(replica.engine.applied().index()).isEqualTo(1);
     assertThat(replica.apply(put(KEY, TWO))).containsExactly(new Applied(2));
@@ -197,13 +199,12 @@ class CommandApplierTest {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
     CommandModel model = new CommandModel();
-    List<LogEntry> log = new ArrayList<>();
+    List<ShardEntry> log = new ArrayList<>();
     Replica steady = new Replica(new FakeEngine.Disk());
     Replica restless = new Replica(new FakeEngine.Disk());
     for (int step = 0; step < 2_000; step++) {
-      List<byte[]> encoded =
-          RandomCommands.some(random, random.nextInt(6)).stream().map(EntryCodec::encode).toList();
-      LogEntry entry = EntryCodec.decode(EntryCodec.entry(1_000 + step, 0, encoded));
+      List<Command> commands = RandomCommands.some(random, random.nextInt(6));
+      ShardEntry entry = Entries.decode(Entries.encode(1_000 + step, 0, commands));
       log.add(entry);
 
       List<CommandResult> expected = model.apply(entry);
@@ -270,11 +271,11 @@ class CommandApplierTest {
     }
 
     List<CommandResult> apply(Command... commands) {
-      return apply(new LogEntry(1_000, 0, List.of(commands)));
+      return apply(new ShardEntry(1_000, 0, List.of(commands)));
     }
 
-    List<CommandResult> apply(LogEntry entry) {
-      return store.apply(entry, 1, nextIndex++, 100);
+    List<CommandResult> apply(ShardEntry entry) {
+      return store.apply(entry, Stores.step(1, nextIndex++));
     }
   }
 }

@@ -9,8 +9,8 @@ import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.Condition;
-import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardEntry;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  * Where replicas are to forget, a session table of the model's own, which is never stored nor read,
  * says what they still know.
  */
-final class CommandModel {
+public final class CommandModel {
   private final TreeMap<Slice, VersionedValue> data = new TreeMap<>();
   private final Map<List<Object>, CommandResult> results = new HashMap<>();
   private final Map<UUID, Long> floors = new HashMap<>();
   private final @Nullable SessionTable table;
   private long sequence;
 
-  CommandModel() {
+  public CommandModel() {
     this(null);
   }
 
@@ -41,15 +41,15 @@ final class CommandModel {
     this.table = table;
   }
 
-  Map<Slice, VersionedValue> data() {
+  public Map<Slice, VersionedValue> data() {
     return data;
   }
 
-  List<CommandResult> apply(LogEntry entry) {
+  public List<CommandResult> apply(ShardEntry entry) {
     return apply(entry, 1);
   }
 
-  List<CommandResult> apply(LogEntry entry, long term) {
+  public List<CommandResult> apply(ShardEntry entry, long term) {
     if (table != null) {
       table.advance(term, entry.leaderMillis());
       table.limit(entry.sessionBytes());

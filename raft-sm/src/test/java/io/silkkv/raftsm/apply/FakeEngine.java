@@ -19,14 +19,14 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 
 /** An engine in memory. What it flushed is on its disk, from which another one can be opened. */
-class FakeEngine implements StorageEngine {
+public class FakeEngine implements StorageEngine {
   /** What survives the engine. */
-  static final class Disk {
+  public static final class Disk {
     private TreeMap<Slice, VersionedValue> data = new TreeMap<>();
     private LogPosition flushed = LogPosition.NONE;
     private byte[] attachment = new byte[0];
 
-    LogPosition flushed() {
+    public LogPosition flushed() {
       return flushed;
     }
 
@@ -48,12 +48,12 @@ class FakeEngine implements StorageEngine {
   private LogPosition applied;
   private boolean closed;
   boolean flushAtOnce = true;
-  boolean wantsRotation;
+  public boolean wantsRotation;
   boolean acceptsWrites = true;
   boolean keepsVersions = true;
-  int rotations;
+  public int rotations;
 
-  FakeEngine(Disk disk, EngineListener listener) {
+  public FakeEngine(Disk disk, EngineListener listener) {
     this.disk = disk;
     this.listener = listener;
     this.data = new TreeMap<>(disk.data);

@@ -2,9 +2,8 @@ package io.silkkv.raftsm.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.LsmEngine;
+import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
@@ -17,10 +16,12 @@ import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.EntryCodec;
-import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.RandomCommands;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.Stores;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ class ReplicaSimulationTest {
   private long leaderMillis = 1_000;
 
   /** An entry of the log; no commands for Raft's own. */
-  private record Logged(long term, LogEntry commands, List<CommandResult> answers) {}
+  private record Logged(long term, ShardEntry commands, List<CommandResult> answers) {}
 
   /** A command that is new, or one that its client sent before and got no answer to. */
   private Command next(Random random) {
@@ -97,14 +98,14 @@ class ReplicaSimulationTest {
       term++;
       log.add(new Logged(term, null, null));
     } else {
-      List<byte[]> encoded = new ArrayList<>();
+      List<Command> commands = new ArrayList<>();
       for (int i = random.nextInt(6); i >= 0; i--) {
-        encoded.add(EntryCodec.encode(next(random)));
+        commands.add(next(random));
       }
       boolean forget = sessions.equals(FORGETFUL);
       leaderMillis += forget && random.nextInt(4) == 0 ? random.nextInt(90_000) : 1;
       long memory = forget ? MEMORY[random.nextInt(MEMORY.length)] : 0;
-      LogEntry entry = EntryCodec.decode(EntryCodec.entry(leaderMillis, memory, encoded));
+      ShardEntry entry = Entries.decode(Entries.encode(leaderMillis, memory, commands));
       log.add(new Logged(term, entry, model.apply(entry, term)));
     }
     states.add(new TreeMap<>(model.data()));
@@ -123,16 +124,7 @@ class ReplicaSimulationTest {
     private void open() throws IOException {
       resources =
           EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, seeded.seed());
-      store =
-          new ReplicaStore(
-              files,
-              SHARD,
-              (directory, listener) ->
-                  LsmEngine.open(directory, EngineOptions.DEFAULTS, resources, listener),
-              sessions,
-              3_000,
-              Stores.DEAF);
-      LogPosition unused = store.open();
+      store = Stores.open(Stores.setup(files, SHARD.getParent(), Stores.lsm(resources), sessions));
     }
 
     void close() {
@@ -148,9 +140,9 @@ class ReplicaSimulationTest {
       int index = index() + 1;
       Logged entry = log.get(index);
       if (entry.commands() == null) {
-        store.skip(entry.term(), index);
+        store.skip(Stores.step(entry.term(), index));
       } else {
-        assertThat(store.apply(entry.commands(), entry.term(), index, 100))
+        assertThat(store.apply(entry.commands(), Stores.step(entry.term(), index)))
             .as("answers of entry %d", index)
             .isEqualTo(entry.answers());
       }
@@ -165,8 +157,8 @@ class ReplicaSimulationTest {
     }
 
     /** Copies a checkpoint of another replica here; durable, as the transfer makes it. */
-    private LogPosition receive(Replica from, Path into) throws Exception {
-      LogPosition flushed = from.store.flush().get(30, TimeUnit.SECONDS);
+    private LogPosition receive(Replica from, Path into) throws IOException {
+      LogPosition flushed = from.store.flush().join();
       Path pinned = SHARD.resolve("checkpoints-" + from.files.list(SHARD).size());
       LogPosition position = from.store.engine().checkpoint(pinned);
       assertThat(position).isEqualTo(flushed);
@@ -189,24 +181,26 @@ class ReplicaSimulationTest {
     /** What Raft does with a replica that is too far behind. */
     void install(Replica from) throws Exception {
       if (from.index() > index()) {
-        LogPosition position = receive(from, store.incoming());
-        store.commitIncoming();
-        assertThat(store.reopen()).isEqualTo(position);
+        store.receive(from.index(), (into, minIndex) -> receive(from, into));
+        assertThat(store.flushed()).isEqualTo(from.store.applied());
       }
     }
 
     /** What a repair does; the copy may be older or newer than this replica. */
     void replace(Replica from) throws Exception {
       int before = index();
-      LogPosition position = receive(from, store.repairDirectory());
-      long replayed = store.replace(position, new Tail());
-      assertThat(replayed).isEqualTo(Math.max(0, before - position.index()));
-      assertThat(index()).isEqualTo(Math.max(before, (int) position.index()));
+      store.damaged(new CorruptionException("000001.sst", 0, "played"));
+      store.receive(before, (into, minIndex) -> receive(from, into));
+      assertThat(store.damage()).isNull();
+      assertThat(index()).isEqualTo(from.index());
+      while (index() < before) {
+        applyNext();
+      }
       // Entries up to there come again from Raft, and are passed over.
       for (int index = Math.max(0, before); index <= index(); index++) {
         Logged entry = log.get(index);
         if (entry.commands() != null) {
-          assertThat(store.apply(entry.commands(), entry.term(), index, 100)).isNull();
+          assertThat(store.apply(entry.commands(), Stores.step(entry.term(), index))).isNull();
         }
       }
     }
@@ -226,19 +220,6 @@ class ReplicaSimulationTest {
     byte[] sessions() throws Exception {
       LogPosition unused = store.flush().get(30, TimeUnit.SECONDS);
       return store.engine().attachment();
-    }
-  }
-
-  private final class Tail implements LogTail {
-    @Override
-    public long firstIndex() {
-      return 0;
-    }
-
-    @Override
-    public Entry entry(long index) {
-      Logged logged = log.get((int) index);
-      return new Entry(logged.term(), logged.commands(), 100);
     }
   }
 

@@ -2,9 +2,7 @@ package io.silkkv.raftsm.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
@@ -17,11 +15,16 @@ import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.shard.Stores;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -31,12 +34,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A shard gives half of its keys to a new one, over the real engine. */
 class ShardSplitTest {
-  private static final Path PARENT = Path.of("/data/shards/7");
-  private static final Path CHILD = Path.of("/data/shards/8");
+  private static final long PARENT = 7;
+  private static final long CHILD = 8;
   private static final UUID CLIENT = new UUID(1, 2);
   private static final Slice MIDDLE = Slice.utf8("m");
   private static final LogEntry SPLIT =
-      new LogEntry(1_000, 0, new Split(8, MIDDLE, Slice.utf8("zz")));
+      new LogEntry.SoloSplit(1_000, 0, new Split(8, MIDDLE, Slice.utf8("zz")));
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -46,27 +49,23 @@ class ShardSplitTest {
   /** A replica's store with an engine of its own. */
   private final class Opened implements AutoCloseable {
     private final EngineResources resources;
+    private final GroupState group;
     private final ReplicaStore store;
     private final LogPosition flushed;
 
-    Opened(FileSystem files, Path directory) throws IOException {
+    Opened(FileSystem files, long shardId) throws IOException {
       resources =
           EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, seeded.seed());
-      store =
-          new ReplicaStore(
-              files,
-              directory,
-              (path, listener) -> LsmEngine.open(path, EngineOptions.DEFAULTS, resources, listener),
-              SessionOptions.DEFAULT,
-              1L << 30,
-              Stores.DEAF);
-      flushed = store.open();
+      group =
+          Stores.solo(files, new ShardStores(Stores.setup(files, Stores.lsm(resources))), shardId);
+      store = group.stores().get(shardId);
+      flushed = store.flushed();
     }
 
     /** Applies all of the log that the engine does not hold. */
-    void replay() {
+    void replay() throws IOException {
       for (int index = (int) store.applied().index() + 1; index < log.size(); index++) {
-        store.apply(log.get(index), 3, index, 100);
+        apply(log.get(index));
       }
     }
 
@@ -81,11 +80,12 @@ class ShardSplitTest {
       return keys;
     }
 
-    CommandResult write(Command command) {
-      LogPosition now = store.applied();
-      return store
-          .apply(new LogEntry(1_000, 0, List.of(command)), now.term(), now.index() + 1, 100)
-          .get(0);
+    CommandResult write(Command command) throws IOException {
+      return apply(Entries.of(store.shardId(), 1_000, 0, List.of(command))).get(0);
+    }
+
+    List<CommandResult> apply(LogEntry entry) throws IOException {
+      return group.apply(entry, new Position(3, group.passed() + 1), 100, false);
     }
 
     @Override
@@ -107,7 +107,9 @@ class ShardSplitTest {
     IntStream.rangeClosed('a', 'z')
         .forEach(
             letter ->
-                log.add(new LogEntry(1_000, 0, List.of(put(Character.toString(letter), letter)))));
+                log.add(
+                    Entries.of(
+                        PARENT, 1_000, 0, List.of(put(Character.toString(letter), letter)))));
   }
 
   private static List<String> letters(char from, char to) {
@@ -121,8 +123,7 @@ class ShardSplitTest {
       parent.replay();
       assertThat(parent.store.end()).isNull();
       int index = log.size();
-      assertThat(parent.store.apply(SPLIT, 3, index, 100))
-          .containsExactly(new CommandResult.Applied(27));
+      assertThat(parent.apply(SPLIT)).containsExactly(new CommandResult.Applied(27));
 
       assertThat(parent.store.end()).isEqualTo(MIDDLE);
       assertThat(parent.keys()).isEqualTo(letters('a', 'l'));
@@ -133,7 +134,7 @@ class ShardSplitTest {
       assertMoved(parent, List.of(new Condition.Absent(MIDDLE)), new WriteBatch());
       assertMoved(
           parent, List.of(), new WriteBatch().deleteRange(Slice.utf8("b"), Slice.utf8("ma")));
-      assertThat(parent.store.apply(SPLIT, 3, index + 9, 100))
+      assertThat(parent.apply(SPLIT))
           .as("a split that comes twice")
           .containsExactly(new CommandResult.Applied(28));
 
@@ -147,7 +148,8 @@ class ShardSplitTest {
     }
   }
 
-  private static void assertMoved(Opened shard, List<Condition> conditions, WriteBatch batch) {
+  private static void assertMoved(Opened shard, List<Condition> conditions, WriteBatch batch)
+      throws IOException {
     assertThat(shard.write(new Command(null, conditions, batch)))
         .isEqualTo(new CommandResult.Moved());
   }
@@ -156,9 +158,9 @@ class ShardSplitTest {
   void aNewShardThatIsSplitAgainEndsWhereTheOldOneDid() throws IOException {
     fillLog();
     log.add(SPLIT);
-    log.add(new LogEntry(1_000, 0, new Split(9, Slice.utf8("f"), MIDDLE)));
+    log.add(new LogEntry.SoloSplit(1_000, 0, new Split(9, Slice.utf8("f"), MIDDLE)));
     try (Opened parent = new Opened(disk, PARENT);
-        Opened second = replayed(parent, Path.of("/data/shards/9"))) {
+        Opened second = replayed(parent, 9)) {
       assertThat(parent.keys()).isEqualTo(letters('a', 'e'));
       assertThat(second.keys()).isEqualTo(letters('a', 'l'));
       assertThat(second.store.end()).isEqualTo(MIDDLE);
@@ -166,7 +168,7 @@ class ShardSplitTest {
     }
   }
 
-  private Opened replayed(Opened parent, Path other) throws IOException {
+  private Opened replayed(Opened parent, long other) throws IOException {
     parent.replay();
     return new Opened(disk, other);
   }

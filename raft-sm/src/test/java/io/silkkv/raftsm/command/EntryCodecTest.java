@@ -28,9 +28,7 @@ class EntryCodecTest {
             new WriteBatch().put(Slice.utf8("k"), Slice.utf8("value")).delete(Slice.utf8("x")));
     Command plain = Command.of(new WriteBatch());
 
-    byte[] entry =
-        EntryCodec.entry(
-            1_700_000_000_000L, 0, List.of(EntryCodec.encode(full), EntryCodec.encode(plain)));
+    byte[] entry = Entries.encode(1_700_000_000_000L, 0, List.of(full, plain));
 
     assertThat(HexFormat.of().formatHex(entry))
         .isEqualTo(
@@ -56,9 +54,11 @@ class EntryCodecTest {
 
   @Test
   void theFormatOfASplitDoesNotChange() {
-    Split split = new Split(300, Slice.utf8("m"), Slice.utf8("z"));
+    var split =
+        new LogEntry.SoloSplit(
+            1_700_000_000_000L, 5, new Split(300, Slice.utf8("m"), Slice.utf8("z")));
 
-    byte[] entry = EntryCodec.split(1_700_000_000_000L, 5, split);
+    byte[] entry = EntryCodec.entry(split);
 
     assertThat(HexFormat.of().formatHex(entry))
         .isEqualTo(
@@ -69,9 +69,7 @@ class EntryCodecTest {
                 + "016d" // from m
                 + "017a" // to z
                 + HexFormat.of().toHexDigits(crcOf(entry)));
-    LogEntry decoded = EntryCodec.decode(entry);
-    assertThat(decoded.split()).isEqualTo(split);
-    assertThat(decoded.commands()).isEmpty();
+    assertThat(EntryCodec.decode(7, entry)).isEqualTo(split);
     assertThatThrownBy(() -> new Split(3, Slice.utf8("m"), Slice.utf8("m")))
         .hasMessageContaining("not before its end");
   }
@@ -85,7 +83,7 @@ class EntryCodecTest {
       List<byte[]> encoded = commands.stream().map(EntryCodec::encode).toList();
       long millis = random.nextLong() >>> 1;
 
-      LogEntry entry = EntryCodec.decode(EntryCodec.entry(millis, 0, encoded));
+      ShardEntry entry = Entries.decode(Entries.encode(millis, 0, commands));
 
       assertThat(entry.leaderMillis()).as("seed %d", seed).isEqualTo(millis);
       assertThat(entry.commands().stream().map(EntryCodec::encode).toList())
@@ -105,14 +103,13 @@ class EntryCodecTest {
 
   @Test
   void onlyAnEntryThatClosesASessionHasVersionThree() {
-    byte[] write = EntryCodec.encode(Command.of(new WriteBatch().delete(Slice.utf8("k"))));
-    assertThat(EntryCodec.entry(1, 0, List.of(write))).startsWith(1);
+    Command write = Command.of(new WriteBatch().delete(Slice.utf8("k")));
+    assertThat(Entries.encode(1, 0, List.of(write))).startsWith(1);
     for (boolean settled : List.of(false, true)) {
       SessionClose close = new SessionClose(new UUID(-1, 2), settled);
-      byte[] entry =
-          EntryCodec.entry(1, 0, List.of(write, EntryCodec.encode(Command.closing(close)), write));
+      byte[] entry = Entries.encode(1, 0, List.of(write, Command.closing(close), write));
       assertThat(entry).startsWith(3);
-      assertThat(EntryCodec.decode(entry).commands())
+      assertThat(Entries.decode(entry).commands())
           .extracting(Command::close)
           .containsExactly(null, close, null);
     }
@@ -120,13 +117,13 @@ class EntryCodecTest {
 
   @Test
   void anEntryOfANewerReleaseIsNamed() {
-    byte[] entry = EntryCodec.entry(1, 0, List.of());
-    entry[0] = 4;
+    byte[] entry = Entries.encode(1, 0, List.of());
+    entry[0] = 6;
 
-    assertThatThrownBy(() -> EntryCodec.decode(entry))
+    assertThatThrownBy(() -> Entries.decode(entry))
         .isInstanceOfSatisfying(
             EntryFormatException.class, e -> assertThat(e.fault()).isEqualTo(Fault.TOO_NEW))
-        .hasMessageContaining("format version 4")
+        .hasMessageContaining("format version 6")
         .hasMessageContaining("use a newer SilkKV");
   }
 
@@ -134,13 +131,11 @@ class EntryCodecTest {
   void everyDamagedEntryIsRefusedAndNothingElseHappens() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
-    byte[] entry =
-        EntryCodec.entry(
-            77, 0, RandomCommands.some(random, 6).stream().map(EntryCodec::encode).toList());
+    byte[] entry = Entries.encode(77, 0, RandomCommands.some(random, 6));
 
     for (int length = 0; length < entry.length; length++) {
       byte[] cut = java.util.Arrays.copyOf(entry, length);
-      assertThatThrownBy(() -> EntryCodec.decode(cut))
+      assertThatThrownBy(() -> Entries.decode(cut))
           .as("seed %d, cut to %d bytes", seed, length)
           .isInstanceOf(EntryFormatException.class)
           .hasMessageContaining("log entry");
@@ -148,7 +143,7 @@ class EntryCodecTest {
     for (int bit = 0; bit < 8 * entry.length; bit++) {
       byte[] flipped = entry.clone();
       flipped[bit / 8] ^= (byte) (1 << (bit % 8));
-      assertThatThrownBy(() -> EntryCodec.decode(flipped))
+      assertThatThrownBy(() -> Entries.decode(flipped))
           .as("seed %d, bit %d flipped", seed, bit)
           .isInstanceOf(EntryFormatException.class);
     }
@@ -158,9 +153,7 @@ class EntryCodecTest {
   void nonsenseWithAGoodChecksumIsRefusedToo() {
     long seed = new Random().nextLong();
     Random random = new Random(seed);
-    byte[] body =
-        EntryCodec.entry(
-            77, 0, RandomCommands.some(random, 4).stream().map(EntryCodec::encode).toList());
+    byte[] body = Entries.encode(77, 0, RandomCommands.some(random, 4));
     List<byte[]> survivors = new ArrayList<>();
     for (int round = 0; round < 5_000; round++) {
       byte[] bytes = body.clone();
@@ -172,7 +165,7 @@ class EntryCodecTest {
         bytes[bytes.length - 4 + i] = (byte) (crc >>> (24 - 8 * i));
       }
       try {
-        EntryCodec.decode(bytes);
+        Entries.decode(bytes);
         survivors.add(bytes);
       } catch (EntryFormatException expected) {
         assertThat(expected.fault()).as("seed %d", seed).isEqualTo(Fault.CORRUPT);
@@ -180,9 +173,9 @@ class EntryCodecTest {
     }
     // Changed keys, values and numbers are still entries: they must decode to what they encode.
     for (byte[] bytes : survivors) {
-      LogEntry entry = EntryCodec.decode(bytes);
-      List<byte[]> again = entry.commands().stream().map(EntryCodec::encode).toList();
-      assertThat(EntryCodec.entry(entry.leaderMillis(), entry.sessionBytes(), again))
+      ShardEntry entry = Entries.decode(bytes);
+
+      assertThat(Entries.encode(entry.leaderMillis(), entry.sessionBytes(), entry.commands()))
           .as("seed %d", seed)
           .isEqualTo(bytes);
     }

@@ -91,7 +91,8 @@ final class TransferWorld implements AutoCloseable {
             id ->
                 id == SHARD
                     ? new CheckpointSource(shard, () -> damaged, () -> false, shard::flush)
-                    : null);
+                    : null,
+            (group, minIndex) -> null);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(ServerInterceptors.intercept(service, new Wire()))

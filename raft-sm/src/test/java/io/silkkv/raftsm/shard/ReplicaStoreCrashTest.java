@@ -1,10 +1,8 @@
-package io.silkkv.raftsm.apply;
+package io.silkkv.raftsm.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.LsmEngine;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
@@ -12,12 +10,12 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.apply.CommandModel;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.EntryCodec;
-import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.RandomCommands;
-import java.io.IOException;
-import java.nio.file.Path;
+import io.silkkv.raftsm.command.ShardEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +28,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The store over the real engine, on a disk that forgets what was not synced. */
 class ReplicaStoreCrashTest {
-  private static final Path SHARD = Path.of("/data/shards/7");
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -42,16 +39,15 @@ class ReplicaStoreCrashTest {
   void afterEveryCrashTheLogBringsBackTheSameStateAndTheSameAnswers() throws Exception {
     Random random = new Random(seeded.seed());
     CommandModel model = new CommandModel();
-    List<LogEntry> log = new ArrayList<>();
+    List<ShardEntry> log = new ArrayList<>();
     List<List<CommandResult>> answers = new ArrayList<>();
     open();
     for (int step = 0; step < 400; step++) {
-      List<byte[]> encoded =
-          RandomCommands.some(random, random.nextInt(6)).stream().map(EntryCodec::encode).toList();
-      LogEntry entry = EntryCodec.decode(EntryCodec.entry(1_000 + step, 0, encoded));
+      List<Command> commands = RandomCommands.some(random, random.nextInt(6));
+      ShardEntry entry = Entries.decode(Entries.encode(1_000 + step, 0, commands));
       log.add(entry);
       answers.add(model.apply(entry));
-      assertThat(store.apply(entry, 1, step, 100)).isEqualTo(answers.get(step));
+      assertThat(store.apply(entry, Stores.step(1, step))).isEqualTo(answers.get(step));
       if (random.nextInt(10) == 0) {
         CompletableFuture<LogPosition> flush = store.flush();
         if (random.nextBoolean()) {
@@ -65,7 +61,8 @@ class ReplicaStoreCrashTest {
         files = survivor;
         LogPosition flushed = open();
         for (int index = (int) flushed.index() + 1; index < log.size(); index++) {
-          assertThat(store.apply(log.get(index), 1, index, 100)).isEqualTo(answers.get(index));
+          assertThat(store.apply(log.get(index), Stores.step(1, index)))
+              .isEqualTo(answers.get(index));
         }
         assertThat(content()).isEqualTo(model.data());
       }
@@ -74,18 +71,10 @@ class ReplicaStoreCrashTest {
     close();
   }
 
-  private LogPosition open() throws IOException {
+  private LogPosition open() {
     resources = EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, seeded.seed());
-    store =
-        new ReplicaStore(
-            files,
-            SHARD,
-            (directory, listener) ->
-                LsmEngine.open(directory, EngineOptions.DEFAULTS, resources, listener),
-            SessionOptions.DEFAULT,
-            2_000,
-            Stores.DEAF);
-    return store.open();
+    store = Stores.open(Stores.setup(files, Stores.lsm(resources)));
+    return store.flushed();
   }
 
   private void close() {

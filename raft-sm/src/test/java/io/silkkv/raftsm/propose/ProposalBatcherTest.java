@@ -1,15 +1,19 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
+import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardEntry;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class ProposalBatcherTest extends BatcherFixture {
   @Test
   void aLoneCommandLeavesAtOnce() {
-    CompletableFuture<CommandResult> result = batcher.propose(command("a", 10));
+    CompletableFuture<CommandResult> result = batcher.propose(7, command("a", 10));
 
     assertThat(log).hasSize(1);
     assertThat(result).isNotDone();
@@ -40,7 +44,7 @@ class ProposalBatcherTest extends BatcherFixture {
   void commandsGatherWhileAnEntryIsInFlightAndLeaveInOrder() {
     List<CompletableFuture<CommandResult>> results = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
-      results.add(batcher.propose(command("k" + i, 10)));
+      results.add(batcher.propose(7, command("k" + i, 10)));
     }
     assertThat(keys(log)).containsExactly(List.of("k0"));
 
@@ -60,15 +64,15 @@ class ProposalBatcherTest extends BatcherFixture {
   void aFullEntryDoesNotWaitForTheOneInFlight() {
     var unused =
         List.of(
-            batcher.propose(command("a", 10)),
-            batcher.propose(command("b", 400)),
-            batcher.propose(command("c", 400)));
+            batcher.propose(7, command("a", 10)),
+            batcher.propose(7, command("b", 400)),
+            batcher.propose(7, command("c", 400)));
     assertThat(keys(log)).containsExactly(List.of("a"));
 
-    unused = List.of(batcher.propose(command("d", 400)));
+    unused = List.of(batcher.propose(7, command("d", 400)));
 
     assertThat(keys(log)).containsExactly(List.of("a"), List.of("b", "c"));
-    unused = List.of(batcher.propose(command("e", 900)));
+    unused = List.of(batcher.propose(7, command("e", 900)));
     assertThat(log).as("no more than the allowed entries are in flight").hasSize(2);
   }
 
@@ -77,11 +81,11 @@ class ProposalBatcherTest extends BatcherFixture {
     fillSlots();
     var unused =
         List.of(
-            batcher.propose(command("a", 400)),
-            batcher.propose(command("b", 400)),
-            batcher.propose(command("c", 400)),
-            batcher.propose(command("big", 2_500)),
-            batcher.propose(command("d", 400)));
+            batcher.propose(7, command("a", 400)),
+            batcher.propose(7, command("b", 400)),
+            batcher.propose(7, command("c", 400)),
+            batcher.propose(7, command("big", 2_500)),
+            batcher.propose(7, command("d", 400)));
 
     drainLog();
 
@@ -97,7 +101,7 @@ class ProposalBatcherTest extends BatcherFixture {
 
   @Test
   void aCommandThatNoEntryCanHoldIsRefusedBeforeItReachesTheLog() {
-    CompletableFuture<CommandResult> result = batcher.propose(command("a", 3_000));
+    CompletableFuture<CommandResult> result = batcher.propose(7, command("a", 3_000));
 
     assertRefused(result, Reason.TOO_LARGE, "limit of 3000");
     assertThat(log).isEmpty();
@@ -107,28 +111,28 @@ class ProposalBatcherTest extends BatcherFixture {
   void whileNothingIsAdmittedACommandThatIsTooLargeIsStillRefusedForGood() {
     ProposalBatcher overloaded =
         new ProposalBatcher(
-            "shard 7",
+            7,
             OPTIONS,
-            () -> ProposalException.retryAfter(Reason.OVERLOADED, 5, "flushes are behind"),
+            shardId -> ProposalException.retryAfter(Reason.OVERLOADED, 5, "flushes are behind"),
             log::add,
             () -> Instant.EPOCH,
             now());
 
-    assertRefused(overloaded.propose(command("a", 3_000)), Reason.TOO_LARGE, "limit of 3000");
-    assertRefused(overloaded.propose(command("a", 10)), Reason.OVERLOADED, "flushes are behind");
+    assertRefused(overloaded.propose(7, command("a", 3_000)), Reason.TOO_LARGE, "limit of 3000");
+    assertRefused(overloaded.propose(7, command("a", 10)), Reason.OVERLOADED, "flushes are behind");
     assertThat(log).isEmpty();
   }
 
   @Test
   void aRetrySharesTheOutcomeOfTheAttemptThatIsStillOnItsWay() {
     fillSlots();
-    CompletableFuture<CommandResult> waiting = batcher.propose(numbered(1, "a"));
-    CompletableFuture<CommandResult> retry = batcher.propose(numbered(1, "a"));
-    CompletableFuture<CommandResult> other = batcher.propose(numbered(2, "b"));
+    CompletableFuture<CommandResult> waiting = batcher.propose(7, numbered(1, "a"));
+    CompletableFuture<CommandResult> retry = batcher.propose(7, numbered(1, "a"));
+    CompletableFuture<CommandResult> other = batcher.propose(7, numbered(2, "b"));
     complete(log.remove(), 1);
     complete(log.remove(), 2);
     assertThat(keys(log)).containsExactly(List.of("a", "b"));
-    CompletableFuture<CommandResult> lateRetry = batcher.propose(numbered(1, "a"));
+    CompletableFuture<CommandResult> lateRetry = batcher.propose(7, numbered(1, "a"));
 
     drainLog();
 
@@ -140,10 +144,10 @@ class ProposalBatcherTest extends BatcherFixture {
 
   @Test
   void aRetryAfterTheEndIsACommandAgain() {
-    var unused = batcher.propose(numbered(1, "a"));
+    var unused = batcher.propose(7, numbered(1, "a"));
     log.remove().fail(ProposalException.of(Reason.NOT_LEADER, "somebody else leads"));
 
-    assertThat(batcher.propose(numbered(1, "a"))).isNotDone();
+    assertThat(batcher.propose(7, numbered(1, "a"))).isNotDone();
 
     assertThat(keys(log)).containsExactly(List.of("a"));
   }
@@ -158,9 +162,9 @@ class ProposalBatcherTest extends BatcherFixture {
   void tooManyWaitingCommandsAreRefusedWithAHint() {
     fillSlots();
     for (int i = 0; i < 20; i++) {
-      assertThat(batcher.propose(command("k" + i, 10))).isNotDone();
+      assertThat(batcher.propose(7, command("k" + i, 10))).isNotDone();
     }
-    CompletableFuture<CommandResult> refused = batcher.propose(command("one too many", 10));
+    CompletableFuture<CommandResult> refused = batcher.propose(7, command("one too many", 10));
 
     assertRefused(refused, Reason.OVERLOADED, "20 commands");
     assertThatThrownBy(refused::join)
@@ -168,25 +172,25 @@ class ProposalBatcherTest extends BatcherFixture {
         .isInstanceOfSatisfying(
             ProposalException.class, e -> assertThat(e.retryAfterMillis()).isEqualTo(7));
     drainLog();
-    assertThat(batcher.propose(command("later", 10))).isNotDone();
+    assertThat(batcher.propose(7, command("later", 10))).isNotDone();
   }
 
   @Test
   void tooManyWaitingBytesAreRefused() {
     fillSlots();
-    assertThat(batcher.propose(command("a", 2_900))).isNotDone();
-    assertThat(batcher.propose(command("b", 2_900))).isNotDone();
-    assertRefused(batcher.propose(command("c", 2_900)), Reason.OVERLOADED, "bytes waiting");
-    assertThat(batcher.propose(command("d", 100))).isNotDone();
+    assertThat(batcher.propose(7, command("a", 2_900))).isNotDone();
+    assertThat(batcher.propose(7, command("b", 2_900))).isNotDone();
+    assertRefused(batcher.propose(7, command("c", 2_900)), Reason.OVERLOADED, "bytes waiting");
+    assertThat(batcher.propose(7, command("d", 100))).isNotDone();
   }
 
   @Test
   void aFailedEntryFailsItsCommandsAndFreesItsSlot() {
     fillSlots();
-    CompletableFuture<CommandResult> first = batcher.propose(command("a", 10));
+    CompletableFuture<CommandResult> first = batcher.propose(7, command("a", 10));
     complete(log.remove(), 1);
     complete(log.remove(), 2);
-    CompletableFuture<CommandResult> next = batcher.propose(command("b", 10));
+    CompletableFuture<CommandResult> next = batcher.propose(7, command("b", 10));
     Proposal entry = log.remove();
     entry.markAppended();
 
@@ -205,21 +209,21 @@ class ProposalBatcherTest extends BatcherFixture {
             });
     complete(log.remove(), 3);
     assertThat(next).isCompletedWithValue(new Applied(3));
-    assertThat(batcher.propose(command("c", 10))).isNotDone();
-    assertThat(batcher.propose(command("d", 1_000))).isNotDone();
-    assertThat(batcher.propose(command("e", 1_000))).isNotDone();
+    assertThat(batcher.propose(7, command("c", 10))).isNotDone();
+    assertThat(batcher.propose(7, command("d", 1_000))).isNotDone();
+    assertThat(batcher.propose(7, command("e", 1_000))).isNotDone();
     assertThat(log).as("its slot was freed once").hasSize(2);
   }
 
   @Test
   void closingRefusesWhatHasNotLeft() {
     fillSlots();
-    CompletableFuture<CommandResult> waiting = batcher.propose(command("a", 10));
+    CompletableFuture<CommandResult> waiting = batcher.propose(7, command("a", 10));
 
     batcher.close();
 
     assertRefused(waiting, Reason.CLOSED, "closed");
-    assertRefused(batcher.propose(command("b", 10)), Reason.CLOSED, "closed");
+    assertRefused(batcher.propose(7, command("b", 10)), Reason.CLOSED, "closed");
     complete(log.remove(), 1);
     assertThat(log).hasSize(1);
   }
@@ -228,9 +232,9 @@ class ProposalBatcherTest extends BatcherFixture {
   void anExecutorThatIsShutDownRefusesCommands() {
     ProposalBatcher dead =
         new ProposalBatcher(
-            "shard 7",
+            7,
             OPTIONS,
-            () -> null,
+            shardId -> null,
             log::add,
             () -> Instant.EPOCH,
             new ProposalThreads(
@@ -240,17 +244,19 @@ class ProposalBatcherTest extends BatcherFixture {
                 (micros, task) -> timer.add(task),
                 () -> nanos,
                 () -> 0));
-    assertRefused(dead.propose(command("a", 10)), Reason.CLOSED, "closed");
+    assertRefused(dead.propose(7, command("a", 10)), Reason.CLOSED, "closed");
   }
 
   @Test
   void theBytesOfAnEntryAreItsCommandsAndItsTime() {
-    var unused = batcher.propose(command("a", 10));
+    var unused = batcher.propose(7, command("a", 10));
     Proposal proposal = log.remove();
-    LogEntry decoded = EntryCodec.decode(proposal.bytes());
-    assertThat(decoded.leaderMillis()).isEqualTo(5_000).isEqualTo(proposal.entry().leaderMillis());
+    ShardEntry decoded = Entries.decode(proposal.bytes());
+    assertThat(decoded.leaderMillis())
+        .isEqualTo(5_000)
+        .isEqualTo(((LogEntry.Commands) proposal.entry()).leaderMillis());
     assertThat(EntryCodec.encode(decoded.commands().get(0)))
-        .isEqualTo(EntryCodec.encode(proposal.entry().commands().get(0)));
+        .isEqualTo(EntryCodec.encode(Entries.commands(proposal.entry()).get(0)));
   }
 
   @Test
@@ -265,7 +271,7 @@ class ProposalBatcherTest extends BatcherFixture {
               log.add(proposal);
             });
     for (int i = 0; i < 2 * OPTIONS.entriesInFlight(); i++) {
-      assertThatThrownBy(shaky.propose(command("a", 10))::join)
+      assertThatThrownBy(shaky.propose(7, command("a", 10))::join)
           .cause()
           .isInstanceOfSatisfying(
               ProposalException.class,
@@ -273,7 +279,7 @@ class ProposalBatcherTest extends BatcherFixture {
     }
     broken.set(false);
 
-    CompletableFuture<CommandResult> next = shaky.propose(command("b", 10));
+    CompletableFuture<CommandResult> next = shaky.propose(7, command("b", 10));
 
     complete(log.remove(), 1);
     assertThat(next).isCompletedWithValue(new Applied(1));
@@ -283,14 +289,14 @@ class ProposalBatcherTest extends BatcherFixture {
   void aClockBeforeItsEpochWritesEntriesThatFollowersCanRead() {
     ProposalBatcher early =
         new ProposalBatcher(
-            "shard 7", OPTIONS, () -> null, log::add, () -> Instant.ofEpochMilli(-5), now());
-    var unused = early.propose(command("a", 10));
-    assertThat(EntryCodec.decode(log.remove().bytes()).leaderMillis()).isZero();
+            7, OPTIONS, shardId -> null, log::add, () -> Instant.ofEpochMilli(-5), now());
+    var unused = early.propose(7, command("a", 10));
+    assertThat(Entries.decode(log.remove().bytes()).leaderMillis()).isZero();
   }
 
   @Test
   void aClientTooManyIsToldToComeLater() {
-    CompletableFuture<CommandResult> refused = batcher.propose(command("a", 10));
+    CompletableFuture<CommandResult> refused = batcher.propose(7, command("a", 10));
     log.remove().complete(List.of(new CommandResult.TooManyClients()));
     assertRefused(refused, Reason.OVERLOADED, "as many clients as it can");
   }
@@ -300,9 +306,10 @@ class ProposalBatcherTest extends BatcherFixture {
     AtomicInteger version = new AtomicInteger();
     ProposalBatcher immediate =
         batcher(
-            proposal -> complete(proposal, version.addAndGet(proposal.entry().commands().size())));
+            proposal ->
+                complete(proposal, version.addAndGet(Entries.commands(proposal.entry()).size())));
     for (int i = 1; i <= 100; i++) {
-      assertThat(immediate.propose(command("k", 10))).isCompletedWithValue(new Applied(i));
+      assertThat(immediate.propose(7, command("k", 10))).isCompletedWithValue(new Applied(i));
     }
   }
 
@@ -316,13 +323,13 @@ class ProposalBatcherTest extends BatcherFixture {
     ScheduledExecutorService scheduled = Executors.newSingleThreadScheduledExecutor();
     ProposalBatcher shared =
         new ProposalBatcher(
-            "shard 7",
+            7,
             ProposalOptions.DEFAULT,
-            () -> null,
+            shardId -> null,
             proposal ->
                 raft.execute(
                     () -> {
-                      entries.add(EntryCodec.decode(proposal.bytes()));
+                      entries.add(EntryCodec.decode(7, proposal.bytes()));
                       complete(proposal, 1);
                     }),
             () -> Instant.EPOCH,
@@ -342,7 +349,7 @@ class ProposalBatcherTest extends BatcherFixture {
               () -> {
                 List<CompletableFuture<CommandResult>> results = new ArrayList<>();
                 for (int i = 0; i < each; i++) {
-                  results.add(shared.propose(command(id + "-" + i, 10)));
+                  results.add(shared.propose(7, command(id + "-" + i, 10)));
                 }
                 results.forEach(CompletableFuture::join);
               },

@@ -1,4 +1,4 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,10 +1,12 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.propose;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
+import io.silkkv.raftsm.command.Entries;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -47,9 +49,9 @@ public class ProposalBatcherBenchmark {
 
   private final ProposalBatcher batcher =
       new ProposalBatcher(
-          "shard 1",
+          7,
           ProposalOptions.DEFAULT,
-          () -> null,
+          shardId -> null,
           this::append,
           InstantSource.system(),
           new ProposalThreads(drains, this::after, System::nanoTime, () -> 0));
@@ -63,7 +65,7 @@ public class ProposalBatcherBenchmark {
     applier.execute(
         () -> {
           Proposal next = log.remove();
-          next.complete(Collections.nCopies(next.entry().commands().size(), RESULT));
+          next.complete(Collections.nCopies(Entries.commands(next.entry()).size(), RESULT));
         });
   }
 
@@ -78,7 +80,7 @@ public class ProposalBatcherBenchmark {
   /** One caller that waits for each command. */
   @Benchmark
   public CommandResult alone() {
-    return batcher.propose(command).join();
+    return batcher.propose(7, command).join();
   }
 
   /** Commands that come at once; per command. */
@@ -87,7 +89,7 @@ public class ProposalBatcherBenchmark {
   public void together() {
     CompletableFuture<?>[] answers = new CompletableFuture<?>[TOGETHER];
     for (int i = 0; i < TOGETHER; i++) {
-      answers[i] = batcher.propose(command);
+      answers[i] = batcher.propose(7, command);
     }
     CompletableFuture.allOf(answers).join();
   }

@@ -1,4 +1,4 @@
-package io.silkkv.raftsm.apply;
+package io.silkkv.raftsm.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,11 +1,10 @@
-package io.silkkv.raftsm.apply;
+package io.silkkv.raftsm.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
-import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.LogPosition;
@@ -13,14 +12,16 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.raftsm.apply.FakeEngine;
+import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.apply.SessionTable;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.Condition;
-import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.ShardEntry;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,12 +32,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class ReplicaStoreTest {
-  private static final Path SHARD = Path.of("/data/shards/7");
-  private static final long LOG_LIMIT = 1_000;
+
   private static final UUID CLIENT = new UUID(1, 1);
 
   private final MemFileSystem files = new MemFileSystem();
-  private final List<LogPosition> flushed = new ArrayList<>();
+
   private FakeEngine.Disk disk = new FakeEngine.Disk();
   private FakeEngine engine;
   private EngineListener engineListener;
@@ -45,51 +45,29 @@ class ReplicaStoreTest {
   private ReplicaStore store;
 
   @BeforeEach
-  void open() throws IOException {
+  void open() {
     store =
-        new ReplicaStore(
-            files,
-            SHARD,
-            (directory, listener) -> {
-              engineListener = listener;
-              engine =
-                  new FakeEngine(disk, listener) {
-                    @Override
-                    public void write(WriteBatch batch, LogPosition position) {
-                      duringWrite.run();
-                      super.write(batch, position);
-                    }
+        Stores.open(
+            Stores.setup(
+                files,
+                (directory, listener) -> {
+                  engineListener = listener;
+                  engine =
+                      new FakeEngine(disk, listener) {
+                        @Override
+                        public void write(WriteBatch batch, LogPosition position) {
+                          duringWrite.run();
+                          super.write(batch, position);
+                        }
 
-                    @Override
-                    public VersionedValue get(Slice key) {
-                      duringGet.run();
-                      return super.get(key);
-                    }
-                  };
-              return engine;
-            },
-            SessionOptions.DEFAULT,
-            LOG_LIMIT,
-            new StoreListener() {
-              @Override
-              public void flushed(LogPosition position) {
-                flushed.add(position);
-              }
-
-              @Override
-              public void damaged(CorruptionException cause) {
-                throw cause;
-              }
-
-              @Override
-              public void split(long newShardId) {}
-
-              @Override
-              public void failed(EngineException cause) {
-                throw cause;
-              }
-            });
-    store.open();
+                        @Override
+                        public VersionedValue get(Slice key) {
+                          duringGet.run();
+                          return super.get(key);
+                        }
+                      };
+                  return engine;
+                }));
   }
 
   @Test
@@ -101,22 +79,24 @@ class ReplicaStoreTest {
     apply(1, 2);
 
     assertThat(engine.rotations).isEqualTo(1);
-    assertThat(flushed).containsExactly(new LogPosition(3, 1, 2));
+    assertThat(store.flushed()).isEqualTo(new LogPosition(3, 1, 2));
   }
 
   @Test
-  void theMemtableIsClosedWhenTheLogHasGrownTooLong() {
-    for (int index = 0; index < 25; index++) {
-      assertThat(store.apply(entry(index + 1), 3, index, LOG_LIMIT / 10)).hasSize(1);
-    }
-    assertThat(flushed).extracting(LogPosition::index).containsExactly(9L, 19L);
+  void aStepIsTakenOnceAndOnlyAfterTheOneBefore() {
+    apply(0, 1);
+
+    assertThat(store.apply(entry(2), new Step(-1, 3, 0))).isNull();
+    assertThat(store.apply(entry(3), new Step(5, 3, 9))).isNull();
+    assertThat(store.apply(entry(2), new Step(0, 3, 5))).containsExactly(new Applied(2));
+    assertThat(store.apply(entry(3), new Step(5, 3, 9))).containsExactly(new Applied(3));
   }
 
   @Test
   void aWishFromAnotherThreadIsFulfilledAtOnceWhenNothingIsApplied() throws Exception {
     apply(0, 1);
     CompletableFuture.runAsync(engineListener::flushWanted).get(10, TimeUnit.SECONDS);
-    assertThat(flushed).extracting(LogPosition::index).containsExactly(0L);
+    assertThat(store.flushed().index()).isEqualTo(0L);
   }
 
   @Test
@@ -133,30 +113,31 @@ class ReplicaStoreTest {
 
     apply(1, 2);
 
-    assertThat(flushed).extracting(LogPosition::index).containsExactly(1L);
+    assertThat(store.flushed().index()).isEqualTo(1L);
   }
 
   @Test
-  void theSessionTableComesBackWithTheFlushedPosition() throws IOException {
+  void theSessionTableComesBackWithTheFlushedPosition() throws Exception {
     SessionStamp stamp = new SessionStamp(new UUID(1, 2), 5, 1);
     Command command =
         new Command(stamp, List.of(), new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v")));
-    LogEntry entry = new LogEntry(10, 0, List.of(command));
-    assertThat(store.apply(entry, 3, 0, 10)).containsExactly(new Applied(1));
+    ShardEntry entry = new ShardEntry(10, 0, List.of(command));
+    assertThat(store.apply(entry, Stores.step(3, 0))).containsExactly(new Applied(1));
     assertThat(store.flush()).isCompletedWithValue(new LogPosition(3, 0, 1));
     apply(1, 2);
     store.close();
 
-    assertThat(store.open()).isEqualTo(new LogPosition(3, 0, 1));
+    open();
+    assertThat(store.flushed()).isEqualTo(new LogPosition(3, 0, 1));
 
     assertThat(store.sessionCount()).isEqualTo(1);
     assertThat(store.applied()).isEqualTo(new LogPosition(3, 0, 1));
-    assertThat(store.apply(entry, 3, 1, 10)).containsExactly(new Applied(1));
+    assertThat(store.apply(entry, Stores.step(3, 1))).containsExactly(new Applied(1));
     assertThat(engine.applied().sequence()).isEqualTo(1);
   }
 
   @Test
-  void readersKeepTheirEngineWhileACheckpointReplacesIt() throws IOException {
+  void readersKeepTheirEngineWhileACheckpointReplacesIt() throws Exception {
     apply(0, 1);
     var reader = store.engine();
     FakeEngine.Disk received = new FakeEngine.Disk();
@@ -165,11 +146,10 @@ class ReplicaStoreTest {
         new WriteBatch().put(Slice.utf8("new"), Slice.utf8("v")), new LogPosition(4, 50, 1));
     CompletableFuture<LogPosition> unused =
         source.rotate(new SessionTable(SessionOptions.DEFAULT).encode());
-    files.createDirectories(store.incoming());
-    store.commitIncoming();
+
     disk = received;
 
-    assertThat(store.reopen()).isEqualTo(new LogPosition(4, 50, 1));
+    assertThat(receive()).isEqualTo(new LogPosition(4, 50, 1));
 
     assertThat(reader.get(Slice.utf8("new"))).isNotNull();
     assertThat(reader.get(Slice.utf8("key1"))).isNull();
@@ -178,7 +158,7 @@ class ReplicaStoreTest {
   }
 
   @Test
-  void readersNeverSeeAnEngineThatIsBehindWhatTheyHaveSeen() throws IOException {
+  void readersNeverSeeAnEngineThatIsBehindWhatTheyHaveSeen() throws Exception {
     apply(0, 1);
     assertThat(store.flush()).isCompleted();
     apply(1, 2);
@@ -186,7 +166,8 @@ class ReplicaStoreTest {
     var reader = store.engine();
     assertThat(reader.get(Slice.utf8("key3"))).isNotNull();
 
-    assertThat(store.reopen()).as("what is durable").isEqualTo(new LogPosition(3, 0, 1));
+    store.damaged(new CorruptionException("000001.sst", 0, "played"));
+    assertThat(receive()).as("what is durable").isEqualTo(new LogPosition(3, 0, 1));
 
     assertThatThrownBy(() -> reader.get(Slice.utf8("key3")))
         .isInstanceOf(EngineClosedException.class);
@@ -201,7 +182,7 @@ class ReplicaStoreTest {
     assertThat(engine.rotate(new byte[] {99})).isCompleted();
     store.close();
 
-    assertThatThrownBy(store::open).hasMessageContaining("format version 99");
+    assertThatThrownBy(this::open).hasMessageContaining("format version 99");
 
     assertThatThrownBy(() -> engine.get(Slice.utf8("k"))).isInstanceOf(EngineClosedException.class);
   }
@@ -212,7 +193,7 @@ class ReplicaStoreTest {
     store.close();
     assertThatThrownBy(() -> store.engine().get(Slice.utf8("k")))
         .isInstanceOf(EngineClosedException.class);
-    assertThatThrownBy(() -> apply(0, 1)).isInstanceOf(EngineClosedException.class);
+    assertThat(store.apply(entry(1), Stores.step(3, 0))).isNull();
     assertThat(store.flush()).isCompletedExceptionally();
     engineListener.flushWanted();
   }
@@ -230,11 +211,11 @@ class ReplicaStoreTest {
 
   @Test
   void aRetryAtALeaderWhoseClockIsHoursAheadIsStillRecognized() {
-    LogEntry write = stamped(1_000_000, CLIENT, 1);
-    List<CommandResult> first = store.apply(write, 3, 0, 10);
+    ShardEntry write = stamped(1_000_000, CLIENT, 1);
+    List<CommandResult> first = store.apply(write, Stores.step(3, 0));
 
     long ahead = 1_000_000 + Duration.ofHours(5).toMillis();
-    List<CommandResult> retry = store.apply(stamped(ahead, CLIENT, 1), 4, 1, 10);
+    List<CommandResult> retry = store.apply(stamped(ahead, CLIENT, 1), Stores.step(4, 1));
 
     assertThat(retry).isEqualTo(first);
     assertThat(engine.applied().sequence()).isEqualTo(1);
@@ -242,25 +223,26 @@ class ReplicaStoreTest {
 
   @Test
   void clientsThatNeverAcknowledgeDoNotMakeAnotherClientsRetryApplyTwice() {
-    List<CommandResult> first = store.apply(stamped(10, CLIENT, 1), 3, 0, 10);
+    List<CommandResult> first = store.apply(stamped(10, CLIENT, 1), Stores.step(3, 0));
     long index = 1;
     for (int other = 2; other < 200; other++) {
       List<Command> commands = new ArrayList<>();
       for (int sequence = 1; sequence <= 1_024; sequence++) {
         commands.add(command(new UUID(9, other), sequence));
       }
-      assertThat(store.apply(new LogEntry(10, 0, commands), 3, index++, 0)).hasSize(1_024);
+      assertThat(store.apply(new ShardEntry(10, 0, commands), Stores.step(3, index++)))
+          .hasSize(1_024);
     }
     long written = engine.applied().sequence();
 
-    assertThat(store.apply(stamped(10, CLIENT, 1), 3, index, 10)).isEqualTo(first);
+    assertThat(store.apply(stamped(10, CLIENT, 1), Stores.step(3, index))).isEqualTo(first);
     assertThat(engine.applied().sequence()).isEqualTo(written);
   }
 
   @Test
   void afterAFailedApplyTheSessionTableIsNotStored() throws Exception {
-    LogEntry entry =
-        new LogEntry(
+    ShardEntry entry =
+        new ShardEntry(
             10,
             0,
             List.of(
@@ -276,22 +258,24 @@ class ReplicaStoreTest {
               .join();
           throw new EngineIoException("reading a block", new IOException("the disk is gone"));
         };
-    assertThatThrownBy(() -> store.apply(entry, 3, 0, 10)).isInstanceOf(EngineIoException.class);
+    assertThatThrownBy(() -> store.apply(entry, Stores.step(3, 0)))
+        .isInstanceOf(EngineIoException.class);
     engineListener.flushWanted();
     assertThat(store.flush()).isCompletedExceptionally();
     assertThat(engine.rotations).isZero();
     duringGet = () -> {};
     store.close();
-    store.open();
+    open();
 
-    assertThat(store.apply(entry, 3, 0, 10)).containsExactly(new Applied(1), new Applied(2));
+    assertThat(store.apply(entry, Stores.step(3, 0)))
+        .containsExactly(new Applied(1), new Applied(2));
 
     assertThat(store.engine().get(Slice.utf8("key1"))).isNotNull();
     assertThat(store.flush()).isCompletedWithValue(new LogPosition(3, 0, 2));
   }
 
-  private static LogEntry stamped(long leaderMillis, UUID client, long sequence) {
-    return new LogEntry(leaderMillis, 0, List.of(command(client, sequence)));
+  private static ShardEntry stamped(long leaderMillis, UUID client, long sequence) {
+    return new ShardEntry(leaderMillis, 0, List.of(command(client, sequence)));
   }
 
   private static Command command(UUID client, long sequence) {
@@ -302,14 +286,25 @@ class ReplicaStoreTest {
   }
 
   private void apply(long index, long version) {
-    List<CommandResult> results = store.apply(entry(version), 3, index, 10);
+    List<CommandResult> results = store.apply(entry(version), Stores.step(3, index));
     assertThat(results).containsExactly(new Applied(version));
   }
 
-  private static LogEntry entry(long version) {
-    return new LogEntry(
+  private static ShardEntry entry(long version) {
+    return new ShardEntry(
         10,
         0,
         List.of(Command.of(new WriteBatch().put(Slice.utf8("key" + version), Slice.utf8("v")))));
+  }
+
+  /** The engine that is opened next has what is on {@link #disk}. */
+  private LogPosition receive() throws Exception {
+    store.receive(
+        50,
+        (directory, minIndex) -> {
+          files.createDirectories(directory);
+          return disk.flushed();
+        });
+    return store.flushed();
   }
 }

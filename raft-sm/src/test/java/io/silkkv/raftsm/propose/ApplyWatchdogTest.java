@@ -1,8 +1,8 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.Entries;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,7 +20,7 @@ class ApplyWatchdogTest extends BatcherFixture {
     committed++;
     check(2);
     assertThat(keys(log)).containsExactly(List.of("a"), List.of());
-    assertThat(EntryCodec.decode(log.getLast().bytes()).commands()).isEmpty();
+    assertThat(Entries.decode(log.getLast().bytes()).commands()).isEmpty();
 
     check(20);
     propose(watched, "c");

@@ -1,8 +1,10 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.ProposalOptions;
+import io.silkkv.raftsm.Waits;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +49,7 @@ class ProposalWaitTest extends BatcherFixture {
     ProposalBatcher waiting = batcher(WAITING, log::add);
     propose(waiting, "a", "b");
     complete(log.remove(), 1);
-    var unused = waiting.propose(command("big", 1_100));
+    var unused = waiting.propose(7, command("big", 1_100));
 
     assertThat(keys(log)).containsExactly(List.of("b"), List.of("big"));
   }
@@ -91,9 +93,9 @@ class ProposalWaitTest extends BatcherFixture {
   void aTimerThatIsShutDownEndsTheWait() {
     ProposalBatcher waiting =
         new ProposalBatcher(
-            "shard 7",
+            7,
             WAITING,
-            () -> null,
+            shardId -> null,
             log::add,
             () -> Instant.EPOCH,
             new ProposalThreads(
@@ -116,7 +118,7 @@ class ProposalWaitTest extends BatcherFixture {
   void smallCommandsDoNotWaitForLargeOnesAndMeetOneOfThemAtMost() {
     ProposalBatcher lanes = batcher(LANES, log::add);
     for (int i = 0; i < 3; i++) {
-      var unused = lanes.propose(command("large" + i, 900));
+      var unused = lanes.propose(7, command("large" + i, 900));
     }
     propose(lanes, "a", "b");
 
@@ -133,10 +135,10 @@ class ProposalWaitTest extends BatcherFixture {
   void largeCommandsKeepTheirShareUnderSmallOnes() {
     ProposalBatcher lanes = batcher(LANES, log::add);
     List<String> order = new ArrayList<>();
-    var unused = lanes.propose(command("large0", 900));
+    var unused = lanes.propose(7, command("large0", 900));
     for (int i = 0; i < 50; i++) {
       propose(lanes, "a" + i);
-      unused = lanes.propose(command("large" + (i + 1), 900));
+      unused = lanes.propose(7, command("large" + (i + 1), 900));
       Proposal next = log.remove();
       order.add(keys(next.entry()).get(0));
       complete(next, i);
@@ -149,12 +151,12 @@ class ProposalWaitTest extends BatcherFixture {
   @Test
   void eachLaneHasItsOwnBounds() {
     ProposalBatcher lanes = batcher(LANES, log::add);
-    var unused = lanes.propose(command("large", 2_900));
-    unused = lanes.propose(command("large", 2_900));
-    unused = lanes.propose(command("large", 2_900));
-    assertRefused(lanes.propose(command("large", 2_900)), Reason.OVERLOADED, "bytes waiting");
+    var unused = lanes.propose(7, command("large", 2_900));
+    unused = lanes.propose(7, command("large", 2_900));
+    unused = lanes.propose(7, command("large", 2_900));
+    assertRefused(lanes.propose(7, command("large", 2_900)), Reason.OVERLOADED, "bytes waiting");
 
-    assertThat(lanes.propose(command("a", 10))).isNotDone();
+    assertThat(lanes.propose(7, command("a", 10))).isNotDone();
     assertThat(lanes.lanes().large().refused()).isEqualTo(1);
     assertThat(lanes.lanes().large().waiting()).isEqualTo(2);
     assertThat(lanes.lanes().small().refused()).isZero();

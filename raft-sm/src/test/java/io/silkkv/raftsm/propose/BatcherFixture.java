@@ -1,14 +1,17 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
+import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.LogEntry;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -36,7 +39,7 @@ abstract class BatcherFixture {
 
   static void propose(ProposalBatcher to, String... keys) {
     for (String key : keys) {
-      var unused = to.propose(command(key, 10));
+      var unused = to.propose(7, command(key, 10));
     }
   }
 
@@ -51,7 +54,8 @@ abstract class BatcherFixture {
 
   void fillSlots() {
     var unused =
-        List.of(batcher.propose(command("slot0", 10)), batcher.propose(command("slot1", 1_000)));
+        List.of(
+            batcher.propose(7, command("slot0", 10)), batcher.propose(7, command("slot1", 1_000)));
     assertThat(log).hasSize(2);
   }
 
@@ -61,7 +65,7 @@ abstract class BatcherFixture {
 
   ProposalBatcher batcher(ProposalOptions options, ProposalSink sink) {
     return new ProposalBatcher(
-        "shard 7", options, () -> null, sink, () -> Instant.ofEpochMilli(5_000), now());
+        7, options, shardId -> null, sink, () -> Instant.ofEpochMilli(5_000), now());
   }
 
   /** Whoever asks does the work; timers wait in {@link #timer}. */
@@ -85,7 +89,7 @@ abstract class BatcherFixture {
   /** Ends an entry as the state machine would; versions start with the given one. */
   static void complete(Proposal proposal, long firstVersion) {
     List<CommandResult> results = new ArrayList<>();
-    for (int i = 0; i < proposal.entry().commands().size(); i++) {
+    for (int i = 0; i < Entries.commands(proposal.entry()).size(); i++) {
       results.add(new Applied(firstVersion + i));
     }
     proposal.complete(results);
@@ -98,7 +102,7 @@ abstract class BatcherFixture {
   }
 
   static List<String> keys(LogEntry entry) {
-    return entry.commands().stream()
+    return Entries.commands(entry).stream()
         .map(command -> command.mutations().mutations().get(0).key().toUtf8())
         .toList();
   }

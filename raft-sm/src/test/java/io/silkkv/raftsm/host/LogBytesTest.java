@@ -1,4 +1,4 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

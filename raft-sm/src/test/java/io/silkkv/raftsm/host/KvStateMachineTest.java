@@ -1,22 +1,27 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
-import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.raftsm.Members;
+import io.silkkv.raftsm.RepairStatus;
+import io.silkkv.raftsm.ReplicaOptions;
 import io.silkkv.raftsm.command.Command;
-import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.Entries;
 import io.silkkv.raftsm.command.EntryFormatException;
+import io.silkkv.raftsm.group.RosterFiles;
 import io.silkkv.raftsm.log.LogFiles;
 import io.silkkv.raftsm.log.StoredMembers;
 import io.silkkv.raftsm.log.Witness;
+import io.silkkv.raftsm.repair.PlayedPeers;
+import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.shard.Stores;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
@@ -28,7 +33,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -63,10 +67,9 @@ class KvStateMachineTest {
   private final EngineResources resources =
       EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, 1);
   private final List<String> fatals = new ArrayList<>();
-  private final CompletableFuture<LogPosition> fetched = new CompletableFuture<>();
-  private final List<Long> wanted = new ArrayList<>();
-  private final AtomicInteger snapshotRequests = new AtomicInteger();
+  private final PlayedPeers peers = new PlayedPeers(resources);
   private final AtomicBoolean serving = new AtomicBoolean();
+  private ShardStores stores;
   private KvStateMachine machine;
 
   /** What Ratis knows of its term and its vote. */
@@ -94,10 +97,7 @@ class KvStateMachineTest {
               (proxy, method, arguments) ->
                   switch (method.getName()) {
                     case "getId" -> RaftPeerId.valueOf("n1");
-                    case "snapshotManagementAsync" -> {
-                      snapshotRequests.incrementAndGet();
-                      yield new CompletableFuture<>();
-                    }
+
                     default -> throw new IOException("no group here");
                   });
 
@@ -106,6 +106,10 @@ class KvStateMachineTest {
   @BeforeEach
   void start() throws IOException {
     Path shard = Path.of("/data/shards/7");
+    if (stores != null) {
+      stores.close();
+    }
+    stores = new ShardStores(Stores.setup(disk, Stores.lsm(resources)));
     machine =
         new KvStateMachine(
             7,
@@ -113,34 +117,18 @@ class KvStateMachineTest {
                 shard,
                 new Witness(disk, witness, "n1"),
                 new StoredMembers(disk, witness),
-                new VoteBan(7, "n1", disk, shard)),
+                new VoteBan(7, "n1", disk, shard),
+                new RosterFiles(disk, 7, List.of(shard, witness))),
             Members.ALONE,
-            new KvStateMachine.Environment(
+            new GroupEnvironment(
                 disk,
-                new LsmOpener(
-                    new EngineSettings(EngineOptions.DEFAULTS),
-                    resources,
-                    Path.of("/data/shards/1")),
+                stores,
                 ReplicaOptions.DEFAULT,
                 (what, cause) -> fatals.add(what),
-                new CheckpointInstaller() {
-                  @Override
-                  public CompletableFuture<LogPosition> fetch(
-                      long shardId,
-                      String fromPeerId,
-                      long minIndex,
-                      Path incoming,
-                      boolean urgent) {
-                    wanted.add(minIndex);
-                    return fetched;
-                  }
-
-                  @Override
-                  public boolean serves(long shardId) {
-                    return shardId == 7 && serving.get();
-                  }
-                },
-                Runnable::run,
+                peers,
+                shardId -> shardId == 7 && serving.get(),
+                work -> Runnable::run,
+                () -> 0,
                 new LongAdder()));
     machine.initialize(server, GROUP, storage());
   }
@@ -175,10 +163,12 @@ class KvStateMachineTest {
   @AfterEach
   void stop() {
     machine.close();
+    stores.close();
     resources.close();
   }
 
-  private long takeSnapshot() {
+  private long takeSnapshot() throws IOException {
+    machine.tick();
     assertThat(machine.takeSnapshot()).as("what Ratis purges itself").isNegative();
     return machine.getLatestSnapshot() == null ? -1 : machine.getLatestSnapshot().getIndex();
   }
@@ -191,7 +181,7 @@ class KvStateMachineTest {
     apply(3, 1);
     assertThat(takeSnapshot()).isEqualTo(-1);
 
-    machine.flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get(30, TimeUnit.SECONDS);
     assertThat(machine.getLatestSnapshot()).isNull();
     assertThat(takeSnapshot()).isEqualTo(1);
     assertThat(machine.getLatestSnapshot().getTermIndex()).isEqualTo(TermIndex.valueOf(3, 1));
@@ -200,7 +190,7 @@ class KvStateMachineTest {
     machine.notifyTermIndexUpdated(4, 2);
     assertThat(machine.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(4, 2));
     assertThat(takeSnapshot()).isEqualTo(1);
-    machine.flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get(30, TimeUnit.SECONDS);
     assertThat(takeSnapshot()).isEqualTo(2);
     assertThat(fatals).isEmpty();
   }
@@ -209,22 +199,20 @@ class KvStateMachineTest {
   void theLogIsKeptWhileAnotherNodeFetchesACheckpoint() throws Exception {
     apply(3, 0);
     serving.set(true);
-    machine.flush().get(30, TimeUnit.SECONDS);
-    machine.tick(Runnable::run);
-    assertThat(snapshotRequests).hasValue(0);
+    stores.find(7).flush().get(30, TimeUnit.SECONDS);
+
+    assertThat(takeSnapshot()).isEqualTo(-1);
 
     serving.set(false);
-    machine.tick(Runnable::run);
-    machine.tick(Runnable::run);
 
-    assertThat(snapshotRequests).hasValue(1);
+    assertThat(takeSnapshot()).isZero();
   }
 
   @Test
   void theLogThatNamesTheMembersIsKeptUntilTheirFileIsWhole() throws Exception {
     apply(3, 0);
     apply(3, 1);
-    machine.flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get(30, TimeUnit.SECONDS);
     // Ratis has tried to write its file, and the disk was full.
     disk.failWhen(call -> call.path().getFileName().toString().startsWith("raft-meta.conf"));
     machine.notifyConfigurationChanged(
@@ -233,10 +221,10 @@ class KvStateMachineTest {
         RaftConfigurationProto.newBuilder()
             .addPeers(RaftPeerProto.newBuilder().setId(ByteString.copyFromUtf8("n1")))
             .build());
-    machine.tick(Runnable::run);
+
     assertThat(takeSnapshot()).isEqualTo(-1);
     disk.heal();
-    machine.tick(Runnable::run);
+
     assertThat(takeSnapshot()).isEqualTo(1);
     assertThat(files.list(Path.of("/data/raft/group/current"))).containsExactly("raft-meta.conf");
     assertThat(fatals).isEmpty();
@@ -260,7 +248,7 @@ class KvStateMachineTest {
   @Test
   void aRestartContinuesAtTheFlushedPosition() throws Exception {
     apply(3, 0);
-    machine.flush().get(30, TimeUnit.SECONDS);
+    stores.find(7).flush().get(30, TimeUnit.SECONDS);
     apply(3, 1);
     machine.close();
 
@@ -283,17 +271,16 @@ class KvStateMachineTest {
   @Test
   void aLeaderWithItsWholeLogNeedNotSendACheckpoint() {
     assertThat(install(0)).isCompletedWithValue(null);
-    assertThat(wanted).isEmpty();
+    assertThat(peers.requests()).isEmpty();
   }
 
   @Test
   void aCheckpointThatDoesNotReachFarEnoughIsRefused() {
+    peers.give(3, 48);
     CompletableFuture<TermIndex> installed = install(50);
-    assertThat(wanted).containsExactly(49L);
-    assertThat(installed).isNotDone();
-    fetched.complete(new LogPosition(3, 48, 10));
+    assertThat(peers.requests()).containsExactly(new PlayedPeers.Request("n2", 49));
     assertThatThrownBy(() -> installed.get(30, TimeUnit.SECONDS))
-        .hasRootCauseMessage("the checkpoint of n2 ends at index 48, before 49");
+        .hasRootCauseMessage("the copy of shard 7 ends before index 49");
   }
 
   @Test
@@ -316,13 +303,13 @@ class KvStateMachineTest {
     TransactionContext damaged = context(3, 0, ByteString.copyFromUtf8("no entry"));
     assertThatThrownBy(() -> machine.applyTransaction(damaged))
         .isInstanceOf(EntryFormatException.class);
-    assertThat(fatals).containsExactly("shard 7 cannot apply log entry 0 of term 3");
+    assertThat(fatals).containsExactly("group 7 cannot apply log entry 0 of term 3");
   }
 
   @Test
   void aLogThatCannotBeWrittenIsFatal() {
     machine.notifyLogFailed(new IOException("disk full"), null);
-    assertThat(fatals).containsExactly("shard 7 cannot write its Raft log");
+    assertThat(fatals).containsExactly("group 7 cannot write its Raft log");
   }
 
   @Test
@@ -331,37 +318,35 @@ class KvStateMachineTest {
     machine.beginClose();
 
     byte[] entry =
-        EntryCodec.entry(
+        Entries.encode(
             1_000,
             0,
-            List.of(
-                EntryCodec.encode(
-                    Command.of(new WriteBatch().put(Slice.utf8("late"), Slice.utf8("v"))))));
+            List.of(Command.of(new WriteBatch().put(Slice.utf8("late"), Slice.utf8("v")))));
+
     // Ratis waits for ever for a group whose applying fails while it closes.
     assertThat(machine.applyTransaction(context(3, 1, ByteString.copyFrom(entry)))).isCompleted();
     machine.notifyTermIndexUpdated(3, 2);
     assertThat(machine.applyTransaction(context(3, 3, ByteString.copyFrom(entry)))).isCompleted();
 
     assertThat(machine.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(3, 0));
-    assertThat(machine.store().applied().index()).isZero();
-    assertThat(machine.store().engine().get(Slice.utf8("late"))).isNull();
+    assertThat(stores.find(7).applied().index()).isZero();
+    assertThat(stores.find(7).engine().get(Slice.utf8("late"))).isNull();
     assertThat(fatals).isEmpty();
   }
 
   @Test
-  void anEntryThatWaitsForARepairEndsWithTheReplica() throws Exception {
+  void entriesBehindAGapArePassedOverAndNothingIsServed() throws Exception {
     machine.close();
     // The log begins long after the empty engine.
     new LogFiles(files, new SplittableRandom(1)).open(100, 105);
     start();
-    assertThat(machine.repair().active()).isTrue();
-    CompletableFuture<Void> applied =
-        CompletableFuture.runAsync(() -> machine.notifyTermIndexUpdated(3, 100));
-
-    machine.beginClose();
-
-    applied.get(30, TimeUnit.SECONDS);
+    assertThat(machine.group().repair().status(7).phase()).isEqualTo(RepairStatus.Phase.WAITING);
     assertThat(machine.getLastAppliedTermIndex().getIndex()).isEqualTo(99);
+
+    apply(3, 100);
+
+    assertThat(stores.find(7).applied()).isEqualTo(LogPosition.NONE);
+    assertThat(machine.group().state().serves(7)).isFalse();
     assertThat(fatals).isEmpty();
   }
 
@@ -377,7 +362,7 @@ class KvStateMachineTest {
 
   private void apply(long term, long index) {
     Command command = Command.of(new WriteBatch().put(Slice.utf8("key" + index), Slice.utf8("v")));
-    byte[] entry = EntryCodec.entry(1_000, 0, List.of(EntryCodec.encode(command)));
+    byte[] entry = Entries.encode(1_000, 0, List.of(command));
     assertThat(machine.applyTransaction(context(term, index, ByteString.copyFrom(entry))))
         .isCompleted();
     assertThat(machine.getLastAppliedTermIndex()).isEqualTo(TermIndex.valueOf(term, index));

@@ -1,0 +1,88 @@
+package io.silkkv.raftsm.repair;
+
+import static org.awaitility.Awaitility.await;
+
+import io.silkkv.engine.EngineResources;
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineException;
+import io.silkkv.engine.api.EngineListener;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.shard.Stores;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/** Peers that give no roster, and whose checkpoints come when the test says so. Thread-safe. */
+public final class PlayedPeers implements PeerCopies {
+  private final EngineResources resources;
+  private final List<Request> requests = new CopyOnWriteArrayList<>();
+  private final BlockingQueue<LogPosition> answers = new LinkedBlockingQueue<>();
+
+  /** What a replica asked for. */
+  public record Request(String from, long minIndex) {}
+
+  public PlayedPeers(EngineResources resources) {
+    this.resources = resources;
+  }
+
+  public List<Request> requests() {
+    return requests;
+  }
+
+  public void awaitRequests(int count) {
+    await()
+        .atMost(Duration.ofSeconds(60))
+        .pollInterval(Duration.ofMillis(5))
+        .until(() -> requests.size() >= count);
+  }
+
+  /** Answers the request that waits, or else the next. */
+  public void give(long term, long index) {
+    answers.add(new LogPosition(term, index, 0));
+  }
+
+  @Override
+  public Roster roster(long group, String peerId, long minIndex) {
+    return null;
+  }
+
+  @Override
+  public LogPosition shard(
+      long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
+      throws IOException, InterruptedException {
+    resources.files().createDirectories(incoming);
+    requests.add(new Request(peerId, minIndex));
+    LogPosition position = answers.take();
+    try (StorageEngine engine =
+        Stores.lsm(resources)
+            .open(
+                incoming,
+                new EngineListener() {
+                  @Override
+                  public void flushWanted() {}
+
+                  @Override
+                  public void flushed(LogPosition flushed) {}
+
+                  @Override
+                  public void damaged(CorruptionException cause) {
+                    throw cause;
+                  }
+
+                  @Override
+                  public void failed(EngineException cause) {
+                    throw cause;
+                  }
+                })) {
+      engine.write(new WriteBatch(), position);
+      return engine.rotate(new byte[0]).join();
+    }
+  }
+}

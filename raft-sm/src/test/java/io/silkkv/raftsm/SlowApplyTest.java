@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One member's state machine stands still while its log goes on. */
+/** One member applies later than the others. */
 @Timeout(120)
 class SlowApplyTest {
   private HostCluster cluster;
@@ -63,6 +63,16 @@ class SlowApplyTest {
       cluster.gate(leader).tellCommitted();
     }
     await(() -> cluster.machine(follower).applied() == 3);
+  }
+
+  @Test
+  void aFollowerIsSentAnEntryWhoseCommitItIsOwed() throws IOException {
+    cluster.stop(follower);
+    cluster.write(leader, "x");
+    cluster.gate(leader).tellCommitted();
+    cluster.start(follower);
+
+    await(() -> cluster.machine(follower).applied() == 1);
   }
 
   private RaftLog log(String name) {

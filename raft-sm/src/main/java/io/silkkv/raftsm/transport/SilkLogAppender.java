@@ -113,9 +113,12 @@ final class SilkLogAppender extends GrpcLogAppender {
     }
   }
 
-  /** A heartbeat carries no commit index while entries are in flight. */
+  /**
+   * Whether a heartbeat should bring the commit index. It would displace entries that wait, which
+   * bring it too, and it carries none while entries are in flight.
+   */
   private boolean owesCommit() {
-    return toldCommit < owedCommit.get() && !hasPendingDataRequests();
+    return toldCommit < owedCommit.get() && !hasAppendEntries() && !hasPendingDataRequests();
   }
 
   private long appliedIndex() {

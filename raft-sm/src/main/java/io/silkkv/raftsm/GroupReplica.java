@@ -144,6 +144,11 @@ public final class GroupReplica {
    *     {@link ProposalException}
    */
   public CompletableFuture<Boolean> change(long mapVersion, RosterChange change) {
+    String harm = harm(change);
+    if (harm != null) {
+      return CompletableFuture.failedFuture(
+          ProposalException.of(Reason.NOT_READY, name() + ": " + harm));
+    }
     var entry = new LogEntry.Change(now(), threads.sessionBytes().getAsLong(), mapVersion, change);
     byte[] bytes = EntryCodec.entry(entry);
     CompletableFuture<CommandResult> result =
@@ -155,6 +160,24 @@ public final class GroupReplica {
           tellCommitted();
           return outcome instanceof CommandResult.Applied;
         });
+  }
+
+  /** Why a change would put data out of reach; null when it would not. */
+  private @Nullable String harm(RosterChange change) {
+    if (change instanceof RosterChange.Found found && !founded()) {
+      for (long shardId : found.shardIds()) {
+        if (shardId != number() && state.stores().get(shardId).reaches(0)) {
+          return "shard " + shardId + " has data, so the group's roster is lost; put a copy back";
+        }
+      }
+    } else if (change instanceof RosterChange.Merge merge) {
+      for (ReplicaStore store : state.unsound()) {
+        if (store.shardId() == merge.left() || store.shardId() == merge.right()) {
+          return "shard " + store.shardId() + " must be repaired before it is merged";
+        }
+      }
+    }
+    return null;
   }
 
   CompletableFuture<CommandResult> splitSolo(Split split) {

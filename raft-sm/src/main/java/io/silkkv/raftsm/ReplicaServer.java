@@ -226,7 +226,8 @@ public final class ReplicaServer implements AutoCloseable {
     }
     try {
       if (!machines.containsKey(spec.number())) {
-        new StartingGroups(files, options).prepare(spec);
+        new StartingGroups(files, options)
+            .prepare(spec, spec.peers().isEmpty() && stores.find(spec.number()) != null);
       }
       var division = requireHost().open(spec);
       KvStateMachine machine = Objects.requireNonNull(machines.get(spec.number()));

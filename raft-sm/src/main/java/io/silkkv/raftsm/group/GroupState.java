@@ -53,6 +53,9 @@ public final class GroupState implements AutoCloseable {
   @GuardedBy("lock")
   private final Map<Long, Long> left = new HashMap<>();
 
+  @GuardedBy("storing")
+  private boolean storeFailed;
+
   /** What peers were given last. */
   @GuardedBy("lock")
   private @Nullable Roster offered;
@@ -292,11 +295,12 @@ public final class GroupState implements AutoCloseable {
         if (next != null) {
           snapshots.advance(next);
         }
+        storeFailed = false;
       } catch (IOException e) {
-        LOG.warn(
-            "group {}: its log stays, the roster cannot be stored: {}",
-            roster.group(),
-            e.toString());
+        if (!storeFailed) {
+          LOG.warn("group {}: its log stays until the roster can be stored", roster.group(), e);
+        }
+        storeFailed = true;
       }
       synchronized (lock) {
         releaseWhoLeft();

@@ -23,13 +23,22 @@ public record RosterFiles(FileSystem files, long group, List<Path> directories) 
   private static final String NEXT = "roster.next";
   private static final long LARGEST_BYTES = 16L << 20;
 
-  /** The newest sound copy; null when there is none. */
+  /** The newest sound copy, with which missing ones are replaced; null when there is none. */
   public @Nullable Roster read() throws IOException {
     Roster newest = null;
+    boolean missing = false;
     for (Path directory : directories) {
       Roster found = read(directory.resolve(NAME));
+      missing |= found == null;
       if (found != null && (newest == null || found.index() > newest.index())) {
         newest = found;
+      }
+    }
+    if (missing && newest != null) {
+      try {
+        write(newest);
+      } catch (IOException e) {
+        LOG.warn("group {}: its roster has one copy until the next snapshot", group, e);
       }
     }
     return newest;
@@ -43,7 +52,7 @@ public record RosterFiles(FileSystem files, long group, List<Path> directories) 
     try (ReadableFile in = files.open(file)) {
       in.read(0, bytes, IoClass.RECOVERY);
       return Roster.decode(group, bytes.array());
-    } catch (EntryFormatException damaged) {
+    } catch (IOException | EntryFormatException damaged) {
       LOG.warn("{} cannot be used: {}", file, damaged.getMessage());
       return null;
     }

@@ -48,7 +48,7 @@ public final class Snapshots {
   @GuardedBy("this")
   private final List<Mark> marks = new ArrayList<>();
 
-  /** The last change, with the time of the first that no snapshot has passed. */
+  /** The last change, with the time of the first of those that share its flushes. */
   @GuardedBy("this")
   private @Nullable Mark change;
 
@@ -92,7 +92,10 @@ public final class Snapshots {
     Mark last = newest();
     if (live.changedAt() == live.index()) {
       Mark now = mark(live);
-      change = change == null ? now : new Mark(now.roster(), bytes, change.nanos());
+      change =
+          change == null || now.nanos() - change.nanos() >= SETTLE_NANOS
+              ? now
+              : new Mark(now.roster(), bytes, change.nanos());
     } else if (bytes - last.bytes() >= limitBytes / MARKS_PER_LIMIT
         || nanoTime.getAsLong() - last.nanos() >= MARK_NANOS) {
       mark(live);
@@ -181,7 +184,7 @@ public final class Snapshots {
   /**
    * From now on the roster has its files: the engine of a solo group is about to stop telling it.
    */
-  void store() throws IOException {
+  public void store() throws IOException {
     if (!stored) {
       synchronized (fileLock) {
         files.write(durable());

@@ -57,11 +57,17 @@ public final class StartingGroups {
     }
   }
 
-  /** For a group that is about to be added. */
-  public void prepare(GroupSpec spec) throws IOException {
+  /**
+   * For a group that is about to be added.
+   *
+   * @param shardLeft whether the shard of its number is on this node through another group, so that
+   *     its engine tells nothing
+   */
+  public void prepare(GroupSpec spec, boolean shardLeft) throws IOException {
     ReplicaFiles own = ReplicaFiles.of(files, options, spec.groupId());
     LogDirectory log = log(spec.groupId());
-    if (log.isBlank() && (own.ban().inForce() || hasRun(own))) {
+    boolean ran = shardLeft ? files.exists(own.witness().directory()) : hasRun(own);
+    if (log.isBlank() && (own.ban().inForce() || ran)) {
       lost(own, log, spec.peers());
       log.format();
       restoreMembers(own, log);

@@ -57,6 +57,9 @@ public final class GroupFetch {
               + ", before "
               + minIndex);
     }
+    if (roster.founded()) {
+      state.snapshots().store();
+    }
     for (Seat seat : roster.seats()) {
       if (!wanted.getAsBoolean() || state.isClosed()) {
         throw new IOException("the checkpoint of " + peerId + " is not wanted any more");

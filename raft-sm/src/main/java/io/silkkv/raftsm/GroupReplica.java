@@ -304,7 +304,7 @@ public final class GroupReplica {
         sequence,
         sessions,
         machine.replayed().replayedEntries(),
-        machine.installedCheckpoints(),
+        state.installs(),
         commands,
         batcher.counts().entries(),
         barrierWaits,

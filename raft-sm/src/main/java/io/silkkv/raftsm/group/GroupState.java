@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +42,7 @@ public final class GroupState implements AutoCloseable {
   private final Replays replays;
   private final Chore replaying;
   private final Chore snapshotting;
+  private final AtomicLong installs = new AtomicLong();
   private final Object lock = new Object();
 
   /** Held, outside of the lock, while files of the group are written. */
@@ -224,6 +226,7 @@ public final class GroupState implements AutoCloseable {
       snapshots.install(received);
       synchronized (lock) {
         if (received.index() > roster.index()) {
+          installs.incrementAndGet();
           roster = received.copy();
           applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
         }
@@ -236,6 +239,11 @@ public final class GroupState implements AutoCloseable {
       LogTail.Entry entry = log.entry(index);
       var unused = apply(entry.content(), new Position(entry.term(), index), 0, true);
     }
+  }
+
+  /** How often a peer's roster took this replica forward. */
+  public long installs() {
+    return installs.get();
   }
 
   private boolean isCurrentBetweenEntries() {

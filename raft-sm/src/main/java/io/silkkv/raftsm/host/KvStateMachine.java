@@ -25,7 +25,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -74,7 +73,6 @@ public final class KvStateMachine extends BaseStateMachine {
   private final ShardStores.Claims stores;
   private final ReplayedLog replayed;
   private final ReplicaNews news;
-  private final AtomicLong installedCheckpoints = new AtomicLong();
 
   /** The snapshot that Ratis knows. Never goes back: the log is purged up to it. */
   private final AtomicReference<Position> reported = new AtomicReference<>(Position.NONE);
@@ -116,10 +114,6 @@ public final class KvStateMachine extends BaseStateMachine {
 
   public GroupMember member() {
     return member;
-  }
-
-  public long installedCheckpoints() {
-    return installedCheckpoints.get();
   }
 
   /** What runs after each change of the roster; must be quick. */
@@ -228,7 +222,6 @@ public final class KvStateMachine extends BaseStateMachine {
         .startAndTransition(
             () -> {
               setLastAppliedTermIndex(termIndex(reported()));
-              installedCheckpoints.incrementAndGet();
               LOG.info("{}: now at the received checkpoint {}", this, reported());
               news.installed(reported().index());
             });

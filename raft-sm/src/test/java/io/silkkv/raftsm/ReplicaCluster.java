@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.awaitility.Awaitility;
 
@@ -63,6 +64,8 @@ final class ReplicaCluster implements AutoCloseable {
 
   private int expectedShards = 1;
 
+  private volatile Consumer<ReplicaEvent> observer = event -> {};
+
   /** The files of a node that is started from now on. */
   private UnaryOperator<FileSystem> disk = UnaryOperator.identity();
 
@@ -85,6 +88,7 @@ final class ReplicaCluster implements AutoCloseable {
       synchronized (events) {
         events.add(name + " " + event.kind() + " " + event.shardId() + " " + event.details());
       }
+      observer.accept(event);
     }
   }
 
@@ -128,6 +132,11 @@ final class ReplicaCluster implements AutoCloseable {
   /** Nodes that are started from now on expect so many: their log files are smaller. */
   void expectShards(int count) {
     expectedShards = count;
+  }
+
+  /** Runs on the thread that tells the event. */
+  void observe(Consumer<ReplicaEvent> next) {
+    observer = next;
   }
 
   void skip(Duration time) {
@@ -198,12 +207,20 @@ final class ReplicaCluster implements AutoCloseable {
   }
 
   private ShardSpec spec(long shard, List<String> members) {
-    return new ShardSpec(
-        shard,
-        new UUID(0x51, shard),
+    GroupSpec group = groupSpec(shard, members);
+    return new ShardSpec(shard, group.groupId(), group.peers());
+  }
+
+  GroupSpec groupSpec(long number, List<String> members) {
+    return new GroupSpec(
+        new UUID(0x51, number),
         members.stream()
             .map(peer -> new PeerSpec(peer, "127.0.0.1:" + raftPorts.get(peer)))
             .toList());
+  }
+
+  List<String> running() {
+    return List.copyOf(nodes.keySet());
   }
 
   void stop(String name) {

@@ -6,7 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.EntryFormatException.Fault;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -88,7 +90,7 @@ class EntryCodecTest {
       assertThat(entry.leaderMillis()).as("seed %d", seed).isEqualTo(millis);
       assertThat(entry.commands().stream().map(EntryCodec::encode).toList())
           .as("seed %d", seed)
-          .usingElementComparator(java.util.Arrays::compare)
+          .usingElementComparator(Arrays::compare)
           .isEqualTo(encoded);
       for (int i = 0; i < commands.size(); i++) {
         assertThat(EntryCodec.encodedBytes(commands.get(i))).isEqualTo(encoded.get(i).length);
@@ -116,6 +118,75 @@ class EntryCodecTest {
   }
 
   @Test
+  void anEntryWithACommandOfAnotherShardNamesAllShards() {
+    Command write = Command.of(new WriteBatch().delete(Slice.utf8("k")));
+    Command close = Command.closing(new SessionClose(new UUID(1, 2), true));
+
+    byte[] entry =
+        Entries.encode(
+            new LogEntry.Commands(
+                1,
+                5,
+                List.of(new ShardCommand(300, write), new ShardCommand(Entries.GROUP, close))));
+
+    assertThat(HexFormat.of().formatHex(entry))
+        .isEqualTo(
+            "04010502" // version, leader millis, bound of sessions, commands
+                + "ac02" // shard 300
+                + "00000102016b"
+                + "07" // the shard of the group's number
+                + "0600000000000000010000000000000002"
+                + HexFormat.of().toHexDigits(crcOf(entry)));
+    var decoded = (LogEntry.Commands) EntryCodec.decode(99, entry);
+    assertThat(decoded.commands()).extracting(ShardCommand::shardId).containsExactly(300L, 7L);
+    assertThat(Entries.encode(decoded)).isEqualTo(entry);
+    assertEveryPrefixIsCorrupt(entry);
+  }
+
+  @Test
+  void theFormatOfARosterChangeDoesNotChange() {
+    Slice m = Slice.utf8("m");
+    Slice z = Slice.utf8("z");
+    assertFormat(new RosterChange.Found(List.of()), "0100");
+    assertFormat(new RosterChange.Found(List.of(7L, 300L)), "010207ac02");
+    assertFormat(new RosterChange.Divide(7, new Split(8, m, z)), "020708016d017a");
+    assertFormat(new RosterChange.Merge(7, 8, 9, Slice.EMPTY, m, z), "0307080900016d017a");
+    assertFormat(new RosterChange.Release(7, 300), "0407ac02");
+    assertFormat(new RosterChange.Adopt(7, 3, 300), "050703ac02");
+    assertFormat(new RosterChange.Drop(7), "0607");
+  }
+
+  @Test
+  void anUnknownChangeAndHandoverZeroAreCorrupt() {
+    assertCorrupt(HexFormat.of().parseHex("050102090707"));
+    assertCorrupt(HexFormat.of().parseHex("05010209040700"));
+  }
+
+  private static void assertFormat(RosterChange change, String hex) {
+    var entry = new LogEntry.Change(1, 2, 9, change);
+    byte[] bytes = EntryCodec.entry(entry);
+    assertThat(HexFormat.of().formatHex(bytes))
+        .isEqualTo("05010209" + hex + HexFormat.of().toHexDigits(crcOf(bytes)));
+    assertThat(EntryCodec.decode(7, bytes)).isEqualTo(entry);
+    assertEveryPrefixIsCorrupt(bytes);
+  }
+
+  private static void assertEveryPrefixIsCorrupt(byte[] entry) {
+    for (int length = 0; length < entry.length - 4; length++) {
+      assertCorrupt(Arrays.copyOf(entry, length));
+    }
+  }
+
+  /** Although it gets a good checksum. */
+  private static void assertCorrupt(byte[] body) {
+    byte[] entry = Arrays.copyOf(body, body.length + 4);
+    ByteBuffer.wrap(entry).putInt(body.length, crcOf(entry));
+    assertThatThrownBy(() -> EntryCodec.decode(7, entry))
+        .isInstanceOfSatisfying(
+            EntryFormatException.class, e -> assertThat(e.fault()).isEqualTo(Fault.CORRUPT));
+  }
+
+  @Test
   void anEntryOfANewerReleaseIsNamed() {
     byte[] entry = Entries.encode(1, 0, List.of());
     entry[0] = 6;
@@ -134,7 +205,7 @@ class EntryCodecTest {
     byte[] entry = Entries.encode(77, 0, RandomCommands.some(random, 6));
 
     for (int length = 0; length < entry.length; length++) {
-      byte[] cut = java.util.Arrays.copyOf(entry, length);
+      byte[] cut = Arrays.copyOf(entry, length);
       assertThatThrownBy(() -> Entries.decode(cut))
           .as("seed %d, cut to %d bytes", seed, length)
           .isInstanceOf(EntryFormatException.class)

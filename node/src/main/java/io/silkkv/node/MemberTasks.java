@@ -29,7 +29,7 @@ final class MemberTasks implements AutoCloseable {
   /** Between looks at an operation that somebody waits for. */
   private static final long HURRY_MILLIS = 20;
 
-  private static final long STOP_SECONDS = 1;
+  private static final long STOP_SECONDS = 5;
 
   private final Task keep;
   private final Task look;
@@ -87,16 +87,14 @@ final class MemberTasks implements AutoCloseable {
     roster.soon();
   }
 
-  /** What was woken still runs, so that the newest map is stored. */
+  /** A woken keeper still runs, so that the newest map is stored. */
   @Override
   public void close() {
-    List<Task> all = List.of(keep, look, roster, room);
-    all.forEach(task -> task.thread.shutdown());
+    List.of(look, roster, room).forEach(task -> task.thread.shutdownNow());
+    keep.thread.shutdown();
     try {
-      for (Task task : all) {
-        if (!task.thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
-          LOG.info("looking after the {} has not ended; the stop goes on", task.name);
-        }
+      if (!keep.thread.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS)) {
+        keep.thread.shutdownNow();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -50,6 +50,11 @@ public final class RosterChanger {
   /** Thread-safe; no more than the map has operations. */
   private final Set<Proposal> underWay = ConcurrentHashMap.newKeySet();
 
+  /** Why proposals last failed. Thread-safe; emptied with each new map. */
+  private final Map<Proposal, String> failures = new ConcurrentHashMap<>();
+
+  private long seenVersion;
+
   /** The flush before each pending split or merge, by the id of the shard that it makes. */
   private final Map<Long, CompletableFuture<Void>> flushes = new HashMap<>();
 
@@ -88,6 +93,10 @@ public final class RosterChanger {
     ShardMap map = maps.map();
     if (!map.allows(Feature.SHARED_GROUPS)) {
       return;
+    }
+    if (map.version() != seenVersion) {
+      seenVersion = map.version();
+      failures.clear();
     }
     map.handovers().forEach(handover -> handOver(map, handover));
     for (Group group : replicas.groups()) {
@@ -223,13 +232,19 @@ public final class RosterChanger {
                   (accepted, failure) -> {
                     underWay.remove(proposal);
                     if (failure != null) {
-                      LOG.debug(
-                          "group {}: {} will be tried again", group.number(), change, failure);
-                      tickSoon.run();
+                      failed(proposal, String.valueOf(failure.getMessage()));
                     } else if (!accepted) {
                       refreshMap.run();
                     }
                   });
+    }
+  }
+
+  /** A failure that repeats may last, so it is logged once and waits for a regular tick. */
+  private void failed(Proposal proposal, String why) {
+    if (!why.equals(failures.put(proposal, why))) {
+      LOG.info("group {}: {} will be tried again: {}", proposal.group(), proposal.change(), why);
+      tickSoon.run();
     }
   }
 

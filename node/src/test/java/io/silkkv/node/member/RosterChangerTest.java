@@ -69,6 +69,7 @@ class RosterChangerTest {
     target.changed.completeExceptionally(new IllegalStateException());
     assertThat(retries).isOne();
     assertThat(proposedTo(target)).hasSize(1);
+    assertThat(retries).as("the same failure again").isOne();
   }
 
   @Test

@@ -23,10 +23,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +63,23 @@ public final class Judge implements AutoCloseable {
   /** Generations whose elements stay: enough to show a replica that lost a moment's writes. */
   private static final int KEPT = 8;
 
+  /** One after the other, the lanes take longer than a generation lasts when calls are slow. */
+  private static final int LANES_AT_ONCE = 4;
+
   private record Over(Generation generation, long endedAt) {}
 
   private final KvClient client;
   private final LongSupplier nanoClock;
   private final BlockingQueue<Over> queue = new LinkedBlockingQueue<>();
   private final Thread thread = new Thread(this::run, "chaos-judge");
+  private final ExecutorService lanes =
+      Executors.newFixedThreadPool(
+          LANES_AT_ONCE,
+          task -> {
+            Thread created = new Thread(task, "chaos-judge-lane");
+            created.setDaemon(true);
+            return created;
+          });
   private final Remembered remembered = new Remembered();
   private final CountDownLatch done = new CountDownLatch(1);
 
@@ -295,39 +313,65 @@ public final class Judge implements AutoCloseable {
 
   private @Nullable Look lastLook(Generation generation, long giveUp, List<String> undecided)
       throws InterruptedException {
-    Look look =
-        persist(
+    long called = nanoClock.getAsLong();
+    List<List<String>> found =
+        inEachLane(
             giveUp,
-            () -> {
-              long called = nanoClock.getAsLong();
-              List<String> found = new ArrayList<>();
-              for (String lane : Generation.LANES) {
-                try (KvScan scan = client.scan(ScanOptions.prefix(generation.setPrefix(lane)))) {
-                  scan.stream().forEach(entry -> found.add(entry.keyText()));
-                }
+            lane -> {
+              try (KvScan scan = client.scan(ScanOptions.prefix(generation.setPrefix(lane)))) {
+                return scan.stream().map(KvEntry::keyText).toList();
               }
-              return new Look(called, nanoClock.getAsLong(), "0", "~", false, found);
             });
-    if (look == null) {
+    if (found == null) {
       undecided.add("the set of generation " + generation.number() + " could not be scanned");
+      return null;
     }
-    return look;
+    return new Look(
+        called,
+        nanoClock.getAsLong(),
+        "0",
+        "~",
+        false,
+        found.stream().flatMap(List::stream).toList());
+  }
+
+  /** One answer per lane, in order; null when there is no more patience. */
+  private <T> @Nullable List<T> inEachLane(long giveUp, Function<String, T> call)
+      throws InterruptedException {
+    List<Future<Optional<T>>> calls = new ArrayList<>();
+    List<T> answers = new ArrayList<>();
+    try {
+      for (String lane : Generation.LANES) {
+        calls.add(lanes.submit(() -> Optional.ofNullable(persist(giveUp, () -> call.apply(lane)))));
+      }
+      for (Future<Optional<T>> each : calls) {
+        Optional<T> answer = each.get();
+        if (answer.isEmpty()) {
+          return null;
+        }
+        answers.add(answer.get());
+      }
+      return answers;
+    } catch (ExecutionException | RejectedExecutionException e) {
+      if (lanes.isShutdown()) {
+        throw new InterruptedException();
+      }
+      throw new IllegalStateException("a lane could not be judged", e);
+    } finally {
+      calls.forEach(each -> each.cancel(true));
+    }
   }
 
   /** Removes the elements, by range: what comes back later is found at the end. */
   private void clear(Generation generation, long giveUp) throws InterruptedException {
-    boolean cleared = true;
-    for (String lane : Generation.LANES) {
-      Boolean done =
-          persist(
-              giveUp,
-              () -> {
-                client.deletePrefix(generation.setPrefix(lane).getBytes(UTF_8));
-                return true;
-              });
-      cleared &= done != null;
-    }
-    if (cleared) {
+    List<Boolean> cleared =
+        inEachLane(
+            giveUp,
+            lane -> {
+              client.deletePrefix(generation.setPrefix(lane).getBytes(UTF_8));
+              return true;
+            });
+    if (cleared != null) {
       remembered.cleared(
           generation.number(),
           generation.elements().stream()
@@ -340,5 +384,6 @@ public final class Judge implements AutoCloseable {
   @Override
   public void close() {
     thread.interrupt();
+    lanes.shutdownNow();
   }
 }

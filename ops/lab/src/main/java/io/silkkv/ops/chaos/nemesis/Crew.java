@@ -42,11 +42,13 @@ public final class Crew implements AutoCloseable {
   private static final Duration READY_LIMIT = Duration.ofMinutes(5);
 
   private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(3);
+  private static final Duration DECISION_DEADLINE = Duration.ofSeconds(15);
   private static final Duration LOSS_PERIOD = Duration.ofSeconds(2);
   private static final String NAME = "nodes";
 
   private final ChaosCluster cluster;
   private final AdminClient admin;
+  private final AdminClient patientAdmin;
   private final LongSupplier nanoClock;
   private final ScheduledExecutorService watch;
 
@@ -73,9 +75,9 @@ public final class Crew implements AutoCloseable {
   public Crew(ChaosCluster cluster, LongSupplier nanoClock) {
     this.cluster = cluster;
     this.nanoClock = nanoClock;
-    this.admin =
-        new AdminClient(
-            cluster.nodes().stream().map(cluster::adminAddress).toList(), ADMIN_DEADLINE);
+    List<String> addresses = cluster.nodes().stream().map(cluster::adminAddress).toList();
+    this.admin = new AdminClient(addresses, ADMIN_DEADLINE);
+    this.patientAdmin = new AdminClient(addresses, DECISION_DEADLINE);
     this.watch =
         Executors.newScheduledThreadPool(
             2,
@@ -97,6 +99,11 @@ public final class Crew implements AutoCloseable {
 
   AdminClient admin() {
     return admin;
+  }
+
+  /** For decisions, which take many round trips over links that may be slow. */
+  AdminClient patientAdmin() {
+    return patientAdmin;
   }
 
   /** Takes nodes for one nemesis; false when another one has one of them. */
@@ -294,6 +301,7 @@ public final class Crew implements AutoCloseable {
   public void end() {
     watch.shutdownNow();
     admin.close();
+    patientAdmin.close();
   }
 
   @Override

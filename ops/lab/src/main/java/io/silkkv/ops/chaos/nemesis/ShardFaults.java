@@ -152,7 +152,7 @@ final class ShardFaults {
 
   private void request() {
     try {
-      change.request(scene.crew().admin());
+      change.request(scene.crew().patientAdmin());
       decided = true;
       scene.note(name());
     } catch (OpsException e) {
@@ -185,7 +185,13 @@ final class ShardFaults {
   }
 
   private Optional<ShardMap> mapAtRest() {
-    return scene.crew().map().filter(map -> map.atRest(shardId));
+    try {
+      // Only the client that asked for the change never returns a map from before it.
+      return Optional.of(scene.crew().patientAdmin().map().shards())
+          .filter(map -> map.atRest(shardId));
+    } catch (OpsException nobodyAnswers) {
+      return Optional.empty();
+    }
   }
 
   private String name() {

@@ -17,6 +17,7 @@ import io.silkkv.v1.FlushRequest;
 import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
+import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ReplicaStatus;
@@ -147,6 +148,17 @@ class AdminServiceTest {
     assertThat(refused.getReason()).isEqualTo(Reason.INVALID_ARGUMENT);
     assertThat(refused.getMessage()).contains("key-versions");
     assertThat(cluster.node(1).engine.now().blockBytes()).isEqualTo(4096);
+  }
+
+  @Test
+  void aStatusOfGroupsOnlyHasNoReplicas() {
+    GetNodeStatusRequest request = GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
+    NodeStatus status = cluster.node(1).admin().getNodeStatus(request);
+
+    assertThat(status.getReplicasList()).isEmpty();
+    assertThat(status.getGroupsList())
+        .extracting(GroupStatus::getLeaderNodeId)
+        .containsExactly("n1", "n1", "n2");
   }
 
   @Test

@@ -31,6 +31,7 @@ import io.silkkv.v1.GetEventsRequest;
 import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
+import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.HandOverShardRequest;
 import io.silkkv.v1.HandOverShardResponse;
 import io.silkkv.v1.MergeShardsRequest;
@@ -77,6 +78,8 @@ public final class AdminClient implements AutoCloseable {
 
   private static final GetShardMapRequest MAP_REQUEST =
       GetShardMapRequest.newBuilder().setLeadersByGroup(true).build();
+  private static final GetNodeStatusRequest GROUPS_ONLY =
+      GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
 
   private static final int ATTEMPTS = 20;
   private static final long RETRY_MILLIS = 250;
@@ -204,9 +207,7 @@ public final class AdminClient implements AutoCloseable {
   /** Peer id, which no successor inherits; empty when none answers. */
   private String peerAt(String endpoint) {
     try {
-      return stub(endpoint)
-          .getNodeStatus(GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build())
-          .getPeerId();
+      return stub(endpoint).getNodeStatus(GROUPS_ONLY).getPeerId();
     } catch (StatusRuntimeException e) {
       return "";
     }
@@ -220,6 +221,15 @@ public final class AdminClient implements AutoCloseable {
   public NodeStatus status(String address) {
     return SoloGroups.fillIn(
         stub(address).getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
+  }
+
+  /**
+   * State of one node's groups; cheap with many shards.
+   *
+   * @throws StatusRuntimeException when it does not answer
+   */
+  public List<GroupStatus> groups(String address) {
+    return SoloGroups.fillIn(stub(address).getNodeStatus(GROUPS_ONLY)).getGroupsList();
   }
 
   /**

@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
  * from and where it goes. Packets of TCP cannot be dropped from outside of the kernel: a lost one
  * is shown as what loss does to a connection, a wait for the retransmission.
  *
- * <p>One thread does all the work; rules may be changed from any thread. A rule holds for every
- * byte that is sent after the call that made it, also on connections that are open.
+ * <p>One thread moves all bytes. Another accepts connections: finding their origin takes long with
+ * many open files, and must not stall the links. Rules may be changed from any thread. A rule holds
+ * for every byte that is sent after the call that made it, also on connections that are open.
  */
 final class TcpProxy implements Network, Delays, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TcpProxy.class);
@@ -54,12 +55,14 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
   private final LongSupplier nanoClock;
   private final Random random;
   private final Selector selector;
-  private final Thread thread;
+  private final Selector arrivals;
+  private final List<Thread> threads;
   private final List<ServerSocketChannel> servers = new ArrayList<>();
 
   /**
-   * Guards the rules below. The thread holds it while it moves bytes, none of which waits, so that
-   * no byte passes by a rule from before the latest call. Fair, or a busy thread kept callers out.
+   * Guards the rules and pipes below. The thread holds it while it moves bytes, none of which
+   * waits, so that no byte passes by a rule from before the latest call. Fair, or a busy thread
+   * kept callers out.
    */
   private final ReentrantLock rules = new ReentrantLock(true);
 
@@ -69,7 +72,7 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
   /** Nodes whose connections with clients shall be ended. */
   private final Set<String> resets = new HashSet<>();
 
-  /** Both directions of all connections; only for the thread. */
+  /** Both directions of all connections. */
   private final Set<Pipe> pipes = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private volatile boolean closed;
@@ -80,7 +83,9 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
     this.nanoClock = nanoClock;
     this.random = random;
     this.selector = Selector.open();
-    this.thread = new Thread(this::run, "chaos-proxy");
+    this.arrivals = Selector.open();
+    this.threads =
+        List.of(new Thread(this::run, "chaos-proxy"), new Thread(this::acceptAll, "chaos-accept"));
     boolean open = false;
     try {
       for (Door door : doors) {
@@ -88,7 +93,7 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
         servers.add(server);
         server.bind(door.listen(), BACKLOG);
         server.configureBlocking(false);
-        server.register(selector, SelectionKey.OP_ACCEPT, door);
+        server.register(arrivals, SelectionKey.OP_ACCEPT, door);
       }
       open = true;
     } finally {
@@ -96,8 +101,10 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
         closeAll();
       }
     }
-    thread.setDaemon(true);
-    thread.start();
+    for (Thread thread : threads) {
+      thread.setDaemon(true);
+      thread.start();
+    }
   }
 
   @Override
@@ -160,13 +167,22 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
     while (!closed) {
       try {
         selector.select(pause);
-        for (SelectionKey key : selector.selectedKeys()) {
-          if (key.isValid() && key.isAcceptable()) {
-            accept((ServerSocketChannel) key.channel(), (Door) key.attachment());
-          }
-        }
         selector.selectedKeys().clear();
         pause = moveAll();
+      } catch (IOException e) {
+        LOG.warn("the proxy could not wait for bytes", e);
+      }
+    }
+  }
+
+  private void acceptAll() {
+    while (!closed) {
+      try {
+        arrivals.select();
+        for (SelectionKey key : arrivals.selectedKeys()) {
+          accept((ServerSocketChannel) key.channel(), (Door) key.attachment());
+        }
+        arrivals.selectedKeys().clear();
       } catch (IOException e) {
         LOG.warn("the proxy could not take a connection", e);
       }
@@ -206,10 +222,10 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
     @Nullable SocketChannel far = null;
     boolean joined = false;
     try {
-      String origin = origins.of(((InetSocketAddress) near.getRemoteAddress()).getPort());
       // On this machine a connection is made or refused at once, unless too many wait already.
       far = SocketChannel.open();
       far.socket().connect(door.forward(), CONNECT_MILLIS);
+      String origin = origins.of(((InetSocketAddress) near.getRemoteAddress()).getPort());
       join(near, far, origin, door.node());
       joined = true;
     } catch (IOException e) {
@@ -231,8 +247,10 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
       channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
       channel.register(selector, SelectionKey.OP_READ);
     }
-    pipes.add(new Pipe(near, far, origin, node));
-    pipes.add(new Pipe(far, near, node, origin));
+    change(
+        () ->
+            Collections.addAll(
+                pipes, new Pipe(near, far, origin, node), new Pipe(far, near, node, origin)));
   }
 
   private void move(Pipe pipe) {
@@ -301,8 +319,11 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
   public void close() throws IOException {
     closed = true;
     selector.wakeup();
+    arrivals.wakeup();
     try {
-      thread.join(TimeUnit.SECONDS.toMillis(5));
+      for (Thread thread : threads) {
+        thread.join(TimeUnit.SECONDS.toMillis(5));
+      }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -315,5 +336,6 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
     }
     pipes.forEach(pipe -> close(pipe.source()));
     selector.close();
+    arrivals.close();
   }
 }

@@ -284,7 +284,7 @@ public final class Crew implements AutoCloseable {
   /** The groups that run on a node; empty when it does not answer. */
   Optional<List<GroupStatus>> groups(String node) {
     try {
-      return Optional.of(admin.status(cluster.adminAddress(node)).getGroupsList());
+      return Optional.of(admin.groups(cluster.adminAddress(node)));
     } catch (StatusRuntimeException e) {
       return Optional.empty();
     }

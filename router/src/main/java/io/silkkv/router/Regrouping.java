@@ -65,7 +65,7 @@ public final class Regrouping {
     }
     Map<Set<String>, List<Load>> byPeers = new LinkedHashMap<>();
     for (Load load : loads.values()) {
-      if (!load.group.changing() && !load.shardIds.stream().allMatch(map::pinned)) {
+      if (!load.group.changing() && !load.shardIds.stream().allMatch(this::isPinned)) {
         byPeers.computeIfAbsent(load.group.wanted(), peers -> new ArrayList<>()).add(load);
       }
     }
@@ -126,8 +126,16 @@ public final class Regrouping {
         });
   }
 
+  /** A shard that joins a pinned one for a merge must not open that group to all others. */
+  private boolean isPinned(long shardId) {
+    Merge merge = map.merge(shardId);
+    return merge == null
+        ? map.pinned(shardId)
+        : map.pinned(merge.left()) || map.pinned(merge.right());
+  }
+
   private boolean mayGo(Load load) {
-    return load.shardIds.stream().noneMatch(map::pinned);
+    return load.shardIds.stream().noneMatch(this::isPinned);
   }
 
   /** The largest group that can give shards to a new one now; null when there is none. */

@@ -62,6 +62,7 @@ class RegroupingTest {
   void aManualHandoverStays() {
     ShardMap isolated = handedOver(Handovers.plan(grouped(3, 16, 1), 5, Handovers.NEW_GROUP));
     assertThat(rest(isolated, 1)).isEqualTo(isolated);
+    assertThat(sizes(rest(Merging.plan(isolated, 4, 5), 1))).containsExactly(14, 2);
     ShardMap together = handedOver(Handovers.plan(grouped(3, 3, 3), 3, 2));
     assertThat(rest(together, 3)).isEqualTo(together);
   }

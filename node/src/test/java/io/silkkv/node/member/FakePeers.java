@@ -61,6 +61,7 @@ public final class FakePeers implements Peers {
             status.addGroups(
                 GroupStatus.newBuilder()
                     .setNumber(group)
+                    .addAllHeld(lacking.contains(node.nodeId()) ? List.of() : List.of(group))
                     .setWhole(!lacking.contains(node.nodeId()))
                     .setRole(leader.equals(node.nodeId()) ? "LEADER" : "FOLLOWER")
                     .setLeaderNodeId(leader)

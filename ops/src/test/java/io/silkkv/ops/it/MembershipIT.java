@@ -1,6 +1,5 @@
 package io.silkkv.ops.it;
 
-import static io.silkkv.ops.it.TestCluster.DATA_SHARD;
 import static io.silkkv.ops.it.TestCluster.within;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.local.NodeProcess;
+import io.silkkv.router.Group;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -17,8 +17,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterAll;
@@ -32,14 +34,17 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Nodes and replicas come and go under load. One cluster of four processes, a meta shard and two
- * data shards with three replicas each, short logs and small memtables for all tests.
+ * Nodes and replicas come and go under load. One cluster of four processes, a meta shard and four
+ * data shards in two groups with three replicas each, short logs and small memtables for all tests.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MembershipIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
+
+  /** Shares its group with shard 2. */
+  private static final long MOVED = 3;
 
   private TestCluster cluster;
 
@@ -49,8 +54,8 @@ class MembershipIT {
         TestCluster.start(
             dir.resolve("cluster"),
             4,
-            2,
-            List.of("raft.keep-log-entries=10", "engine.memtable-bytes=1MiB"));
+            4,
+            List.of("cluster.groups=2", "raft.keep-log-entries=10", "engine.memtable-bytes=1MiB"));
   }
 
   @AfterAll
@@ -83,8 +88,9 @@ class MembershipIT {
 
   /** Everything that was acknowledged is there, whichever replica leads. */
   private void assertHolds(Map<String, String> acknowledged) {
-    for (Shard shard : map().all()) {
-      if (shard.shardId() == ShardMap.META_SHARD_ID) {
+    Set<Long> groups = new HashSet<>();
+    for (Shard shard : map().shards()) {
+      if (!groups.add(shard.groupNumber())) {
         continue;
       }
       for (ReplicaRef replica : shard.replicas()) {
@@ -110,8 +116,8 @@ class MembershipIT {
         .untilAsserted(
             () -> {
               Map<String, Integer> counts = new TreeMap<>();
-              for (Shard shard : map().all()) {
-                counts.merge(cluster.leader(shard.shardId()), 1, Integer::sum);
+              for (Group group : map().groups()) {
+                counts.merge(cluster.leader(group.number()), 1, Integer::sum);
               }
               assertThat(counts.values()).as("%s", counts).allMatch(count -> count == 1);
             });
@@ -122,17 +128,17 @@ class MembershipIT {
   void aNodeThatLostItsDiskIsReplacedUnderLoadAndNothingAcknowledgedIsLost() throws Exception {
     try (SteadyLoad load = load(Duration.ofSeconds(60))) {
       awaitCalls(load, 200);
-      NodeProcess lost = cluster.node("n2");
+      NodeProcess lost = cluster.node("n1");
       lost.kill();
-      cluster.local().wipe("n2");
+      cluster.local().wipe("n1");
       awaitCalls(load, 200);
-      assertThatThrownBy(() -> cluster.restart("n2")).hasMessageContaining("cluster.join=true");
+      assertThatThrownBy(() -> cluster.restart("n1")).hasMessageContaining("cluster.join=true");
 
-      cluster.rejoin("n2");
+      cluster.rejoin("n1");
 
-      within(LIMIT).until(() -> map().node("n2").peerId().startsWith("n2-"));
+      within(LIMIT).until(() -> map().node("n1").peerId().startsWith("n1-"));
       // The lost peer has left, the new one has come.
-      awaitMembers(shard -> shard.replicaOf("n2") == null && shard.replicaOn("n2") != null);
+      awaitMembers(shard -> shard.replicaOf("n1") == null && shard.replicaOn("n1") != null);
       awaitCalls(load, 100);
       Map<String, String> acknowledged = load.stop();
       assertThat(load.failures()).isEmpty();
@@ -146,30 +152,34 @@ class MembershipIT {
     try (SteadyLoad load = load(Duration.ofSeconds(60))) {
       awaitCalls(load, 50);
       // The leader: it has to hand over before it can be removed.
-      String from = cluster.leader(DATA_SHARD);
+      String from = cluster.leader(MOVED);
       String to =
           cluster.local().spec().nodeIds().stream()
-              .filter(id -> map().byId(DATA_SHARD).replicaOn(id) == null)
+              .filter(id -> map().byId(MOVED).replicaOn(id) == null)
               .findFirst()
               .orElseThrow();
 
-      cluster.admin().changeReplicas(DATA_SHARD, to, from);
+      cluster.admin().changeReplicas(MOVED, to, from);
 
       awaitMembers(
           shard ->
-              shard.shardId() != DATA_SHARD
+              shard.shardId() != MOVED
                   || (shard.replicaOn(to) != null && shard.replicaOn(from) == null));
-      assertThat(map().byId(DATA_SHARD).replicas())
+      assertThat(map().byId(MOVED).replicas())
           .extracting(ReplicaRef::nodeId)
           .contains(to)
           .doesNotContain(from)
           .hasSize(3);
-      Path files = cluster.local().directory().dataDirectory(from).resolve("shards/" + DATA_SHARD);
+      assertThat(map().byId(2).replicas())
+          .as("its neighbour stays")
+          .extracting(ReplicaRef::nodeId)
+          .containsOnly("n1", "n2", "n3");
+      Path files = cluster.local().directory().dataDirectory(from).resolve("shards/" + MOVED);
       within(LIMIT).untilAsserted(() -> assertThat(files).doesNotExist());
       assertThat(cluster.status(from).getReplicasList())
-          .noneMatch(replica -> replica.getShardId() == DATA_SHARD);
-      assertThatThrownBy(() -> cluster.admin().changeReplicas(DATA_SHARD, to, null))
-          .hasMessageContaining("has a replica of shard 2 already");
+          .noneMatch(replica -> replica.getShardId() == MOVED);
+      assertThatThrownBy(() -> cluster.admin().changeReplicas(MOVED, to, null))
+          .hasMessageContaining("has a replica of shard 3 already");
       Map<String, String> acknowledged = load.stop();
       assertThat(load.failures()).isEmpty();
       assertHolds(acknowledged);
@@ -190,7 +200,9 @@ class MembershipIT {
       cluster.admin().setDraining("n3", true);
 
       awaitMembers(shard -> shard.replicaOn("n3") == null);
-      within(LIMIT).until(() -> cluster.status("n3").getReplicasCount() == 0);
+      within(LIMIT).until(() -> cluster.status("n3").getGroupsCount() == 0);
+      // All groups are on the same nodes now, so the one that the move left over is gathered.
+      within(LIMIT).until(() -> map().groups().size() == 3);
       Map<String, String> acknowledged = load.stop();
       assertThat(load.failures()).isEmpty();
       cluster.admin().setDraining("n3", false);

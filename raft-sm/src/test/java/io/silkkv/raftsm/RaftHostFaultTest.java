@@ -130,7 +130,7 @@ class RaftHostFaultTest {
           .untilAsserted(
               () ->
                   assertThat(cluster.fatals())
-                      .anySatisfy(f -> assertThat(f).startsWith(leader).contains("shard 2")));
+                      .anySatisfy(f -> assertThat(f).startsWith(leader).contains("group 2")));
     } finally {
       CodeInjectionForTesting.put(
           GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (localId, remoteId, args) -> false);

@@ -92,7 +92,8 @@ class ReplicaServerIT {
 
     cluster.awaitAllApplied(SHARD);
     ReplicaState state = replica(name).state();
-    assertThat(state.replayedEntries()).isEqualTo(15);
+    // The leader adds an empty entry when applying is late.
+    assertThat(state.replayedEntries()).isBetween(15L, state.appliedIndex() - flushed);
     assertThat(cluster.server(name).loggedBytes())
         .as("what is replayed was written before")
         .isZero();

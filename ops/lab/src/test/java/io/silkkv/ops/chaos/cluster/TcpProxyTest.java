@@ -152,6 +152,8 @@ class TcpProxyTest {
 
   @Test
   void onlyConnectionsOfClientsAreReset() throws IOException {
+    send(near, "joined");
+    assertThat(receive(far, 6)).isEqualTo("joined");
     proxy.resetClients("a");
     send(near, "still here");
     assertThat(receive(far, 10)).isEqualTo("still here");

@@ -28,18 +28,18 @@ import org.slf4j.LoggerFactory;
 final class VoteBan {
   private static final Logger LOG = LoggerFactory.getLogger(VoteBan.class);
 
-  private final long shardId;
+  private final long group;
   private final String peerId;
   private final FileSystem files;
   private final Path directory;
   private final Path file;
   private final Path acceptance;
 
-  VoteBan(long shardId, String peerId, FileSystem files, Path shardDir) {
-    this.shardId = shardId;
+  VoteBan(long group, String peerId, FileSystem files, Path groupDirectory) {
+    this.group = group;
     this.peerId = peerId;
     this.files = files;
-    this.directory = shardDir.resolve("vote-ban");
+    this.directory = groupDirectory.resolve("vote-ban");
     this.file = directory.resolve("log-damaged");
     this.acceptance = directory.resolve("accept-loss");
   }
@@ -65,21 +65,21 @@ final class VoteBan {
    */
   void lost(String what, Set<String> voters) throws IOException {
     if (lossAccepted()) {
-      LOG.error("shard {}: {}. That is given up, as {} says", shardId, what, acceptance);
+      LOG.error("group {}: {}. That is given up, as {} says", group, what, acceptance);
       return;
     }
     files.createDirectories(directory);
     if (isAlone(voters)) {
-      throw LogDamagedException.entries(shardId, what, acceptance);
+      throw LogDamagedException.entries(group, what, acceptance);
     }
     if (!inForce()) {
       write(what);
     }
     files.syncDirectory(directory);
     LOG.error(
-        "shard {}: {}. It will not vote until it has caught up with a leader. If the other"
+        "group {}: {}. It will not vote until it has caught up with a leader. If the other"
             + " replicas can never elect one, create the empty file {} and start again",
-        shardId,
+        group,
         what,
         acceptance);
   }

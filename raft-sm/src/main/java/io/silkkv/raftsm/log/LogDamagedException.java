@@ -20,10 +20,10 @@ public final class LogDamagedException extends IOException {
    * @param what is lost, with its path
    * @param accept a file by which a person accepts the loss
    */
-  public static LogDamagedException entries(long shardId, String what, Path accept) {
+  public static LogDamagedException entries(long group, String what, Path accept) {
     return new LogDamagedException(
-        "shard "
-            + shardId
+        "group "
+            + group
             + " has no other replica, and "
             + what
             + ". Mount the volume or put a sound copy back. Or go on without what is lost:"

@@ -130,6 +130,8 @@ public final class CheckpointDownload implements AutoCloseable {
       attempt.answer().completeExceptionally(stopping);
     } catch (IOException | RuntimeException failure) {
       failLater(attempt, failure);
+    } catch (Error failure) {
+      listener.fatal("group " + group + " cannot install a checkpoint", failure);
     }
   }
 

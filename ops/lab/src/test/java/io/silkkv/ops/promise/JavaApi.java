@@ -21,7 +21,8 @@ final class JavaApi {
               (client | router | engine | engine\\.api)\\.\\w+
             | engine\\.io\\.(\\w*FileSystem | ReadableFile | WritableFile | DirectIo | IoClass | IoCounters)
             | raftsm\\.(ReplicaServer\\w* | ShardReplica | ReplicaListener | ReplicaEvent | \\w+Spec | \\w+Options)
-            | raftsm\\.command\\.(Command | CommandResult | Condition | SessionStamp)
+            | raftsm\\.command\\.(Command | CommandResult | Condition | SessionStamp | RosterChange | Split)
+            | raftsm\\.(GroupReplica | ReleasedShard)
           )(\\$.*)?
           """,
           Pattern.COMMENTS);

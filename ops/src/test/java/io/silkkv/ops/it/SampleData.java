@@ -1,6 +1,5 @@
 package io.silkkv.ops.it;
 
-import static io.silkkv.ops.it.TestCluster.DATA_SHARD;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -52,9 +51,10 @@ final class SampleData {
     client.delete(PREFIX + 251);
     calls.write("n1", once(0));
     calls.write("n1", once(1));
-    cluster.admin().splitShard(DATA_SHARD, ByteString.copyFromUtf8(PREFIX + 200));
+    ByteString at = ByteString.copyFromUtf8(PREFIX + 200);
+    cluster.admin().splitShard(cluster.admin().map().shards().find(at).shardId(), at);
     TestCluster.within(TestCluster.START_LIMIT)
-        .until(() -> cluster.admin().map().shards().shards().size() == 2);
+        .until(() -> cluster.admin().map().shards().find(at).start().equals(at));
     for (int i = 100; i < 320; i += 5) {
       client.put(PREFIX + i, value("log", i));
     }

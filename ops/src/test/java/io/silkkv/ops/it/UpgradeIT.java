@@ -1,19 +1,28 @@
 package io.silkkv.ops.it;
 
+import static io.silkkv.ops.it.TestCluster.DATA_SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvScan;
+import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,35 +31,158 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class UpgradeIT {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
+  private static final Duration SETTLE_LIMIT = Duration.ofMinutes(2);
 
   @TempDir private Path dir;
 
   @Test
   void aClusterIsUpgradedNodeByNodeUnderLoadAndOldClientsGoOn() throws Exception {
-    Launcher old = Baseline.launcher();
     Launcher current = TestCluster.launcher();
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
-    try (TestCluster cluster =
-            TestCluster.start(dir.resolve("cluster"), wish, install(old), List.of());
-        SteadyLoad load = new SteadyLoad(cluster.local().spec().endpoints(), DEADLINE)) {
+    try (TestCluster cluster = oldCluster(3, List.of());
+        BaselineLoad load =
+            new BaselineLoad(cluster.local().spec().endpoints(), dir.resolve("load.log"))) {
+      load.assertGoesOn();
       SampleData.write(cluster);
       install(current);
       for (String node : cluster.local().spec().nodeIds()) {
-        cluster.node(node).requestStop();
-        assertThat(cluster.node(node).awaitExit(DEADLINE)).isTrue();
-        cluster.restart(node);
+        assertThat(map(cluster).groups())
+            .as("beside an old node")
+            .hasSameSizeAs(map(cluster).all());
+        stop(cluster, node);
+        // The automatic number would depend on this machine's CPUs.
+        cluster.local().restart(node, List.of("cluster.groups=1"), TestCluster.START_LIMIT);
         leadAndServeAShortLivedClient(cluster, node);
         SampleData.assertWhole(cluster);
+        load.assertGoesOn();
       }
+      TestCluster.within(SETTLE_LIMIT)
+          .untilAsserted(
+              () -> assertThat(map(cluster).groups()).as("meta and one more").hasSize(2));
+      load.assertGoesOn();
+      splitMergeAndHandOver(cluster, load);
       Map<String, String> acknowledged = load.stop();
-      assertThat(load.failures()).isEmpty();
-      assertThat(acknowledged)
-          .isNotEmpty()
-          .allSatisfy(
-              (key, value) ->
-                  assertThat(cluster.client().get(key).orElseThrow().valueText()).isEqualTo(value));
       assertOldClientWorks(cluster);
+      TestCluster.within(SETTLE_LIMIT).untilAsserted(() -> assertNoOrphans(cluster));
+
+      cluster.killAll();
+      cluster.local().start(List.of("cluster.groups=1"), TestCluster.START_LIMIT);
+      SampleData.assertWhole(cluster);
+      for (String node : cluster.local().spec().nodeIds()) {
+        assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
+      }
     }
+  }
+
+  @Test
+  void checkpointsPassBetweenAnOldAndANewNode() throws Exception {
+    Launcher current = TestCluster.launcher();
+    try (TestCluster cluster = oldCluster(1, List.of("raft.keep-log-entries=1"))) {
+      // The only other node that runs must be the source.
+      String digest = leaveBehind(cluster, "n1", "n2");
+      stop(cluster, "n3");
+      install(current);
+      assertReturnsThroughACheckpoint(cluster, "n1", digest);
+
+      install(Baseline.launcher());
+      digest = leaveBehind(cluster, "n3", "n1");
+      stop(cluster, "n2");
+      assertReturnsThroughACheckpoint(cluster, "n3", digest);
+    }
+  }
+
+  private TestCluster oldCluster(int shards, List<String> settings) throws Exception {
+    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), shards);
+    return TestCluster.start(dir.resolve("cluster"), wish, install(Baseline.launcher()), settings);
+  }
+
+  private static ShardMap map(TestCluster cluster) {
+    return cluster.admin().map().shards();
+  }
+
+  private static void stop(TestCluster cluster, String node) throws Exception {
+    if (cluster.node(node).isAlive()) {
+      cluster.node(node).requestStop();
+      assertThat(cluster.node(node).awaitExit(DEADLINE)).isTrue();
+    }
+  }
+
+  /** Writes without a node until the source has purged what it lacks. Returns the data's digest. */
+  private static String leaveBehind(TestCluster cluster, String node, String source)
+      throws Exception {
+    stop(cluster, node);
+    cluster.lead(source, DATA_SHARD);
+    long seen = cluster.replica(source, DATA_SHARD).getCommittedIndex();
+    for (int i = 0; i < 20; i++) {
+      cluster.client().put("without-" + node + "-" + i, "x".repeat(1 << 20));
+    }
+    cluster.admin().flush(cluster.local().spec().address(source));
+    TestCluster.within(SETTLE_LIMIT)
+        .until(() -> cluster.replica(source, DATA_SHARD).getLogStartIndex() > seen + 1);
+    return cluster.digest().hex();
+  }
+
+  private static void assertReturnsThroughACheckpoint(
+      TestCluster cluster, String node, String digest) throws Exception {
+    cluster.restart(node);
+    cluster.lead(node, DATA_SHARD);
+    assertThat(cluster.replica(node, DATA_SHARD).getInstalledCheckpoints()).isPositive();
+    assertThat(cluster.digest().hex()).isEqualTo(digest);
+  }
+
+  private static void splitMergeAndHandOver(TestCluster cluster, BaselineLoad load)
+      throws IOException {
+    ByteString at = ByteString.copyFromUtf8("6");
+    cluster.admin().splitShard(DATA_SHARD, at);
+    awaitRest(cluster, DATA_SHARD, load);
+    assertThat(map(cluster).find(at).start()).isEqualTo(at);
+
+    // The two halves of the old split.
+    long left = map(cluster).find(ByteString.copyFromUtf8("s")).shardId();
+    long right = map(cluster).find(ByteString.copyFromUtf8("t")).shardId();
+    long merged = cluster.admin().mergeShards(left, right);
+    awaitRest(cluster, left, load);
+
+    long group = cluster.admin().handOver(merged, AdminClient.NEW_GROUP);
+    awaitRest(cluster, merged, load);
+    assertThat(map(cluster).byId(merged).groupNumber()).isEqualTo(group);
+  }
+
+  private static void awaitRest(TestCluster cluster, long shard, BaselineLoad load)
+      throws IOException {
+    TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).atRest(shard));
+    load.assertGoesOn();
+  }
+
+  private static void assertNoOrphans(TestCluster cluster) {
+    ShardMap map = map(cluster);
+    Set<String> groups = new HashSet<>();
+    Set<String> numbers = new HashSet<>();
+    for (Shard shard : map.all()) {
+      groups.add(shard.groupId().toString());
+      numbers.add(Long.toString(shard.groupNumber()));
+      numbers.add(Long.toString(shard.shardId()));
+    }
+    for (String node : cluster.local().spec().nodeIds()) {
+      Path data = cluster.local().directory().dataDirectory(node);
+      assertThat(data.resolve("raft").toFile().list()).as(node).hasSameElementsAs(groups);
+      assertThat(data.resolve("witness").toFile().list()).as(node).hasSameElementsAs(groups);
+      assertThat(data.resolve("raft-removed").toFile().list()).as(node).isNullOrEmpty();
+      assertThat(data.resolve("shards").toFile().list()).as(node).hasSameElementsAs(numbers);
+      for (String number : numbers) {
+        if (map.byId(Long.parseLong(number)) == null) {
+          assertThat(data.resolve("shards/" + number + "/engine")).doesNotExist();
+        }
+      }
+    }
+  }
+
+  private static Map<String, String> contentAt(TestCluster cluster, String node) {
+    map(cluster).shards().forEach(shard -> cluster.lead(node, shard.shardId()));
+    Map<String, String> content = new HashMap<>();
+    try (KvScan scan = cluster.client().scan(ScanOptions.all())) {
+      scan.forEachRemaining(entry -> content.put(entry.keyText(), entry.valueText()));
+    }
+    return content;
   }
 
   /** Nodes that start from now on are of this build. */

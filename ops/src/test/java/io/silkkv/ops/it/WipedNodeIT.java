@@ -44,7 +44,7 @@ class WipedNodeIT {
     for (Shard shard : cluster.admin().map().shards().shards()) {
       cluster.lead(node, shard.shardId());
       assertThat(cluster.admin().events(cluster.local().spec().address(node)))
-          .filteredOn(event -> event.getShardId() == shard.shardId())
+          .filteredOn(event -> event.getShardId() == shard.groupNumber())
           .extracting(Event::getKind)
           .containsSubsequence("vote_banned", "votes_again");
     }

@@ -1,0 +1,96 @@
+package io.silkkv.ops.it;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.BufferedReader;
+import java.io.File;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+
+/** A {@link SteadyLoad} from one client of the {@link Baseline}, in a process of its own. */
+final class BaselineLoad implements AutoCloseable {
+  private final Process process;
+  private final BufferedReader answers;
+  private final Path log;
+
+  BaselineLoad(List<String> endpoints, Path log) throws IOException, InterruptedException {
+    Path jars = Baseline.launcher().script().resolveSibling("../target/dist/lib");
+    this.log = log;
+    this.process =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx256m",
+                "-XX:TieredStopAtLevel=1",
+                "-Dlogback.configurationFile=silkkv-command-logback.xml",
+                "-cp",
+                jars + "/*" + File.pathSeparator + Checkout.file("ops/target/test-classes"),
+                Program.class.getName(),
+                String.join(",", endpoints))
+            .redirectError(log.toFile())
+            .start();
+    this.answers = process.inputReader(UTF_8);
+  }
+
+  /** Waits until it has gone over all shards once more. No call may have failed so far. */
+  void assertGoesOn() throws IOException {
+    process.getOutputStream().write('\n');
+    process.getOutputStream().flush();
+    assertNoFailures();
+  }
+
+  /** Ends it; what was acknowledged last under each key. */
+  Map<String, String> stop() throws IOException, InterruptedException {
+    process.getOutputStream().close();
+    assertNoFailures();
+    Map<String, String> acknowledged =
+        answers
+            .lines()
+            .map(line -> line.split("\t", 2))
+            .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+    assertThat(process.waitFor()).isZero();
+    return acknowledged;
+  }
+
+  private void assertNoFailures() throws IOException {
+    assertThat(answers.readLine())
+        .as("failures of the old client, which logged: %s", Files.readString(log))
+        .isEqualTo("[]");
+  }
+
+  @Override
+  public void close() {
+    process.destroyForcibly();
+  }
+
+  /** Answers each byte of its input with the failures, and the end also with the keys. */
+  static final class Program {
+    private static final int CALLS_PER_ROUND = 150;
+
+    private Program() {}
+
+    public static void main(String[] args) throws Exception {
+      PrintStream out = System.out;
+      try (SteadyLoad load =
+          new SteadyLoad(List.of(args[0].split(",", -1)), Duration.ofMinutes(1))) {
+        while (System.in.read() >= 0) {
+          long goal = load.calls() + CALLS_PER_ROUND;
+          while (load.calls() < goal && load.failures().isEmpty()) {
+            LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+          }
+          out.println(load.failures());
+        }
+        Map<String, String> acknowledged = load.stop();
+        out.println(load.failures());
+        acknowledged.forEach((key, value) -> out.println(key + "\t" + value));
+      }
+    }
+  }
+}

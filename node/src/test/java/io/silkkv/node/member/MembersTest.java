@@ -110,6 +110,26 @@ class MembersTest {
   }
 
   @Test
+  void aFoundedGroupLosesNoVoterUntilTheNewOneAndAMajorityHaveAllShards() {
+    shard.founded = true;
+    leadsWith("n2", "n3");
+    ShardMap moving = Membership.replace(map(), SHARD, "n2", "n4");
+    GroupChanger changer = changer(moving, moving);
+    changer.tick();
+    assertThat(shard.members.voters()).containsOnly("n1", "n2", "n3", "n4");
+    leadsWith("n2", "n3", "n4");
+    for (List<String> lacking : List.of(List.of("n4"), List.of("n1", "n3"))) {
+      peers.lacking.addAll(lacking);
+      changer.tick();
+      assertThat(shard.members.voters()).contains("n2");
+      peers.lacking.clear();
+    }
+    peers.down.add("n3");
+    changer.tick();
+    assertThat(shard.members.voters()).containsOnly("n1", "n3", "n4");
+  }
+
+  @Test
   void anOldMapInTheHandsOfANewLeaderUndoesNothing() {
     leadsWith("n3", "n4");
     ShardMap moving = Membership.replace(map(), SHARD, "n2", "n4");

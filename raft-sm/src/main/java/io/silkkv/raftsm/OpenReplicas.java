@@ -81,7 +81,7 @@ final class OpenReplicas {
                 .computeIfAbsent(
                     shardId, id -> new ShardReplica(home.store(), home.group(), nanoTime))
                 .moveTo(home.group()));
-    for (ShardReplica replica : shards.values()) {
+    for (ShardReplica replica : shards()) {
       if (!homes.containsKey(replica.shardId())) {
         shards.remove(replica.shardId());
         gone.put(replica, nanoTime.getAsLong());

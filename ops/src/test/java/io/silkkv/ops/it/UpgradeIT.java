@@ -112,8 +112,9 @@ class UpgradeIT {
     stop(cluster, node);
     cluster.lead(source, DATA_SHARD);
     long seen = cluster.replica(source, DATA_SHARD).getCommittedIndex();
-    for (int i = 0; i < 20; i++) {
-      cluster.client().put("without-" + node + "-" + i, "x".repeat(1 << 20));
+    // More than a segment, and more than the 64 entries that an old node purges at least.
+    for (int i = 0; i < 200; i++) {
+      cluster.client().put("without-" + node + "-" + i, "x".repeat(64 << 10));
     }
     cluster.admin().flush(cluster.local().spec().address(source));
     TestCluster.within(SETTLE_LIMIT)

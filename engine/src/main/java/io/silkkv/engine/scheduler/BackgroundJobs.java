@@ -13,6 +13,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,15 +82,16 @@ public final class BackgroundJobs implements AutoCloseable {
       }
     }
     if (mode == Mode.THREADS) {
-      addThread(Lane.FLUSH, "express", true, onStart);
+      // Requests wait for these runs, so the thread does not give way to them.
+      addThread(Lane.FLUSH, "express", true, lane -> {});
     }
   }
 
-  private void addThread(Lane lane, String suffix, boolean expressOnly, Consumer<Lane> onStart) {
+  private void addThread(Lane lane, String suffix, boolean express, Consumer<Lane> onStart) {
     Runnable body =
         () -> {
           onStart.accept(lane);
-          work(lane, expressOnly);
+          work(lane, express);
         };
     Thread thread =
         new Thread(body, "silkkv-" + lane.name().toLowerCase(Locale.ROOT) + "-" + suffix);
@@ -167,7 +169,7 @@ public final class BackgroundJobs implements AutoCloseable {
    * The same for work that is sometimes short and awaited.
    *
    * @param express whether the next run is; asked like the urgency. A request must follow when it
-   *     turns true
+   *     changes
    */
   public Slot slot(Lane lane, Runnable body, DoubleSupplier urgency, BooleanSupplier express) {
     return new Slot(lane, body, urgency, express);
@@ -178,7 +180,7 @@ public final class BackgroundJobs implements AutoCloseable {
     Slot next;
     lock.lock();
     try {
-      next = poll(lane, false);
+      next = poll(lane, slot -> true);
       if (next == null) {
         return false;
       }
@@ -211,8 +213,8 @@ public final class BackgroundJobs implements AutoCloseable {
     }
   }
 
-  private void work(Lane lane, boolean expressOnly) {
-    for (Slot next = take(lane, expressOnly); next != null; next = take(lane, expressOnly)) {
+  private void work(Lane lane, boolean express) {
+    for (Slot next = take(lane, express); next != null; next = take(lane, express)) {
       try {
         run(next);
       } catch (RuntimeException | Error e) {
@@ -223,11 +225,11 @@ public final class BackgroundJobs implements AutoCloseable {
   }
 
   /** Waits for a slot to run; null when this is closed, which alone ends the thread. */
-  private @Nullable Slot take(Lane lane, boolean expressOnly) {
+  private @Nullable Slot take(Lane lane, boolean express) {
     lock.lock();
     try {
       while (!closed) {
-        Slot next = poll(lane, expressOnly);
+        Slot next = poll(lane, slot -> slot.express.getAsBoolean() == express);
         if (next != null) {
           next.state = State.RUNNING;
           return next;
@@ -280,14 +282,14 @@ public final class BackgroundJobs implements AutoCloseable {
    * engine beside busy ones would never have its turn.
    */
   @GuardedBy("lock")
-  private @Nullable Slot poll(Lane lane, boolean expressOnly) {
+  private @Nullable Slot poll(Lane lane, Predicate<Slot> eligible) {
     Deque<Slot> queue = queue(lane);
     int passesPerStep = Math.max(PASSES_PER_STEP, queue.size());
     Slot next = null;
     long most = Long.MIN_VALUE;
     for (Slot slot : queue) {
       long steps = (long) slot.urgency.getAsDouble() + slot.passedOver / passesPerStep;
-      if (steps > most && (!expressOnly || slot.express.getAsBoolean())) {
+      if (steps > most && eligible.test(slot)) {
         next = slot;
         most = steps;
       }

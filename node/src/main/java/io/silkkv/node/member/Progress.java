@@ -41,7 +41,7 @@ final class Progress {
         next = split(next, shard, census);
       }
       for (Merge merge : map.dueMerges(group.number())) {
-        next = census.majorityHolds(group, merge.newShardId()) ? Merging.done(next, merge) : next;
+        next = isMerged(group, merge, census) ? Merging.done(next, merge) : next;
       }
     }
     for (Handover handover : map.handovers()) {
@@ -53,6 +53,14 @@ final class Progress {
       }
     }
     return next;
+  }
+
+  /** The leader too: it lets calls wait for the new shard only while the merge is pending. */
+  private static boolean isMerged(Group group, Merge merge, Census census) {
+    GroupStatus leader = census.leader(group.number());
+    return leader != null
+        && leader.getHeldList().contains(merge.newShardId())
+        && census.majorityHolds(group, merge.newShardId());
   }
 
   private static ShardMap members(ShardMap map, Group group, Census census, long seenVersion) {

@@ -1,7 +1,11 @@
 package io.silkkv.raftsm.host;
 
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.Split;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -25,6 +29,8 @@ final class Rehearsal {
   /** Outer classes; those within them and what they refer to come along with few exceptions. */
   static final List<String> CLASSES =
       List.of(
+          "io.silkkv.engine.checkpoint.CheckpointWriter",
+          "io.silkkv.raftsm.shard.NewShards",
           "io.silkkv.raftsm.host.EntryMessage",
           "io.silkkv.raftsm.propose.Proposal",
           "io.silkkv.raftsm.transport.AckReportingLeaderState",
@@ -82,6 +88,7 @@ final class Rehearsal {
         LOG.debug("this release of the library has no {}", name, e);
       }
     }
+    rehearseChanges();
     int answered = 0;
     for (RaftPeer peer : division.getRaftConf().getCurrentPeers()) {
       if (!peer.getId().equals(server.getId())) {
@@ -89,6 +96,23 @@ final class Rehearsal {
       }
     }
     return answered;
+  }
+
+  /**
+   * The JVM generates the methods of a record at their first call, for which a group would wait.
+   */
+  private static void rehearseChanges() {
+    Slice at = Slice.utf8("a");
+    Slice end = Slice.utf8("b");
+    for (RosterChange change :
+        Set.of(
+            new RosterChange.Divide(0, new Split(0, at, end)),
+            new RosterChange.Merge(0, 0, 0, Slice.EMPTY, at, end),
+            new RosterChange.Release(0, 1),
+            new RosterChange.Adopt(0, 0, 0),
+            new RosterChange.Drop(0))) {
+      String unused = change.toString();
+    }
   }
 
   /** For a vote without effect: a trial, in a term before all terms, with an empty log. */

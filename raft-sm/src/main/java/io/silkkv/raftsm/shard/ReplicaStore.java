@@ -220,7 +220,8 @@ public final class ReplicaStore implements AutoCloseable {
       if (now == null || broken) {
         throw new EngineClosedException(swap.engine().toString());
       }
-      return rotate(now);
+      // A caller's timeout must not end it for others.
+      return rotate(now).copy();
     } catch (EngineException failure) {
       return CompletableFuture.failedFuture(failure);
     } finally {

@@ -208,9 +208,11 @@ final class EntryApplier {
     if (child.applied().index() < before) {
       stores.newShards().copy(stores.get(seat.shardId()), before, child);
     }
-    boolean made = child.applied().index() >= before;
-    if (made) {
-      offer(seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at);
+    boolean made = false;
+    if (child.applied().index() >= before) {
+      made =
+          offer(seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at)
+              != null;
     } else {
       passed(seat, at);
     }

@@ -195,20 +195,10 @@ public final class Snapshots {
 
   /** The stores to flush now. Never waits. */
   List<ReplicaStore> overdue() {
-    Roster due = due();
-    List<ReplicaStore> found = new ArrayList<>();
-    for (Seat seat : due == null ? List.<Seat>of() : due.seats()) {
-      ReplicaStore store = stores.find(seat.shardId());
-      long last = seat.last().index();
-      if (found.size() + flushing.size() < FLUSHES_AT_ONCE
-          && store != null
-          && store.reaches(last)
-          && store.flushed().index() < last
-          && !flushing.contains(seat.shardId())) {
-        found.add(store);
-      }
-    }
-    return found;
+    return due().stream()
+        .filter(store -> !flushing.contains(store.shardId()))
+        .limit(Math.max(0, FLUSHES_AT_ONCE - flushing.size()))
+        .toList();
   }
 
   void flushOverdue() {
@@ -218,16 +208,31 @@ public final class Snapshots {
     }
   }
 
-  /** The oldest roster that should be flushed by now and is not. */
-  private synchronized @Nullable Roster due() {
+  /** The stores that hold back the oldest roster which should be flushed by now. */
+  private synchronized List<ReplicaStore> due() {
     for (Mark mark : marks) {
-      if (bytes - mark.bytes() >= limitBytes - limitBytes / MARKS_PER_LIMIT
-          && !isFlushed(mark.roster())) {
-        return mark.roster();
+      if (bytes - mark.bytes() >= limitBytes - limitBytes / MARKS_PER_LIMIT) {
+        List<ReplicaStore> found = unflushed(mark.roster());
+        if (!found.isEmpty()) {
+          return found;
+        }
       }
     }
     return change != null && nanoTime.getAsLong() - change.nanos() >= SETTLE_NANOS
-        ? change.roster()
-        : null;
+        ? unflushed(change.roster())
+        : List.of();
+  }
+
+  /** Without those that are behind: no flush helps them, and a later roster may not need them. */
+  private List<ReplicaStore> unflushed(Roster roster) {
+    List<ReplicaStore> found = new ArrayList<>();
+    for (Seat seat : roster.seats()) {
+      ReplicaStore store = stores.find(seat.shardId());
+      long last = seat.last().index();
+      if (store != null && store.reaches(last) && store.flushed().index() < last) {
+        found.add(store);
+      }
+    }
+    return found;
   }
 }

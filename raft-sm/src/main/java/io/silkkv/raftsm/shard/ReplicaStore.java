@@ -308,6 +308,7 @@ public final class ReplicaStore implements AutoCloseable {
       mutex.unlock();
       rotateIfWanted();
     }
+    appliedUpTo.accept(applied.index());
   }
 
   @GuardedBy("mutex")

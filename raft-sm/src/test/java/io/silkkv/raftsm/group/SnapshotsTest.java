@@ -66,6 +66,21 @@ class SnapshotsTest {
   }
 
   @Test
+  void aShardThatIsBehindDoesNotKeepTheOthersFromFlushing() throws IOException {
+    Snapshots snapshots = node.group(2).snapshots();
+    Roster ahead = node.group(2).copy();
+    Position next = new Position(1, ahead.index() + 1);
+    ahead.put(ahead.seat(4).after(next));
+    ahead.passed(next);
+    snapshots.mark(ahead);
+    while (snapshots.unflushedBytes() < 2 * SimulatedNode.LOG_LIMIT) {
+      history.put(1);
+    }
+
+    assertThat(snapshots.overdue()).extracting(ReplicaStore::shardId).containsExactly(2L);
+  }
+
+  @Test
   void mergedShardsStayUntilASnapshotIsPastTheMerge() throws IOException {
     history.merge(30);
     assertThat(node.stores.unclaimed()).doesNotContain(2L, 4L);

@@ -192,11 +192,11 @@ public final class ClusterBench implements AutoCloseable {
               new WorkerProcess(
                   launcher, system, root.resolve(system.name() + "-load.log"), plan.load()));
       contestants.add(new Contestant(system, worker));
+      // Before the next system starts: on few CPUs that would make this client time out.
+      progress.note("putting " + plan.load().allKeys() + " keys into " + system.name());
+      worker.fill();
     }
     for (Contestant contestant : contestants) {
-      progress.note(
-          "putting " + plan.load().allKeys() + " keys into " + contestant.system().name());
-      contestant.worker().fill();
       warmUp(contestant);
     }
     return rounds(finished);

@@ -112,8 +112,11 @@ final class WorkerProcess implements AutoCloseable {
   }
 
   private void send(String command) throws IOException {
-    commands.write(command + "\n");
-    commands.flush();
+    // Of one that has ended, receive() tells why.
+    if (process.isAlive()) {
+      commands.write(command + "\n");
+      commands.flush();
+    }
   }
 
   private String receive() throws IOException {

@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -262,7 +263,16 @@ class ClusterIT {
   void aRestartReplaysOnlyWhatWasNotFlushed() throws Exception {
     String follower = cluster.followers(DATA_SHARD).get(0);
     cluster.awaitCaughtUp(follower, DATA_SHARD);
-    cluster.admin().flush(cluster.local().spec().address(follower));
+    String address = cluster.local().spec().address(follower);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(
+            () -> {
+              cluster.admin().flush(address);
+              return cluster.admin().groups(address).stream()
+                  .filter(group -> group.getShardsList().contains(DATA_SHARD))
+                  .allMatch(group -> group.getFlushedIndex() >= group.getAppliedIndex());
+            });
     for (int i = 0; i < 50; i++) {
       cluster.client().put("0/replay-" + i, "value");
     }

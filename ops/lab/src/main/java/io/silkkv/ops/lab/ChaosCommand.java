@@ -317,6 +317,7 @@ final class ChaosCommand implements Callable<Integer> {
             List.of(
                 "engine.memtable-bytes=2MiB",
                 "raft.keep-log-entries=64",
+                "raft.unflushed-log-bytes=4MiB",
                 "raft.keep-log-millis=5s"));
     if (groups != null) {
       all.add("cluster.groups=" + groups);

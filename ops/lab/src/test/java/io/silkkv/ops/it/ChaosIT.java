@@ -29,7 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ChaosIT {
   private static final int RATE = 150;
   static final List<String> SETTINGS =
-      List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=64", "cluster.groups=3");
+      List.of(
+          "engine.memtable-bytes=2MiB",
+          "raft.keep-log-entries=64",
+          "raft.unflushed-log-bytes=2MiB",
+          "cluster.groups=3");
 
   private final long seed = Long.getLong("silkkv.seed", new Random().nextLong());
 

@@ -34,7 +34,9 @@
     <config.dir>${maven.multiModuleProjectDirectory}/.config</config.dir>
 
     <!-- Runtime -->
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <bolt.version>1.6.4</bolt.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <error-prone.version>2.42.0</error-prone.version>
@@ -90,7 +92,7 @@
     <!-- Free for the command line, e.g. -Dtest.args=-Xmx4g. -->
     <test.args/>
     <!-- Tags of tests that need more than a JDK. -Dtest.excluded-groups=none runs them. -->
-    <test.excluded-groups>browser,containers,prometheus,root</test.excluded-groups>
+    <test.excluded-groups>browser,containers,prometheus,root,tools</test.excluded-groups>
     <!-- The tag of tests that take minutes; the profile "long" runs them. -->
     <test.excluded-long>long</test.excluded-long>
     <!-- For tests and their set-up without a limit of their own: it ends what hangs, not what is slow. -->
@@ -343,6 +345,37 @@
         <artifactId>rocksdbjni</artifactId>
         <version>${rocksdb.version}</version>
         <classifier>linux64</classifier>
+      </dependency>
+
+      <dependency>
+        <groupId>org.bouncycastle</groupId>
+        <artifactId>bcpkix-jdk18on</artifactId>
+        <version>${bouncycastle.version}</version>
+      </dependency>
+      <!-- With the JDK's HTTP client only. -->
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>url-connection-client</artifactId>
+        <version>${aws-sdk.version}</version>
       </dependency>
 
       <!-- Not ours: versions that our dependencies disagree on. gRPC mixes Guava's two flavours. -->

@@ -120,6 +120,12 @@
       </dependency>
       <dependency>
         <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-router</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
         <artifactId>silkkv-raft-sm</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -17,10 +17,19 @@ public enum Feature {
   CLOSE_SESSION(1),
 
   /** Groups that carry many shards: rosters, handovers, merges, and the groups in the map. */
-  SHARED_GROUPS(2);
+  SHARED_GROUPS(2),
+
+  /** Users and roles in the meta shard. An older node would admit everybody. */
+  ACCESS_CONTROL(3),
+
+  /** Log entries that add a staged table to a shard. */
+  INGEST(3),
+
+  /** Nodes follow the Raft addresses in the map, and keep its record of recoveries. */
+  RECOVERY(3);
 
   /** The highest level that this build understands. */
-  public static final int SUPPORTED_LEVEL = 2;
+  public static final int SUPPORTED_LEVEL = 3;
 
   private final int level;
 

@@ -126,6 +126,8 @@ public final class KvErrors {
           Status.Code.UNAVAILABLE;
       case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
       case DEADLINE_EXCEEDED -> Status.Code.DEADLINE_EXCEEDED;
+      case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
+      case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;
       case DATA_CORRUPT -> Status.Code.DATA_LOSS;
       case INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> Status.Code.INTERNAL;
     };
@@ -138,6 +140,8 @@ public final class KvErrors {
       case DEADLINE_EXCEEDED -> Reason.DEADLINE_EXCEEDED;
       // A reset stream arrives as CANCELLED, a stopping peer as ABORTED or UNAVAILABLE.
       case UNAVAILABLE, CANCELLED, ABORTED -> Reason.UNAVAILABLE;
+      case UNAUTHENTICATED -> Reason.UNAUTHENTICATED;
+      case PERMISSION_DENIED -> Reason.PERMISSION_DENIED;
       case DATA_LOSS -> Reason.DATA_CORRUPT;
       default -> Reason.INTERNAL;
     };

@@ -56,6 +56,15 @@ final class Cluster {
     }
   }
 
+  /** A client for all calls but those of the SDK; the caller closes it. */
+  AdminClient admin(int defaultSeconds) {
+    return admin(deadline(defaultSeconds));
+  }
+
+  AdminClient admin(Duration deadline) {
+    return new AdminClient(endpoints(), deadline);
+  }
+
   /** How a command ends after a failed call. */
   static OpsException explain(KvException failure, CommandLine command) {
     if (failure instanceof KvException.InvalidRequest) {
@@ -78,7 +87,7 @@ final class Cluster {
   String diagnose(KvException failure) {
     String why = failure.getMessage();
     if (failure instanceof KvException.DeadlineExceeded) {
-      try (AdminClient admin = new AdminClient(endpoints(), PROBE_DEADLINE)) {
+      try (AdminClient admin = admin(PROBE_DEADLINE)) {
         var unused = admin.map();
       } catch (OpsException down) {
         return String.valueOf(down.getMessage());

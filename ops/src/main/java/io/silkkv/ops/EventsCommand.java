@@ -58,8 +58,7 @@ final class EventsCommand implements Callable<Integer> {
   public Integer call() {
     List<At> all = new ArrayList<>();
     int code = ExitCode.OK;
-    try (AdminClient admin =
-        new AdminClient(cluster.endpoints(), cluster.deadline(DEADLINE_SECONDS))) {
+    try (AdminClient admin = cluster.admin(DEADLINE_SECONDS)) {
       ShardMap map = admin.map().shards();
       for (NodeInfo node : map.nodes()) {
         try {

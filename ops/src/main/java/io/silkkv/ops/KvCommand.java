@@ -5,6 +5,7 @@ import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.base.ByteText;
+import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -12,11 +13,9 @@ import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.load.TsvText;
 import io.silkkv.router.Limits;
 import java.io.BufferedOutputStream;
-import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -178,7 +177,7 @@ final class KvCommand {
       name = "del",
       description = "Removes a key, or all keys of a range; fine when there are none.",
       mixinStandardHelpOptions = true)
-  int del(@Mixin Cluster cluster, @Mixin DelArguments arguments) throws IOException {
+  int del(@Mixin Cluster cluster, @Mixin DelArguments arguments) {
     arguments.check();
     String danger = arguments.danger();
     if (danger != null && !arguments.yes) {
@@ -191,16 +190,12 @@ final class KvCommand {
   }
 
   /** Asks a person. A script is only warned, because nobody would answer. */
-  private void confirm(String danger) throws IOException {
+  private void confirm(String danger) {
     if (!console.terminals().in() || !console.terminals().err()) {
       console.report("warning: " + danger + " (--yes silences this)");
       return;
     }
-    console.err().print("silkkv: " + danger + ". Continue? [y/N] ");
-    console.err().flush();
-    String answer =
-        new BufferedReader(new InputStreamReader(console.in(), StandardCharsets.UTF_8)).readLine();
-    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+    if (!Confirmation.agrees(console, "silkkv: " + danger + ". Continue?")) {
       throw new OpsException(ExitCode.BAD_INPUT, "nothing was deleted");
     }
   }

@@ -28,7 +28,7 @@ final class MemberOptions {
   private long waitSeconds = 600;
 
   AdminClient connect() {
-    return new AdminClient(cluster.endpoints(), cluster.deadline(DEADLINE_SECONDS));
+    return cluster.admin(DEADLINE_SECONDS);
   }
 
   /**

@@ -45,8 +45,7 @@ final class OptionsCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Map<String, String> values = values(changes);
-    try (AdminClient admin =
-        new AdminClient(cluster.endpoints(), cluster.deadline(DEADLINE_SECONDS))) {
+    try (AdminClient admin = cluster.admin(DEADLINE_SECONDS)) {
       List<NodeInfo> nodes =
           admin.map().shards().nodes().stream()
               .filter(node -> nodeId.isEmpty() || node.nodeId().equals(nodeId))

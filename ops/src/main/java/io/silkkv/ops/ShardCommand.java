@@ -69,8 +69,7 @@ final class ShardCommand implements Runnable {
 
     @Override
     public Integer call() {
-      try (AdminClient admin =
-          new AdminClient(cluster.endpoints(), cluster.deadline(DEADLINE_SECONDS))) {
+      try (AdminClient admin = cluster.admin(DEADLINE_SECONDS)) {
         ClusterMap map = admin.map();
         Table table =
             new Table("SHARD", "FROM", "TO", "EPOCH", "LEADER", "REPLICAS", "GROUP", "PENDING");

@@ -72,7 +72,7 @@ final class StatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Duration deadline = cluster.deadline(DEADLINE_SECONDS);
-    try (AdminClient admin = new AdminClient(cluster.endpoints(), deadline)) {
+    try (AdminClient admin = cluster.admin(deadline)) {
       if (watch) {
         return watch(admin);
       }

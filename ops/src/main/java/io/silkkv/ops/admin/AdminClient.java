@@ -2,7 +2,13 @@ package io.silkkv.ops.admin;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -67,8 +73,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls {@code silkkv.v1.Admin} of the nodes of a cluster. Channels are kept per address until
- * {@link #close}. Thread-safe.
+ * Calls {@code silkkv.v1.Admin} of the nodes of a cluster, and has the channels for their other
+ * services. Channels are kept per address until {@link #close}. Thread-safe.
  */
 public final class AdminClient implements AutoCloseable {
   /** As the target of a handover: a group that is made for it. */
@@ -167,7 +173,7 @@ public final class AdminClient implements AutoCloseable {
 
   private void askForMap(String address, BlockingQueue<Future<GetShardMapResponse>> answers) {
     var answer =
-        stub(address, AdminGrpc::newFutureStub)
+        AdminGrpc.newFutureStub(channel(address))
             .withDeadlineAfter(Math.min(OTHERS_MILLIS, deadline.toMillis()), TimeUnit.MILLISECONDS)
             .getShardMap(MAP_REQUEST);
     answer.addListener(() -> answers.add(answer), Runnable::run);
@@ -193,7 +199,7 @@ public final class AdminClient implements AutoCloseable {
    * Where a node is reached from here: the end point at which it answers when the map's address is
    * none of the end points, because that may mean nothing outside of the nodes' network.
    */
-  private String address(NodeInfo node) {
+  public String address(NodeInfo node) {
     if (!endpoints.contains(node.address())) {
       for (String endpoint : endpoints) {
         if (peerAt(endpoint).equals(node.peerId())) {
@@ -254,6 +260,7 @@ public final class AdminClient implements AutoCloseable {
           .changeEngineOptions(ChangeEngineOptionsRequest.newBuilder().putAllValues(values).build())
           .getOptionsList();
     } catch (StatusRuntimeException e) {
+      Refusals.check(e);
       ErrorDetail detail = KvErrors.fromStatus(e);
       boolean bad = detail.getReason() == Reason.INVALID_ARGUMENT;
       throw new OpsException(
@@ -279,7 +286,10 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException with what is wrong
    */
   public void moveLeader(long shardId, String targetNodeId) {
-    atLeader(shardId, admin -> admin.transferLeadership(transfer(shardId, targetNodeId)));
+    atLeader(
+        shardId,
+        leader ->
+            AdminGrpc.newBlockingStub(leader).transferLeadership(transfer(shardId, targetNodeId)));
   }
 
   private static TransferLeadershipRequest transfer(long shardId, String targetNodeId) {
@@ -369,16 +379,19 @@ public final class AdminClient implements AutoCloseable {
 
   /** Makes a call that changes the map, and remembers the version in its answer. */
   private <R> R decide(Function<AdminGrpc.AdminBlockingStub, R> call, ToLongFunction<R> version) {
-    R answer = atLeader(ShardMap.META_SHARD_ID, call);
+    R answer = atLeader(ShardMap.META_SHARD_ID, call.compose(AdminGrpc::newBlockingStub));
     decided.accumulateAndGet(version.applyAsLong(answer), Math::max);
     return answer;
   }
 
   /**
-   * The lead may move, or the leader die, between the question who has it and the call. The leader
-   * may also not know of a new shard yet.
+   * Calls a shard's leader, within {@link #deadline} unless the call has its own. The lead may
+   * move, or the leader die, between the question who has it and the call. The leader may also not
+   * know of a new shard yet.
+   *
+   * @throws OpsException with what is wrong
    */
-  private <R> R atLeader(long shardId, Function<AdminGrpc.AdminBlockingStub, R> call) {
+  public <R> R atLeader(long shardId, Function<Channel, R> call) {
     for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
       ClusterMap known = map();
       String leader = known.leaders().get(shardId);
@@ -387,7 +400,7 @@ public final class AdminClient implements AutoCloseable {
       }
       try {
         if (leader != null) {
-          return call.apply(stub(address(known.shards().node(leader))));
+          return call.apply(withDeadline(channel(known.shards().node(leader))));
         }
       } catch (StatusRuntimeException e) {
         Reason reason = KvErrors.fromStatus(e).getReason();
@@ -408,7 +421,12 @@ public final class AdminClient implements AutoCloseable {
             + " has no leader now, so nothing is changed; see 'silkkv status'");
   }
 
-  private static OpsException explain(StatusRuntimeException e) {
+  /** How a command ends after a failed call. */
+  public static OpsException explain(StatusRuntimeException e) {
+    Optional<OpsException> refusal = Refusals.of(e);
+    if (refusal.isPresent()) {
+      return refusal.get();
+    }
     if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
       return new OpsException(
           ExitCode.BAD_INPUT, "a node runs an older release; upgrade all nodes first", e);
@@ -430,21 +448,46 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private AdminGrpc.AdminBlockingStub stub(String address) {
-    return stub(address, AdminGrpc::newBlockingStub)
-        .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
+    return AdminGrpc.newBlockingStub(withDeadline(channel(address)));
   }
 
-  private <T> T stub(String address, Function<ManagedChannel, T> create) {
-    return create.apply(
-        channels.computeIfAbsent(
-            address,
-            target ->
-                NettyChannelBuilder.forTarget("dns:///" + target)
-                    .usePlaintext()
-                    .maxInboundMessageSize(Limits.MESSAGE_BYTES)
-                    // The JVM's https.proxyHost is for the web, not for a cluster.
-                    .proxyDetector(unused -> null)
-                    .build()));
+  /** How long a call may take. */
+  public Duration deadline() {
+    return deadline;
+  }
+
+  private Channel withDeadline(Channel channel) {
+    return ClientInterceptors.intercept(
+        channel,
+        new ClientInterceptor() {
+          @Override
+          public <Q, A> ClientCall<Q, A> interceptCall(
+              MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+            return next.newCall(
+                method,
+                options.getDeadline() == null
+                    ? options.withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS)
+                    : options);
+          }
+        });
+  }
+
+  /** The channel to a node's {@link #address}. Finding that may take calls, so keep the result. */
+  public Channel channel(NodeInfo node) {
+    return channel(address(node));
+  }
+
+  /** A channel without a deadline, which is closed with this client. */
+  public Channel channel(String address) {
+    return channels.computeIfAbsent(
+        address,
+        target ->
+            NettyChannelBuilder.forTarget("dns:///" + target)
+                .usePlaintext()
+                .maxInboundMessageSize(Limits.MESSAGE_BYTES)
+                // The JVM's https.proxyHost is for the web, not for a cluster.
+                .proxyDetector(unused -> null)
+                .build());
   }
 
   /** Short words for the usual cases, because a table or a list has little room. */

@@ -23,5 +23,8 @@ public final class ExitCode {
   /** An address or a directory is used by another process. */
   public static final int IN_USE = 75;
 
+  /** TLS failed, or the user is unknown or lacks a right: it takes other credentials. */
+  public static final int DENIED = 77;
+
   private ExitCode() {}
 }

@@ -102,7 +102,7 @@ public record ClusterWish(
       if (!setting.contains("=")) {
         throw new OpsException(ExitCode.BAD_INPUT, "--set " + setting + " is not KEY=VALUE");
       }
-      if (setting.startsWith("cluster.")
+      if ((setting.startsWith("cluster.") && !setting.startsWith("cluster.join="))
           || setting.startsWith("node.id=")
           || setting.startsWith("node.data-dir=")) {
         throw new OpsException(

@@ -1,0 +1,71 @@
+package io.silkkv.router.tls;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.TlsChannelCredentials;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/** A client's side of TLS. Each handshake reads the files again. Thread-safe. */
+public final class ClientTls {
+  private final CurrentTrust trust;
+  private final KeyManager[] keys;
+
+  private ClientTls(Supplier<Authority> nodes, KeyManager... keys) {
+    this.trust = new CurrentTrust((chain, validation) -> nodes.get().check(chain, validation));
+    this.keys = keys;
+  }
+
+  /**
+   * @param ca the CAs of the nodes; null for the JVM's trust store
+   * @param cert the client's chain; null, like the key, for none
+   * @throws CredentialFileException when a file cannot be used
+   */
+  public static ClientTls load(@Nullable Path ca, @Nullable Path cert, @Nullable Path key) {
+    Reloading<Authority> nodes =
+        ca == null
+            ? new Reloading<>(List.of(), Authority::ofJvm)
+            : new Reloading<>(List.of(ca), () -> Authority.load(ca, ca.toString()));
+    if (cert == null && key == null) {
+      return new ClientTls(nodes::latest);
+    }
+    if (cert == null || key == null) {
+      throw new IllegalArgumentException("give both a certificate and its key, or neither");
+    }
+    Reloading<Identity> own = new Reloading<>(List.of(cert, key), () -> Identity.load(cert, key));
+    return new ClientTls(nodes::latest, new CurrentKey(own::latest));
+  }
+
+  /** For gRPC channels. */
+  public ChannelCredentials credentials() {
+    TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder().trustManager(trust);
+    return (keys.length == 0 ? tls : tls.keyManager(keys)).build();
+  }
+
+  /** For HTTPS. */
+  public SSLContext sslContext() {
+    return trust.context(keys);
+  }
+
+  /**
+   * Why this side refused a handshake. gRPC reports that as UNAVAILABLE, but a retry fails alike.
+   *
+   * @return null for any other failure, such as a connection that broke during the handshake
+   */
+  public static @Nullable String refusal(Throwable failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof CertificateException) {
+        return "the node's " + cause.getMessage();
+      }
+      // By name: this module has no Netty.
+      if (cause.getClass().getSimpleName().equals("NotSslRecordException")) {
+        return "the node does not use TLS; check the port and its tls.mode";
+      }
+    }
+    return null;
+  }
+}

@@ -1,0 +1,83 @@
+package io.silkkv.router.tls;
+
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** One consistent state of a node's files. */
+record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clients) {
+  /** Refuses what other nodes would refuse, so that a bad rotation cannot cut a node off. */
+  static NodeCertificates load(NodeTls.Files files, List<String> hosts) {
+    Authority nodes = Authority.load(files.ca(), "tls.ca");
+    Path clientCa = files.clientCa();
+    NodeCertificates loaded =
+        new NodeCertificates(
+            Identity.load(files.cert(), files.key()),
+            nodes,
+            clientCa == null ? null : loadClients(clientCa, nodes));
+    try {
+      loaded.checkOwn(hosts);
+    } catch (CertificateException e) {
+      throw new CredentialFileException(files.cert(), String.valueOf(e.getMessage()));
+    }
+    return loaded;
+  }
+
+  private static Authority loadClients(Path file, Authority nodes) {
+    Authority clients = Authority.load(file, "tls.client-ca");
+    if (clients.anchors().stream().anyMatch(nodes::vouchesFor)
+        || nodes.anchors().stream().anyMatch(clients::vouchesFor)) {
+      throw new CredentialFileException(
+          file,
+          "tls.client-ca and tls.ca share a CA, or one signed the other, so a client could pass"
+              + " for a node; give clients a CA of their own");
+    }
+    return clients;
+  }
+
+  private void checkOwn(List<String> hosts) throws CertificateException {
+    checkNode(
+        own.chain(),
+        (jdk, chain) -> {
+          jdk.checkServerTrusted(chain, Authority.ANY_EXCHANGE);
+          jdk.checkClientTrusted(chain, Authority.ANY_EXCHANGE);
+        });
+    for (String host : hosts) {
+      if (!Names.covers(own.leaf(), host)) {
+        throw Authority.refusal(
+            own.leaf(),
+            "does not name this node; add " + host + " to its subject alternative names");
+      }
+    }
+  }
+
+  void checkNode(List<X509Certificate> chain, Authority.Validation validation)
+      throws CertificateException {
+    if (isClient(chain)) {
+      throw Authority.refusal(chain.get(0), "is a client's; a node needs one from tls.ca");
+    }
+    nodes.check(chain, validation);
+  }
+
+  /** Asked first: intermediates that are in no file may link the two CAs. */
+  private boolean isClient(List<X509Certificate> chain) {
+    return clients != null && clients.occursIn(chain);
+  }
+
+  Peer identify(List<X509Certificate> chain) {
+    String name = Names.commonName(chain.get(0));
+    try {
+      if (clients != null && (isClient(chain) || !nodes.occursIn(chain))) {
+        clients.checkCaller(chain);
+        return new Peer.Client(name);
+      }
+      nodes.checkCaller(chain);
+      return new Peer.Node(name);
+    } catch (CertificateException e) {
+      return new Peer.Refused(
+          e.getMessage() + (clients == null ? " (tls.client-ca is not set)" : ""));
+    }
+  }
+}

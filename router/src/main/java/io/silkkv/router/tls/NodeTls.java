@@ -1,0 +1,224 @@
+package io.silkkv.router.tls;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.TlsChannelCredentials;
+import java.net.SocketAddress;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A node's side of TLS, shared by all its ports and channels. Thread-safe.
+ *
+ * <p>Between nodes a bad certificate fails the handshake. Towards clients the handshake only proves
+ * that the client has the key, and {@link #identify} validates the chain before any request is
+ * served. A TLS alert carries no text and often loses the race against the connection reset; an
+ * answer tells the client what is wrong.
+ */
+public final class NodeTls {
+  /** Has no certificates, and refuses nobody. */
+  public static final NodeTls OFF = new NodeTls(TlsMode.OFF, ClientAuth.OPTIONAL, null);
+
+  public static final List<String> PROTOCOLS = List.of("TLSv1.3", "TLSv1.2");
+
+  /** The first byte of a TLS connection. HTTP/2 in plaintext begins with a letter. */
+  public static final byte HANDSHAKE_RECORD = 22;
+
+  private static final CurrentTrust DEFERRED = new CurrentTrust((chain, validation) -> {});
+
+  private final TlsMode mode;
+  private final ClientAuth clientAuth;
+  private final @Nullable Reloading<NodeCertificates> certificates;
+  private final CurrentKey key = new CurrentKey(() -> current().own());
+  private final List<Consumer<Refusal>> listeners = new CopyOnWriteArrayList<>();
+  private final AtomicInteger plaintext = new AtomicInteger();
+
+  /** PEM files: the node's chain and key, the CAs of nodes, and those of clients. */
+  public record Files(Path cert, Path key, Path ca, @Nullable Path clientCa) {}
+
+  /** Where a peer was refused. */
+  public enum Port {
+    CLIENT,
+    RAFT,
+    HTTP,
+    /** On a connection that this node opened. */
+    OUTBOUND
+  }
+
+  /** A peer that was turned away. */
+  public record Refusal(Port port, String remote, String reason) {}
+
+  private NodeTls(
+      TlsMode mode, ClientAuth clientAuth, @Nullable Reloading<NodeCertificates> certificates) {
+    this.mode = mode;
+    this.clientAuth = clientAuth;
+    this.certificates = certificates;
+  }
+
+  /**
+   * @param hosts under which others reach this node; its certificate must name them
+   * @throws CredentialFileException when the files cannot be used
+   */
+  public static NodeTls load(TlsMode mode, Files files, ClientAuth clientAuth, List<String> hosts) {
+    if (mode == TlsMode.OFF) {
+      return OFF;
+    }
+    List<Path> paths = new ArrayList<>(List.of(files.cert(), files.key(), files.ca()));
+    Optional.ofNullable(files.clientCa()).ifPresent(paths::add);
+    return new NodeTls(
+        mode, clientAuth, new Reloading<>(paths, () -> NodeCertificates.load(files, hosts)));
+  }
+
+  public TlsMode mode() {
+    return mode;
+  }
+
+  /**
+   * Uses changed files for handshakes from now on. Open connections stay.
+   *
+   * @return whether anything changed
+   * @throws CredentialFileException when they are broken; the old ones stay in use
+   */
+  public boolean reload() {
+    return certificates != null && certificates.reload();
+  }
+
+  /** When the first certificate expires in {@code cert}, {@code ca} and {@code client-ca}. */
+  public Map<String, Instant> expiries() {
+    Map<String, Instant> byFile = new HashMap<>();
+    if (certificates != null) {
+      NodeCertificates used = certificates.current();
+      byFile.put("cert", expiry(used.own().chain()));
+      byFile.put("ca", expiry(used.nodes().anchors()));
+      if (used.clients() != null) {
+        byFile.put("client-ca", expiry(used.clients().anchors()));
+      }
+    }
+    return byFile;
+  }
+
+  private static Instant expiry(List<X509Certificate> file) {
+    return file.stream()
+        .map(one -> one.getNotAfter().toInstant())
+        .min(Comparator.naturalOrder())
+        .orElseThrow();
+  }
+
+  public KeyManager keyManager() {
+    return key;
+  }
+
+  /** For a port that admits nodes only. */
+  public TrustManager inboundTrust() {
+    return new CurrentTrust((chain, validation) -> current().checkNode(chain, validation));
+  }
+
+  /** For connections to nodes. Reports its refusals, which gRPC shows as mere I/O errors. */
+  public TrustManager outboundTrust() {
+    return new CurrentTrust(
+        (chain, validation) -> {
+          try {
+            current().checkNode(chain, validation);
+          } catch (CertificateException e) {
+            refused(Port.OUTBOUND, "another node", String.valueOf(e.getMessage()));
+            throw e;
+          }
+        });
+  }
+
+  /** Passes every chain: the port must call {@link #identify} before it serves anything. */
+  public TrustManager deferredTrust() {
+    return DEFERRED;
+  }
+
+  /** For the HTTP port, with {@link #deferredTrust}. */
+  public SSLContext httpsContext() {
+    return DEFERRED.context(key);
+  }
+
+  /** For gRPC channels to the client ports of other nodes. */
+  public ChannelCredentials credentials() {
+    return mode.connectsWithTls()
+        ? TlsChannelCredentials.newBuilder().keyManager(key).trustManager(outboundTrust()).build()
+        : InsecureChannelCredentials.create();
+  }
+
+  /** Who has completed a handshake. */
+  public Peer identify(SSLSession session) {
+    try {
+      return current()
+          .identify(
+              Stream.of(session.getPeerCertificates()).map(X509Certificate.class::cast).toList());
+    } catch (SSLPeerUnverifiedException none) {
+      return clientAuth == ClientAuth.OPTIONAL
+          ? new Peer.Anonymous()
+          : new Peer.Refused("no client certificate; this node requires one (tls.client-auth)");
+    }
+  }
+
+  /** Who has connected without TLS. */
+  public Peer identifyPlaintext() {
+    return mode == TlsMode.REQUIRE
+        ? new Peer.Refused("this node requires TLS, but the connection is plaintext")
+        : new Peer.Plaintext();
+  }
+
+  /** Counts an admitted plaintext connection until the result is run. */
+  public Runnable countPlaintext() {
+    plaintext.incrementAndGet();
+    return plaintext::decrementAndGet;
+  }
+
+  /** The open connections that {@link TlsMode#REQUIRE} would refuse; not counted when off. */
+  public int plaintextConnections() {
+    return plaintext.get();
+  }
+
+  /** The listener runs on network threads and must not block. */
+  public void onRefusal(Consumer<Refusal> listener) {
+    if (mode != TlsMode.OFF) {
+      listeners.add(listener);
+    }
+  }
+
+  /** Tells the listeners. */
+  public void refused(Port port, @Nullable Object remote, String reason) {
+    Refusal refusal = new Refusal(port, String.valueOf(remote).replaceFirst("^.*/", ""), reason);
+    listeners.forEach(listener -> listener.accept(refusal));
+  }
+
+  /** Reports a handshake that failed, unless the peer just went away. */
+  public void handshakeFailed(Port port, @Nullable SocketAddress remote, Throwable failure) {
+    if (failure.getCause() instanceof CertificateException refusal) {
+      refused(port, remote, String.valueOf(refusal.getMessage()));
+    } else if (String.valueOf(failure.getMessage()).contains("PEER_DID_NOT_RETURN_A_CERTIFICATE")) {
+      refused(port, remote, "no certificate; a node needs one from tls.ca");
+    } else if (failure instanceof SSLException) {
+      refused(port, remote, "the TLS handshake failed: " + failure.getMessage());
+    }
+  }
+
+  private NodeCertificates current() {
+    return Objects.requireNonNull(certificates, "TLS is off").current();
+  }
+}

@@ -189,7 +189,7 @@ public abstract sealed class KvException extends RuntimeException {
       case TOO_STALE -> ErrorReason.TOO_STALE;
       case VIEW_EXPIRED -> ErrorReason.VIEW_EXPIRED;
       // A newer node may know reasons that this client does not.
-      case INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> ErrorReason.INTERNAL;
+      default -> ErrorReason.INTERNAL;
     };
   }
 }

@@ -52,14 +52,7 @@ final class RetryPolicy {
       case UNAVAILABLE, SHUTTING_DOWN, DATA_CORRUPT -> Advice.OTHER_NODE;
       case TOO_STALE -> Advice.OTHER_REPLICA;
       case SESSION_EXPIRED -> Advice.NEW_SESSION;
-      case NO_LEADER,
-          OVERLOADED,
-          TOO_MANY_HOPS,
-          DEADLINE_EXCEEDED,
-          INTERNAL,
-          REASON_UNSPECIFIED,
-          UNRECOGNIZED ->
-          Advice.LATER;
+      default -> Advice.LATER;
     };
   }
 

@@ -15,12 +15,14 @@ import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.host.KvStateMachine;
 import io.silkkv.raftsm.host.RaftLogSink;
 import io.silkkv.raftsm.propose.ApplyWatchdog;
+import io.silkkv.raftsm.propose.HoldingSink;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalBatcher;
 import io.silkkv.raftsm.propose.ProposalSink;
 import io.silkkv.raftsm.propose.ProposalThreads;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transport.ReadGate;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -48,7 +50,7 @@ public final class GroupReplica {
   private final ProposalOptions options;
   private final ProposalThreads threads;
   private final InstantSource clock;
-  private final ProposalSink log;
+  private final HoldingSink log;
   private final ProposalBatcher batcher;
 
   /**
@@ -77,13 +79,14 @@ public final class GroupReplica {
     this.threads = threads;
     this.clock = clock;
     this.barriers = new WaitMeter(threads.now());
-    this.log =
+    ProposalSink watched =
         new ApplyWatchdog(
             new RaftLogSink(name(), division),
             () -> division.getRaftLog().getLastCommittedIndex(),
             state::passed,
             clock,
             threads);
+    this.log = new HoldingSink(watched, threads);
     this.batcher = new ProposalBatcher(number(), options, this::overloaded, log, clock, threads);
   }
 
@@ -149,7 +152,7 @@ public final class GroupReplica {
       return CompletableFuture.failedFuture(
           ProposalException.of(Reason.NOT_READY, name() + ": " + harm));
     }
-    var entry = new LogEntry.Change(now(), threads.sessionBytes().getAsLong(), mapVersion, change);
+    var entry = new LogEntry.Change(now(), sessionBytes(), mapVersion, change);
     byte[] bytes = EntryCodec.entry(entry);
     CompletableFuture<CommandResult> result =
         change instanceof RosterChange.Release release
@@ -181,11 +184,20 @@ public final class GroupReplica {
   }
 
   CompletableFuture<CommandResult> splitSolo(Split split) {
-    var entry = new LogEntry.SoloSplit(now(), threads.sessionBytes().getAsLong(), split);
+    var entry = new LogEntry.SoloSplit(now(), sessionBytes(), split);
     return giveAway(number(), entry, EntryCodec.entry(entry));
   }
 
-  private long now() {
+  long sessionBytes() {
+    return threads.sessionBytes().getAsLong();
+  }
+
+  /** The last entry in this replica's log, committed or not. */
+  long lastLogIndex() {
+    return division.getRaftLog().getNextIndex() - 1;
+  }
+
+  long now() {
     return Math.max(0, clock.millis());
   }
 
@@ -201,7 +213,7 @@ public final class GroupReplica {
     return result.copy();
   }
 
-  private CompletableFuture<CommandResult> append(LogEntry entry, byte[] bytes) {
+  CompletableFuture<CommandResult> append(LogEntry entry, byte[] bytes) {
     ProposalException refusal = notLeading(name());
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
@@ -213,6 +225,70 @@ public final class GroupReplica {
 
   CompletableFuture<CommandResult> propose(long shardId, Command command) {
     return batcher.propose(shardId, command);
+  }
+
+  /**
+   * Makes new writes and roster changes wait, at the leader. Entries in flight and reads go on.
+   *
+   * @param limit after which the hold ends by itself
+   * @throws ProposalException unless this replica leads and has applied all earlier terms
+   */
+  public Hold hold(Duration limit) {
+    // The term first: of a later one nobody has said that it is ready.
+    long term = division.getInfo().getCurrentTerm();
+    if (!division.getInfo().isLeaderReady()) {
+      throw notLeader(name());
+    }
+    return new Hold(term, log.hold(limit));
+  }
+
+  /** See {@link #hold}. What it says counts only once {@link #release} has confirmed it. */
+  public final class Hold implements AutoCloseable {
+    private final long term;
+    private final HoldingSink.Lease lease;
+
+    private Hold(long term, HoldingSink.Lease lease) {
+      this.term = term;
+      this.lease = lease;
+    }
+
+    /**
+     * An index on a shard's clock that covers all its acknowledged writes. No other group takes
+     * writes to the shard before the hold ends.
+     *
+     * @throws ProposalException when the group does not serve the shard, or is giving it away
+     */
+    public long mark(long shardId) {
+      ReplicaStore store = state.stores().find(shardId);
+      if (store == null || !serves(shardId)) {
+        throw notServed(shardId);
+      }
+      return store.applied().index();
+    }
+
+    /**
+     * Lets writes go on at once.
+     *
+     * @return false when the limit had ended the hold. Fails with a {@link ProposalException} when
+     *     another replica may have led meanwhile
+     */
+    public CompletableFuture<Boolean> release() {
+      boolean inForce = lease.end();
+      return readBarrier()
+          .thenApply(
+              confirmed -> {
+                if (division.getInfo().getCurrentTerm() != term) {
+                  throw ProposalException.of(Reason.NOT_READY, name() + " has held an election");
+                }
+                return inForce;
+              });
+    }
+
+    /** Lets writes go on, and confirms nothing. */
+    @Override
+    public void close() {
+      lease.end();
+    }
   }
 
   /** Whether a leader's proof holds for a shard's store; to be asked after the proof. */
@@ -358,6 +434,7 @@ public final class GroupReplica {
   /** Refuses new commands and those that have not left; the Raft server ends the rest. */
   void close() {
     batcher.close();
+    log.close();
   }
 
   @Nullable ProposalException notLeading(String name) {
@@ -376,7 +453,7 @@ public final class GroupReplica {
   }
 
   /** A shard that is behind refuses its own writes, before they could stall the group. */
-  private @Nullable ProposalException overloaded(long shardId) {
+  @Nullable ProposalException overloaded(long shardId) {
     ReplicaStore store = state.stores().find(shardId);
     if (store == null || !state.serves(shardId)) {
       return notServed(shardId);

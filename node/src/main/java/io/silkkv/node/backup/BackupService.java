@@ -1,0 +1,342 @@
+package io.silkkv.node.backup;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.transfer.Directories;
+import io.silkkv.v1.BackupGrpc;
+import io.silkkv.v1.DigestImageFileRequest;
+import io.silkkv.v1.DigestImageFileResponse;
+import io.silkkv.v1.DropCutRequest;
+import io.silkkv.v1.DropCutResponse;
+import io.silkkv.v1.ExportImageRequest;
+import io.silkkv.v1.ExportImageResponse;
+import io.silkkv.v1.HoldWritesRequest;
+import io.silkkv.v1.HoldWritesResponse;
+import io.silkkv.v1.MarkCutRequest;
+import io.silkkv.v1.MarkCutResponse;
+import io.silkkv.v1.PinCutRequest;
+import io.silkkv.v1.PinCutResponse;
+import io.silkkv.v1.ReadImageFileRequest;
+import io.silkkv.v1.ReadImageFileResponse;
+import io.silkkv.v1.ReleaseWritesRequest;
+import io.silkkv.v1.ReleaseWritesResponse;
+import io.silkkv.v1.RenewCutRequest;
+import io.silkkv.v1.RenewCutResponse;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves {@code silkkv.v1.Backup}. File I/O runs on threads of its own, because it waits for the
+ * I/O scheduler, and held writes must not wait behind it. Thread-safe.
+ */
+public final class BackupService extends BackupGrpc.BackupImplBase implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupService.class);
+
+  /** Below the default deadline of clients. */
+  private static final int MAX_HOLD_MILLIS = 4_000;
+
+  private static final int MAX_READ_BYTES = 1 << 20;
+  private static final int FILE_THREADS = 4;
+  private static final int QUEUED_CALLS = 256;
+
+  private final UUID clusterId;
+  private final LongSupplier nanoTime;
+  private final Cuts cuts;
+  private final Digests digests;
+
+  /** Two threads: one polls for marks while the other may delete files. */
+  private final ScheduledExecutorService timer =
+      Executors.newScheduledThreadPool(2, BackupService::thread);
+
+  private final ThreadPoolExecutor fileThreads =
+      new ThreadPoolExecutor(
+          FILE_THREADS,
+          FILE_THREADS,
+          30,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(QUEUED_CALLS),
+          BackupService::thread);
+
+  /**
+   * Removes the images that an earlier process left.
+   *
+   * @param shards the directory of the shards; images are hard links below it
+   * @param room free bytes of the disk beyond its reserve
+   */
+  public BackupService(
+      UUID clusterId,
+      LongFunction<@Nullable ShardReplica> replicas,
+      FileSystem files,
+      Path shards,
+      LongSupplier room,
+      LongSupplier nanoTime)
+      throws IOException {
+    Path images = shards.resolve("backups");
+    if (files.exists(images)) {
+      for (String name : files.list(images)) {
+        Directories.delete(files, images.resolve(name));
+      }
+    }
+    this.clusterId = clusterId;
+    this.nanoTime = nanoTime;
+    this.digests = new Digests(files);
+    this.cuts =
+        new Cuts(
+            id -> new Cut(replicas, files, shard -> images.resolve(id + "." + shard)),
+            room,
+            nanoTime);
+    fileThreads.allowCoreThreadTimeOut(true);
+    var unused = timer.scheduleWithFixedDelay(cuts::tick, 0, 1, TimeUnit.SECONDS);
+  }
+
+  private static Thread thread(Runnable task) {
+    Thread thread = new Thread(task, "silkkv-backup");
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  @Override
+  public void hold(HoldWritesRequest request, StreamObserver<HoldWritesResponse> out) {
+    answer(
+        out,
+        () -> {
+          int millis = atMost("lease_millis", request.getLeaseMillis(), MAX_HOLD_MILLIS);
+          join(request.getClusterId(), request.getCutId())
+              .hold(request.getShardIdsList(), Duration.ofMillis(millis));
+          return HoldWritesResponse.getDefaultInstance();
+        });
+  }
+
+  @Override
+  public void mark(MarkCutRequest request, StreamObserver<MarkCutResponse> out) {
+    answer(
+        out,
+        () -> MarkCutResponse.newBuilder().putAllIndexes(cut(request.getCutId()).mark()).build());
+  }
+
+  @Override
+  public void pin(PinCutRequest request, StreamObserver<PinCutResponse> out) {
+    answerLater(
+        out,
+        () -> {
+          int millis = atMost("wait_millis", request.getWaitMillis(), MAX_HOLD_MILLIS);
+          long deadline = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(millis);
+          Cut cut = join(request.getClusterId(), request.getCutId());
+          var result = new CompletableFuture<PinCutResponse>();
+          pinUntil(deadline, cut, new ArrayList<>(request.getShardsList()), result);
+          return result;
+        });
+  }
+
+  private void pinUntil(
+      long deadline,
+      Cut cut,
+      List<PinCutRequest.Shard> behind,
+      CompletableFuture<PinCutResponse> result) {
+    try {
+      behind.removeIf(cut::pin);
+      if (behind.isEmpty() || nanoTime.getAsLong() - deadline >= 0) {
+        PinCutResponse.Builder response = PinCutResponse.newBuilder();
+        behind.forEach(shard -> response.addBehind(shard.getShardId()));
+        result.complete(response.build());
+      } else {
+        var unused =
+            timer.schedule(() -> pinUntil(deadline, cut, behind, result), 1, TimeUnit.MILLISECONDS);
+      }
+    } catch (RuntimeException e) {
+      result.completeExceptionally(e);
+    }
+  }
+
+  @Override
+  public void release(ReleaseWritesRequest request, StreamObserver<ReleaseWritesResponse> out) {
+    // The barrier may complete under a lock of Raft.
+    answerLater(
+        out,
+        () ->
+            cut(request.getCutId())
+                .release()
+                .thenApplyAsync(
+                    held -> ReleaseWritesResponse.newBuilder().setExpired(!held).build(), timer));
+  }
+
+  @Override
+  public void export(ExportImageRequest request, StreamObserver<ExportImageResponse> out) {
+    answerFromFiles(
+        out,
+        () -> {
+          Image image = cut(request.getCutId()).image(request.getShardId());
+          var response = ExportImageResponse.newBuilder().setSequence(image.sequence());
+          image
+              .export()
+              .forEach((name, size) -> response.addFilesBuilder().setName(name).setSize(size));
+          return response.build();
+        });
+  }
+
+  @Override
+  public void digest(DigestImageFileRequest request, StreamObserver<DigestImageFileResponse> out) {
+    Context call = Context.current();
+    answerFromFiles(
+        out,
+        () -> {
+          Image image = cut(request.getCutId()).image(request.getShardId());
+          try {
+            String sha256 = digests.of(image.file(request.getName()), call::isCancelled);
+            return DigestImageFileResponse.newBuilder().setSha256(sha256).build();
+          } catch (CorruptionException e) {
+            image.damaged(e);
+            throw e;
+          }
+        });
+  }
+
+  @Override
+  public void read(ReadImageFileRequest request, StreamObserver<ReadImageFileResponse> out) {
+    answerFromFiles(
+        out,
+        () -> {
+          int length = atMost("length", request.getLength(), MAX_READ_BYTES);
+          Image image = cut(request.getCutId()).image(request.getShardId());
+          byte[] data = image.read(request.getName(), request.getOffset(), length);
+          return ReadImageFileResponse.newBuilder()
+              .setData(UnsafeByteOperations.unsafeWrap(data))
+              .build();
+        });
+  }
+
+  @Override
+  public void renew(RenewCutRequest request, StreamObserver<RenewCutResponse> out) {
+    answer(
+        out,
+        () -> {
+          cuts.use(id(request.getCutId()));
+          return RenewCutResponse.getDefaultInstance();
+        });
+  }
+
+  @Override
+  public void drop(DropCutRequest request, StreamObserver<DropCutResponse> out) {
+    answerFromFiles(
+        out,
+        () -> {
+          if (request.getShardId() == 0) {
+            cuts.drop(id(request.getCutId()));
+          } else {
+            cut(request.getCutId()).drop(request.getShardId());
+          }
+          return DropCutResponse.getDefaultInstance();
+        });
+  }
+
+  private Cut join(String cluster, String cutId) {
+    if (!clusterId.toString().equals(cluster)) {
+      throw new IllegalArgumentException(
+          "cluster_id differs: this node belongs to cluster " + clusterId);
+    }
+    return cuts.join(id(cutId));
+  }
+
+  private Cut cut(String cutId) {
+    return cuts.use(id(cutId));
+  }
+
+  private static UUID id(String cutId) {
+    try {
+      return UUID.fromString(cutId);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("cut_id must be a UUID", e);
+    }
+  }
+
+  private static int atMost(String field, int value, int most) {
+    if (Integer.compareUnsigned(value, most) > 0) {
+      throw new IllegalArgumentException(
+          field + " is " + Integer.toUnsignedString(value) + ", but must be at most " + most);
+    }
+    return value;
+  }
+
+  private <R> void answerFromFiles(StreamObserver<R> out, Callable<R> work) {
+    try {
+      fileThreads.execute(() -> answer(out, work));
+    } catch (RejectedExecutionException e) {
+      out.onError(status(e).asRuntimeException());
+    }
+  }
+
+  private static <R> void answer(StreamObserver<R> out, Callable<R> work) {
+    answerLater(out, () -> CompletableFuture.completedFuture(work.call()));
+  }
+
+  private static <R> void answerLater(StreamObserver<R> out, Callable<CompletableFuture<R>> work) {
+    try {
+      var unused =
+          work.call()
+              .whenComplete(
+                  (response, failure) -> {
+                    if (failure == null) {
+                      out.onNext(response);
+                      out.onCompleted();
+                    } else {
+                      out.onError(status(failure).asRuntimeException());
+                    }
+                  });
+    } catch (Exception e) {
+      out.onError(status(e).asRuntimeException());
+    }
+  }
+
+  private static Status status(Throwable failure) {
+    if (failure instanceof CompletionException && failure.getCause() != null) {
+      return status(failure.getCause());
+    } else if (failure instanceof CutLostException
+        || failure instanceof ProposalException
+        || failure instanceof EngineClosedException
+        || failure instanceof InterruptedIOException) {
+      return Status.ABORTED.withDescription(failure.getMessage());
+    } else if (failure instanceof IllegalArgumentException) {
+      return Status.INVALID_ARGUMENT.withDescription(failure.getMessage());
+    } else if (failure instanceof RejectedExecutionException) {
+      return Status.UNAVAILABLE.withDescription("this node stops, or too many backup calls wait");
+    }
+    LOG.warn("a call of a backup failed", failure);
+    return failure instanceof CorruptionException
+        ? Status.DATA_LOSS.withDescription(failure.getMessage())
+        : Status.INTERNAL.withDescription(failure.toString());
+  }
+
+  /** Ends all cuts. Call it after the gRPC server has stopped, and before the engines do. */
+  @Override
+  public void close() {
+    timer.shutdownNow();
+    fileThreads.shutdown();
+    cuts.close();
+  }
+}

@@ -1,0 +1,63 @@
+package io.silkkv.node.backup;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.engine.CheckedDigest;
+import io.silkkv.engine.io.FileSystem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Remembers the SHA-256 of tables, so that an incremental backup reads only new ones. Thread-safe.
+ */
+final class Digests {
+  /** About 10 MiB of heap. */
+  private static final int MAX_TABLES = 32_768;
+
+  private final FileSystem files;
+
+  /** Least recently used first. */
+  @GuardedBy("this")
+  private final Map<Table, String> known = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** Equal for the hard links of a table. Names and inodes alone are reused. */
+  private record Table(String name, Object inode, long size, FileTime written) {}
+
+  Digests(FileSystem files) {
+    this.files = files;
+  }
+
+  /** See {@link CheckedDigest#of}. */
+  String of(Path file, BooleanSupplier stopped) throws IOException {
+    BasicFileAttributes stat = Files.readAttributes(file, BasicFileAttributes.class);
+    Object inode = stat.fileKey();
+    if (inode == null || !CheckedDigest.isTable(file)) {
+      return CheckedDigest.of(files, file, stopped);
+    }
+    var table =
+        new Table(file.getFileName().toString(), inode, stat.size(), stat.lastModifiedTime());
+    String digest = recall(table);
+    if (digest == null) {
+      digest = CheckedDigest.of(files, file, stopped);
+      remember(table, digest);
+    }
+    return digest;
+  }
+
+  private synchronized @Nullable String recall(Table table) {
+    return known.get(table);
+  }
+
+  private synchronized void remember(Table table, String digest) {
+    known.put(table, digest);
+    if (known.size() > MAX_TABLES) {
+      known.remove(known.keySet().iterator().next());
+    }
+  }
+}

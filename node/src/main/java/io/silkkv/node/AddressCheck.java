@@ -4,7 +4,10 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.raftsm.log.StoredAddresses;
+import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -13,25 +16,49 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Keeps a copied data directory away from its original. Raft and forwarding use stored addresses,
  * not those of the configuration, so a copy would vote in the original's elections and write to it.
- * Runs before the node opens a connection.
+ * Only {@link Readdress} tells a move from a copy. Runs before the node opens a connection.
  */
 final class AddressCheck {
   private AddressCheck() {}
 
-  /**
-   * @param map the map that the node starts with
-   * @throws StartException when the node is not where its cluster expects it
-   */
   static void run(NodeConfig config, FileSystem files, String peerId, ShardMap map)
       throws IOException {
-    for (String stored :
-        StoredAddresses.of(files, config.get(Setting.NODE_DATA_DIR).resolve("raft"), peerId)) {
+    check(
+        config,
+        map,
+        StoredAddresses.of(files, config.get(Setting.NODE_DATA_DIR).resolve("raft"), peerId));
+  }
+
+  /**
+   * @throws StartException when the node is not where its cluster expects it
+   */
+  static void run(NodeConfig config, FileSystem files, DataDirectory directory, ShardMapHolder maps)
+      throws IOException {
+    String peerId = directory.identity().peerId();
+    Moves moves = directory.readMoves();
+    ShardMap map = moves.shownIn(maps.map());
+    Set<String> expected = StoredAddresses.of(files, directory.root().resolve("raft"), peerId);
+    Moves.Move move = moves.of(peerId);
+    NodeInfo known = map.findNode(config.self().id());
+    if (move != null) {
+      expected = Set.of(move.to().raftAddress());
+    } else if (!expected.isEmpty() && maps.confirmed() && known != null) {
+      // After a move, Raft's own files keep the old address.
+      expected = Set.of(known.raftAddress());
+    }
+    check(config, map, expected);
+  }
+
+  private static void check(NodeConfig config, ShardMap map, Set<String> expected)
+      throws SocketException {
+    for (String stored : expected) {
       if (!reaches(stored, config)) {
-        throw moved(config, stored, "its Raft groups cannot follow");
+        throw moved(config, stored, "its Raft groups expect it there");
       }
     }
     NodeInfo known = map.findNode(config.self().id());
@@ -63,7 +90,7 @@ final class AddressCheck {
   }
 
   /** Whether a stored Raft address leads to this node, be it under another name of its host. */
-  private static boolean reaches(String stored, NodeConfig config) throws SocketException {
+  static boolean reaches(String stored, NodeConfig config) throws SocketException {
     NodeAddress listen = config.listen().raft();
     if (same(stored, config.self().raft()) || same(stored, listen)) {
       return true;
@@ -111,9 +138,10 @@ final class AddressCheck {
             + stored
             + ", and "
             + why
-            + ". A copy started like this would write to the original cluster. To move this node,"
-            + " start it with an empty data directory and cluster.join=true. To copy a cluster,"
-            + " create a new one and load the keys into it. Otherwise set raft-address back");
+            + ". A copy started like this would write to the original cluster. To move this node"
+            + " with its data, run 'silkkv readdress' first; without, start it with an empty data"
+            + " directory and cluster.join=true. To copy a cluster, restore a backup into a new"
+            + " one. Otherwise set raft-address back");
   }
 
   private static StartException refusal(String message) {

@@ -62,6 +62,7 @@ record KeptStorage(ReplicaServer server, DataDirectory directory) implements Rep
   public void store(ShardMap map) {
     try {
       directory.writeShardMap(map.toProto().toByteArray());
+      directory.writeMoves(directory.readMoves().pendingIn(map));
     } catch (IOException e) {
       // Only a copy: the meta shard holds the map, and the next update tries again.
       LOG.warn("the shard map could not be stored in {}", directory.root(), e);

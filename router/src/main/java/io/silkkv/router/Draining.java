@@ -59,7 +59,7 @@ public final class Draining {
   }
 
   /** Whether an operation on one of its shards has to end first. */
-  private static boolean isBusy(ShardMap map, Group group) {
+  static boolean isBusy(ShardMap map, Group group) {
     return map.isTied(group.number())
         || map.shardsOf(group.number()).stream()
             .anyMatch(shard -> shard.split() != null || !shard.replicas().equals(group.replicas()));
@@ -78,7 +78,7 @@ public final class Draining {
     return map.node(replica.nodeId()).draining();
   }
 
-  private static @Nullable String emptiest(ShardMap map, Shard shard, Set<String> able) {
+  static @Nullable String emptiest(ShardMap map, Shard shard, Set<String> able) {
     String best = null;
     long fewest = Long.MAX_VALUE;
     for (NodeInfo node : map.nodes()) {

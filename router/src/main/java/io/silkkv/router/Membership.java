@@ -57,7 +57,7 @@ public final class Membership {
       throw new IllegalArgumentException(
           "node "
               + node.nodeId()
-              + " was taken out of the cluster (drain --forget); stop it, or start it with an empty"
+              + " was taken out of the cluster (drain --forget, or recover); stop it, or start it with an empty"
               + " data directory and cluster.join=true");
     }
     checkAddresses(map, joined);
@@ -71,7 +71,8 @@ public final class Membership {
     return next.finish();
   }
 
-  private static void checkAddresses(ShardMap map, NodeInfo joined) {
+  /** Checks that no other node of a map has an address of this one. */
+  public static void checkAddresses(ShardMap map, NodeInfo joined) {
     for (NodeInfo other : map.nodes()) {
       if (!other.nodeId().equals(joined.nodeId())
           && (other.address().equals(joined.address())

@@ -37,6 +37,13 @@ public record NodeInfo(
     }
   }
 
+  /** Whether all three addresses are those of another. */
+  public boolean isAt(NodeInfo other) {
+    return address.equals(other.address)
+        && raftAddress.equals(other.raftAddress)
+        && httpAddress.equals(other.httpAddress);
+  }
+
   /** The message form. */
   public Node toProto() {
     return Node.newBuilder()

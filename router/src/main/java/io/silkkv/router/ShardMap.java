@@ -33,7 +33,7 @@ public final class ShardMap {
   static final int MAX_BYTES = 1 << 20;
 
   /** Peer ids of forgotten nodes that a map keeps; the oldest go first. */
-  static final int FORGOTTEN_PEERS = 1_024;
+  public static final int FORGOTTEN_PEERS = 1_024;
 
   private final long version;
   private final UUID clusterId;
@@ -42,6 +42,8 @@ public final class ShardMap {
   private final List<NodeInfo> nodes;
   private final int featureLevel;
   private final List<String> forgottenPeers;
+  private final int recoveries;
+  private final int regrowTo;
   private final Map<Long, Shard> shardsById;
   private final Map<String, NodeInfo> nodesById;
   private final Grouping grouping;
@@ -50,7 +52,12 @@ public final class ShardMap {
   private final List<Shard> splitting;
 
   /** The nodes, what they all understand, and who may not join again. */
-  private record Members(List<NodeInfo> nodes, int featureLevel, List<String> forgottenPeers) {}
+  private record Members(
+      List<NodeInfo> nodes,
+      int featureLevel,
+      List<String> forgottenPeers,
+      int recoveries,
+      int regrowTo) {}
 
   /**
    * A map of the given parts.
@@ -61,7 +68,7 @@ public final class ShardMap {
    */
   public ShardMap(
       long version, UUID clusterId, Shard meta, List<Shard> shards, List<NodeInfo> nodes) {
-    this(version, clusterId, meta, shards, new Members(nodes, 0, List.of()), Grouping.NONE);
+    this(version, clusterId, meta, shards, new Members(nodes, 0, List.of(), 0, 0), Grouping.NONE);
   }
 
   private ShardMap(
@@ -85,6 +92,8 @@ public final class ShardMap {
     this.nodes = List.copyOf(members.nodes());
     this.featureLevel = members.featureLevel();
     this.forgottenPeers = List.copyOf(members.forgottenPeers());
+    this.recoveries = members.recoveries();
+    this.regrowTo = members.regrowTo();
     this.nodesById = indexNodes(this.nodes);
     this.shardsById = indexShards(meta, this.shards);
     checkCoverage(this.shards);
@@ -159,7 +168,8 @@ public final class ShardMap {
     Shard meta =
         new Shard(
             META_SHARD_ID, ByteString.EMPTY, null, ShardEpoch.FIRST, placed(nodes, 0), metaGroup);
-    Members members = new Members(nodes, shared ? Feature.SHARED_GROUPS.level() : 0, List.of());
+    Members members =
+        new Members(nodes, shared ? Feature.SHARED_GROUPS.level() : 0, List.of(), 0, 0);
     return new ShardMap(1, clusterId, meta, shards, members, Grouping.NONE);
   }
 
@@ -212,7 +222,7 @@ public final class ShardMap {
             clusterId,
             meta,
             shards,
-            new Members(nodes, level, forgottenPeers),
+            new Members(nodes, level, forgottenPeers, recoveries, regrowTo),
             grouping);
   }
 
@@ -305,7 +315,7 @@ public final class ShardMap {
           clusterId,
           meta,
           merged,
-          new Members(nodes, featureLevel, forgottenPeers),
+          new Members(nodes, featureLevel, forgottenPeers, recoveries, regrowTo),
           grouping);
     } catch (IllegalArgumentException partial) {
       // Expected while a split is half known; the caller fetches the whole map.
@@ -450,13 +460,35 @@ public final class ShardMap {
   /** The next version of this map; see {@link Draft}. */
   ShardMap next(
       Shard newMeta, List<Shard> newShards, List<NodeInfo> newNodes, Grouping newGrouping) {
-    Members members = new Members(newNodes, featureLevel, forgottenPeers);
+    Members members = new Members(newNodes, featureLevel, forgottenPeers, recoveries, regrowTo);
     return new ShardMap(version + 1, clusterId, newMeta, newShards, members, newGrouping);
   }
 
   /** Whether a peer's node was taken out of the cluster. */
   public boolean hasForgotten(String peerId) {
     return forgottenPeers.contains(peerId);
+  }
+
+  /** How often the cluster was rebuilt from surviving disks. */
+  public int recoveries() {
+    return recoveries;
+  }
+
+  /** Replicas that each group gets back after a recovery; 0 once all have them. */
+  public int regrowTo() {
+    return regrowTo;
+  }
+
+  /** The next version, in which no group has to grow. */
+  ShardMap regrown() {
+    Members members = new Members(nodes, featureLevel, forgottenPeers, recoveries, 0);
+    return new ShardMap(version + 1, clusterId, meta, shards, members, grouping);
+  }
+
+  /** The same version with the nodes at other addresses. */
+  ShardMap readdressed(List<NodeInfo> moved) {
+    Members members = new Members(moved, featureLevel, forgottenPeers, recoveries, regrowTo);
+    return new ShardMap(version, clusterId, meta, shards, members, grouping);
   }
 
   /** The next version, without a node. */
@@ -470,7 +502,12 @@ public final class ShardMap {
     peers.addAll(added);
     List<String> latest = peers.subList(Math.max(0, peers.size() - FORGOTTEN_PEERS), peers.size());
     return new ShardMap(
-        version + 1, clusterId, meta, shards, new Members(others, featureLevel, latest), grouping);
+        version + 1,
+        clusterId,
+        meta,
+        shards,
+        new Members(others, featureLevel, latest, recoveries, regrowTo),
+        grouping);
   }
 
   /** The message form. */
@@ -480,6 +517,8 @@ public final class ShardMap {
             .setVersion(version)
             .setFeatureLevel(featureLevel)
             .addAllForgottenPeerIds(forgottenPeers)
+            .setRecoveries(recoveries)
+            .setRegrowTo(regrowTo)
             .setClusterId(UuidBytes.of(clusterId))
             .setMeta(meta.toProto());
     for (Shard shard : shards) {
@@ -508,7 +547,9 @@ public final class ShardMap {
         new Members(
             message.getNodesList().stream().map(NodeInfo::fromProto).toList(),
             message.getFeatureLevel(),
-            message.getForgottenPeerIdsList()),
+            message.getForgottenPeerIdsList(),
+            message.getRecoveries(),
+            message.getRegrowTo()),
         Grouping.fromProto(message.getGrouping()));
   }
 
@@ -517,6 +558,8 @@ public final class ShardMap {
     return other instanceof ShardMap map
         && version == map.version
         && featureLevel == map.featureLevel
+        && recoveries == map.recoveries
+        && regrowTo == map.regrowTo
         && forgottenPeers.equals(map.forgottenPeers)
         && clusterId.equals(map.clusterId)
         && meta.equals(map.meta)

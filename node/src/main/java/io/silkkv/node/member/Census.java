@@ -5,6 +5,7 @@ import io.silkkv.router.Handover;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
 import java.util.Comparator;
@@ -130,7 +131,8 @@ public final class Census {
   }
 
   /**
-   * Whether a group is founded, and all its replicas work on nodes that are ready and have room.
+   * Whether a group has its shards, and all its replicas work on nodes that are ready and have
+   * room.
    */
   boolean isHealthy(Group group) {
     for (ReplicaRef replica : group.replicas()) {
@@ -143,7 +145,9 @@ public final class Census {
       }
     }
     GroupStatus leader = leader(group.number());
-    return leader != null && leader.getLeaderReady() && leader.getFounded();
+    return leader != null
+        && leader.getLeaderReady()
+        && (leader.getFounded() || group.number() == ShardMap.META_SHARD_ID);
   }
 
   /**

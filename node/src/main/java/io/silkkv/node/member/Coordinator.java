@@ -9,6 +9,7 @@ import io.silkkv.router.GroupCount;
 import io.silkkv.router.LeaderBalance;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Regrouping;
+import io.silkkv.router.Regrowing;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -172,7 +173,7 @@ public final class Coordinator {
     return write(map, regrouped(noted, census))
         .thenCompose(none -> raise(map, census.statuses()))
         .thenCompose(none -> balance(map, leaders(map, census), census.statuses()))
-        .thenCompose(moved -> moved ? done() : drain(map, census, gone));
+        .thenCompose(moved -> moved ? done() : moveReplicas(map, census, gone));
   }
 
   private Set<String> gone(ShardMap map, Census census) {
@@ -351,13 +352,14 @@ public final class Coordinator {
   }
 
   /** Replicas follow the leaderships. */
-  private CompletableFuture<Void> drain(ShardMap map, Census census, Set<String> gone) {
+  private CompletableFuture<Void> moveReplicas(ShardMap map, Census census, Set<String> gone) {
     Optional<ShardMap> next =
         Draining.next(
             map,
             census.withRoom(),
             census.allowsWithdrawal() ? gone : Set.of(),
             shard -> census.obstacle(shard).isEmpty());
-    return write(map, next.orElse(map));
+    return write(
+        map, next.orElseGet(() -> Regrowing.next(map, census.withRoom(), census::isHealthy)));
   }
 }

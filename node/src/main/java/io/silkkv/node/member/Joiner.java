@@ -14,7 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells the cluster that this node is there, until the shard map says so: with its addresses, which
- * may have changed, and its peer id, which is new when its disk is. Thread-safe.
+ * may have changed, and its peer id, which is new when its disk is. At the meta leader it also
+ * records the moves of other nodes. Thread-safe.
  */
 public final class Joiner {
   private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
@@ -43,12 +44,8 @@ public final class Joiner {
 
   /** Whether the map knows this node as it is. */
   public boolean joined() {
-    NodeInfo known = maps.map().findNode(self.nodeId());
-    return known != null
-        && known.address().equals(self.address())
-        && known.raftAddress().equals(self.raftAddress())
-        && known.httpAddress().equals(self.httpAddress())
-        && known.peerId().equals(self.peerId());
+    NodeInfo known = maps.recorded().findNode(self.nodeId());
+    return known != null && known.isAt(self) && known.peerId().equals(self.peerId());
   }
 
   /** Why this node is no member; empty when it is one. */
@@ -61,7 +58,8 @@ public final class Joiner {
 
   /** Asks once more, when that is needed. Call it every second or so. */
   public void tick() {
-    if (!maps.readSinceStart() || joined() || !busy.compareAndSet(false, true)) {
+    boolean due = !joined() || (!maps.moves().all().isEmpty() && writer.here());
+    if (!maps.readSinceStart() || !due || !busy.compareAndSet(false, true)) {
       return;
     }
     var unused =
@@ -90,7 +88,9 @@ public final class Joiner {
       return CompletableFuture.failedFuture(e);
     }
     return writer.here()
-        ? writer.change(map -> Membership.join(map, self)).thenApply(map -> true)
+        ? writer
+            .change(map -> Membership.join(maps.moves().recordedIn(map), self))
+            .thenApply(map -> true)
         : ask(maps.map().nodes().iterator());
   }
 

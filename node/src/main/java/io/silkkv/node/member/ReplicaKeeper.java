@@ -54,7 +54,7 @@ public final class ReplicaKeeper {
 
     void open(GroupSpec spec);
 
-    /** Tells Raft where peers are, before a log tells where they once were. */
+    /** Tells Raft where peers are, whatever the logs say. */
     void introduce(List<PeerSpec> peers);
 
     /** Whether this node has data of a shard, open or not. */
@@ -113,6 +113,7 @@ public final class ReplicaKeeper {
    */
   public void start(Set<Long> started) {
     ShardMap map = maps.map();
+    introduceNodes();
     mayHaveRun.addAll(started);
     List<Group> groups = map.groups();
     if (maps.confirmed()) {
@@ -136,7 +137,8 @@ public final class ReplicaKeeper {
     if (!maps.confirmed()) {
       return;
     }
-    ShardMap map = maps.map();
+    ShardMap map = maps.recorded();
+    introduceNodes();
     boolean complete = true;
     for (GroupSpec spec : prepare(map, map.groups())) {
       complete &= attempt("open group " + spec.number(), () -> open(spec));
@@ -159,6 +161,13 @@ public final class ReplicaKeeper {
     }
   }
 
+  private void introduceNodes() {
+    storage.introduce(
+        maps.map().nodes().stream()
+            .map(node -> new PeerSpec(node.peerId(), node.raftAddress()))
+            .toList());
+  }
+
   private void open(GroupSpec spec) {
     storage.open(spec);
     mayHaveRun.remove(spec.number());
@@ -178,7 +187,7 @@ public final class ReplicaKeeper {
       boolean learner = own.role() == ReplicaRef.Role.LEARNER;
       if (open.group(group.number()) == null) {
         if (learner) {
-          storage.introduce(voters(map, group));
+
           missing.add(spec(map, group.number(), List.of()));
         } else {
           prepareVoter(map, group, missing);

@@ -1,5 +1,6 @@
 package io.silkkv.node.shard;
 
+import io.silkkv.router.Moves;
 import io.silkkv.router.ShardMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,8 @@ public final class ShardMapHolder {
 
   // Written under the lock; read without it.
   private volatile ShardMap map;
+  private volatile ShardMap recorded;
+  private volatile Moves moves = Moves.NONE;
   private volatile boolean confirmed;
   private volatile boolean readSinceStart;
 
@@ -31,11 +34,31 @@ public final class ShardMapHolder {
    */
   public ShardMapHolder(ShardMap initial, boolean confirmed) {
     this.map = initial;
+    this.recorded = initial;
     this.confirmed = confirmed;
   }
 
+  /** With the nodes where they can be reached. */
   public ShardMap map() {
     return map;
+  }
+
+  /** Without the {@link #moves}. */
+  public ShardMap recorded() {
+    return recorded;
+  }
+
+  /** Addresses that this node knows before its map does. */
+  public Moves moves() {
+    return moves;
+  }
+
+  /** Reaches nodes at other addresses, until a map from the meta shard has news of them. */
+  public void move(Moves more) {
+    synchronized (lock) {
+      moves = moves.plus(more).pendingIn(recorded);
+      map = moves.shownIn(recorded);
+    }
   }
 
   /** Whether the map came from the meta shard. */
@@ -70,7 +93,8 @@ public final class ShardMapHolder {
    * Takes a map that was read from the meta shard.
    *
    * @return whether anything changed; an older map than the current confirmed one changes nothing
-   * @throws IllegalArgumentException when it is another cluster's map
+   * @throws IllegalArgumentException when it is another cluster's map, or from the other side of a
+   *     recovery
    */
   public boolean update(ShardMap read) {
     synchronized (lock) {
@@ -82,15 +106,24 @@ public final class ShardMapHolder {
                 + map.clusterId()
                 + "; check cluster.id in its configuration");
       }
+      if (confirmed && read.recoveries() != map.recoveries()) {
+        // With that map, this node would delete what may be the last copy of some writes.
+        throw new IllegalArgumentException(
+            "the map is of recovery "
+                + read.recoveries()
+                + " but this node is of recovery "
+                + map.recoveries());
+      }
       if (confirmed && read.version() <= map.version()) {
         readSinceStart = true;
         return false;
       }
-      map = read;
+      recorded = read;
+      move(Moves.NONE);
       confirmed = true;
       readSinceStart = true;
       for (Consumer<ShardMap> listener : listeners) {
-        listener.accept(read);
+        listener.accept(map);
       }
       return true;
     }

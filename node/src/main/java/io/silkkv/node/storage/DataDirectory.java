@@ -1,9 +1,13 @@
 package io.silkkv.node.storage;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.WritableFile;
+import io.silkkv.router.Moves;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.NodeMoves;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -33,6 +37,9 @@ import org.slf4j.LoggerFactory;
  *   SHARD_MAP       the newest shard map this node has seen (protobuf silkkv.v1.ShardMap)
  *   VOLUME          what the volume carries, see {@link VolumeFacts}
  *   DISK_PROBE      written to see how fast the volume is, see {@link DiskProbe}
+ *   MOVES           addresses that the map lacks (protobuf silkkv.v1.NodeMoves)
+ *   RECOVERY        while a recovery replaces the replicas: the reports that its plan follows from
+ *   FENCED          once the cluster was recovered without this directory; empty
  *   raft/           Raft logs, one directory per shard
  *   raft-removed/   Raft logs of replicas that were removed
  *   shards/ID/      engine files of each shard
@@ -47,6 +54,9 @@ public final class DataDirectory implements AutoCloseable {
   private static final String IDENTITY_FILE = "IDENTITY";
   private static final String SHARD_MAP_FILE = "SHARD_MAP";
   private static final String VOLUME_FILE = "VOLUME";
+  private static final String MOVES_FILE = "MOVES";
+  private static final String RECOVERY_FILE = "RECOVERY";
+  private static final String FENCED_FILE = "FENCED";
 
   private static final Set<String> REPLICA_DIRECTORIES =
       Set.of("raft", "raft-removed", "shards", "witness");
@@ -60,7 +70,9 @@ public final class DataDirectory implements AutoCloseable {
   private final FileSystem fileSystem;
   private final Path root;
   private final FileChannel lockChannel;
-  private final Identity identity;
+
+  /** Changed only by a recovery, while no node runs. */
+  private volatile Identity identity;
 
   private DataDirectory(
       FileSystem fileSystem, Path root, FileChannel lockChannel, Identity identity) {
@@ -188,6 +200,7 @@ public final class DataDirectory implements AutoCloseable {
                 + owner.clusterId()
                 + "; point node.data-dir at this node's own directory");
       }
+      checkRecovery(fileSystem, root);
       if (hasServed(fileSystem, root)) {
         checkServed(fileSystem, root, claim);
       }
@@ -225,6 +238,27 @@ public final class DataDirectory implements AutoCloseable {
     Identity claimed = new Identity(owner.clusterId(), owner.nodeId(), peerId);
     replace(fileSystem, root, IDENTITY_FILE, claimed.format().getBytes(StandardCharsets.UTF_8));
     return claimed;
+  }
+
+  private static void checkRecovery(FileSystem fileSystem, Path root) throws IOException {
+    if (fileSystem.exists(root.resolve(RECOVERY_FILE))) {
+      throw new DataDirectoryException(
+          DataDirectoryException.Kind.FOREIGN,
+          "the recovery of " + root + " was interrupted; run the same 'silkkv recover' again");
+    }
+    if (fileSystem.exists(root.resolve(FENCED_FILE))) {
+      throw fenced(root);
+    }
+  }
+
+  private static DataDirectoryException fenced(Path root) {
+    return new DataDirectoryException(
+        DataDirectoryException.Kind.FOREIGN,
+        "the cluster was recovered, and "
+            + root
+            + " is from before that. Keep it if writes are missing, and start this node with"
+            + " an empty data directory and cluster.join=true. If it is one of the survivors,"
+            + " run 'silkkv recover' on it first. See docs/runbooks.md#old-members");
   }
 
   /** Names in the directory, without the volume's own and without empty mount points. */
@@ -276,10 +310,34 @@ public final class DataDirectory implements AutoCloseable {
     return root;
   }
 
+  /** A small file in the root; null when there is none. */
+  public synchronized byte @Nullable [] readFile(String name) throws IOException {
+    Path file = root.resolve(name);
+    return fileSystem.exists(file) ? read(fileSystem, file) : null;
+  }
+
+  /** Durably replaces a small file in the root. */
+  public synchronized void writeFile(String name, byte[] bytes) throws IOException {
+    replace(fileSystem, root, name, bytes);
+  }
+
   /** The newest shard map that this node stored, as protobuf bytes; null before the first. */
   public synchronized byte @Nullable [] readShardMap() throws IOException {
-    Path file = root.resolve(SHARD_MAP_FILE);
-    return fileSystem.exists(file) ? read(fileSystem, file) : null;
+    return readFile(SHARD_MAP_FILE);
+  }
+
+  /**
+   * The same as a map.
+   *
+   * @throws DataDirectoryException when it is damaged
+   */
+  public @Nullable ShardMap shardMap() throws IOException {
+    byte[] stored = readShardMap();
+    try {
+      return stored == null ? null : ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(stored));
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw damagedShardMap(e);
+    }
   }
 
   /** What to say when the stored shard map makes no sense. */
@@ -298,6 +356,81 @@ public final class DataDirectory implements AutoCloseable {
     if (!hasServed(fileSystem, root)) {
       String text = identity.format() + Identity.SERVED;
       replace(fileSystem, root, IDENTITY_FILE, text.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  /** Addresses that the stored map may lack. */
+  public synchronized Moves readMoves() throws IOException {
+    Path file = root.resolve(MOVES_FILE);
+    try {
+      return fileSystem.exists(file)
+          ? Moves.fromProto(NodeMoves.parseFrom(read(fileSystem, file)))
+          : Moves.NONE;
+    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+      throw new DataDirectoryException(
+          DataDirectoryException.Kind.CORRUPT,
+          file + " is damaged (" + e.getMessage() + "); run 'silkkv readdress' again");
+    }
+  }
+
+  /** Durably replaces them. */
+  public synchronized void writeMoves(Moves moves) throws IOException {
+    if (moves.all().isEmpty()) {
+      remove(MOVES_FILE);
+    } else {
+      replace(fileSystem, root, MOVES_FILE, moves.toProto().toByteArray());
+    }
+  }
+
+  /** From now on no node starts here. Returns what to tell the operator. */
+  public synchronized DataDirectoryException fence() {
+    DataDirectoryException refusal = fenced(root);
+    try {
+      replace(fileSystem, root, FENCED_FILE, new byte[0]);
+    } catch (IOException e) {
+      refusal.addSuppressed(e);
+    }
+    return refusal;
+  }
+
+  /** What {@link #beginRecovery} stored; null unless a recovery was interrupted. */
+  public synchronized byte @Nullable [] readRecovery() throws IOException {
+    return readFile(RECOVERY_FILE);
+  }
+
+  /** No node starts here until {@link #endRecovery}. */
+  public synchronized void beginRecovery(byte[] reports) throws IOException {
+    replace(fileSystem, root, RECOVERY_FILE, reports);
+  }
+
+  /**
+   * Makes the directory that of a new Raft peer; it must hold no replica of the old one.
+   *
+   * @param keep a directory that gets copies of the old identity and map
+   */
+  public synchronized void becomePeer(String peerId, Path keep) throws IOException {
+    for (String name : List.of(IDENTITY_FILE, SHARD_MAP_FILE)) {
+      byte[] old = readFile(name);
+      if (old != null) {
+        replace(fileSystem, keep, name, old);
+      }
+    }
+    Identity next = new Identity(identity.clusterId(), identity.nodeId(), peerId);
+    replace(fileSystem, root, IDENTITY_FILE, next.format().getBytes(StandardCharsets.UTF_8));
+    identity = next;
+  }
+
+  /** The directory is a member of the recovered cluster. */
+  public synchronized void endRecovery() throws IOException {
+    for (String name : List.of(MOVES_FILE, FENCED_FILE, RECOVERY_FILE)) {
+      remove(name);
+    }
+  }
+
+  private void remove(String name) throws IOException {
+    if (fileSystem.exists(root.resolve(name))) {
+      fileSystem.delete(root.resolve(name));
+      fileSystem.syncDirectory(root);
     }
   }
 

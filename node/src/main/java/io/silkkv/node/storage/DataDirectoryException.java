@@ -20,7 +20,7 @@ public final class DataDirectoryException extends RuntimeException {
 
   private final Kind kind;
 
-  DataDirectoryException(Kind kind, String message) {
+  public DataDirectoryException(Kind kind, String message) {
     super(message);
     this.kind = kind;
   }

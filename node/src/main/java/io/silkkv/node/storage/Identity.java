@@ -87,7 +87,7 @@ public record Identity(UUID clusterId, String nodeId, String peerId) {
   }
 
   /** Whether both are the same node of the same cluster, perhaps with another disk. */
-  boolean sameNode(UUID cluster, String node) {
+  public boolean sameNode(UUID cluster, String node) {
     return clusterId.equals(cluster) && nodeId.equals(node);
   }
 

@@ -11,6 +11,7 @@ import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.Membership;
+import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
@@ -36,6 +37,7 @@ class ReplicaKeeperTest {
 
   private final Set<Long> running = new HashSet<>();
   private List<Long> kept = List.of();
+  private List<String> introduced = List.of();
 
   /** Shards 2 and 3 in group 2, shards 4 and 5 in group 4. */
   private static ShardMap shared() {
@@ -71,7 +73,7 @@ class ReplicaKeeperTest {
 
           @Override
           public void introduce(List<PeerSpec> peers) {
-            done.add("introduce " + peers.stream().map(PeerSpec::raftAddress).toList());
+            introduced = peers.stream().map(PeerSpec::raftAddress).toList();
           }
 
           @Override
@@ -110,16 +112,29 @@ class ReplicaKeeperTest {
   }
 
   @Test
+  void raftFollowsAMoveUntilTheMapHasNewsOfTheNode() {
+    ShardMapHolder maps = new ShardMapHolder(map(), true);
+    ReplicaKeeper keeper = keeper("n1", maps, new FakeReplicas());
+    maps.move(new Moves(List.of(new Moves.Move(node("n2", 20), node("n2", 50)))));
+    keeper.start(Set.of());
+    assertThat(introduced).containsExactly("h:11", "h:51", "h:31", "h:41");
+
+    maps.update(Membership.join(maps.recorded(), node("n3", 60)));
+    keeper.follow();
+    assertThat(introduced).containsExactly("h:11", "h:51", "h:61", "h:41");
+
+    maps.update(maps.moves().recordedIn(maps.recorded()));
+    maps.update(Membership.join(maps.recorded(), node("n2", 20)));
+    keeper.follow();
+    assertThat(introduced).containsExactly("h:11", "h:21", "h:61", "h:41");
+  }
+
+  @Test
   void aReplicaThatIsAddedStartsWithoutMembersAndFoundersKnowEachOther() {
     ShardMap adding = Membership.add(map(), SHARD, "n4");
     keeper("n4", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
     keeper("n1", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
-    assertThat(done)
-        .containsExactly(
-            "introduce [h:11, h:21, h:31]",
-            "open 2 []",
-            "open 1 [n1, n2, n3]",
-            "open 2 [n1, n2, n3]");
+    assertThat(done).containsExactly("open 2 []", "open 1 [n1, n2, n3]", "open 2 [n1, n2, n3]");
   }
 
   @Test

@@ -1,0 +1,210 @@
+package io.silkkv.node;
+
+import io.grpc.stub.StreamObserver;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.rpc.AdminPeers;
+import io.silkkv.node.rpc.NodeChannels;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.DataDirectoryException;
+import io.silkkv.router.Link;
+import io.silkkv.router.Moves;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.GetShardMapRequest;
+import io.silkkv.v1.GetShardMapResponse;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares this node's shard map with those of the others, before Raft starts and then every two
+ * seconds. It needs no quorum. So it stops old members of a recovered cluster, which could form a
+ * quorum of their own, and finds a meta leader that moved while this node was down. Confined to its
+ * thread.
+ */
+final class Fence {
+  private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
+  private static final long SECONDS = 2;
+
+  private final DataDirectory directory;
+  private final String peerId;
+  private final ShardMapHolder maps;
+  private final NodeChannels channels;
+
+  private Fence(DataDirectory directory, ShardMapHolder maps, NodeChannels channels) {
+    this.directory = directory;
+    this.peerId = directory.identity().peerId();
+    this.maps = maps;
+    this.channels = channels;
+  }
+
+  /**
+   * Puts the stored moves into effect, and watches until the result is closed.
+   *
+   * @throws StartException when the node is elsewhere
+   * @throws DataDirectoryException when its cluster was recovered without it
+   */
+  static AutoCloseable start(
+      NodeConfig config,
+      DataDirectory directory,
+      ShardMapHolder maps,
+      NodeChannels channels,
+      FaultHandler faults)
+      throws IOException {
+    Fence fence = new Fence(directory, maps, channels);
+    fence.admit(config);
+    ScheduledExecutorService timer =
+        Executors.newSingleThreadScheduledExecutor(
+            task -> {
+              Thread thread = new Thread(task, "silkkv-fence");
+              thread.setDaemon(true);
+              return thread;
+            });
+    Runnable look =
+        () -> {
+          try {
+            fence.newerMap().filter(map -> !timer.isShutdown()).ifPresent(fence::follow);
+          } catch (DataDirectoryException fenced) {
+            timer.shutdown();
+            faults.fatal("this node is no member any more", fenced);
+          } catch (RuntimeException e) {
+            LOG.debug("the maps of the other nodes cannot be compared now", e);
+          }
+        };
+    var unused = timer.scheduleWithFixedDelay(look, SECONDS, SECONDS, TimeUnit.SECONDS);
+    return timer::shutdown;
+  }
+
+  private void admit(NodeConfig config) throws IOException {
+    Moves moves = directory.readMoves();
+    Moves.Move own = moves.of(peerId);
+    if (own != null) {
+      checkLeft(own.from());
+    }
+    maps.move(moves);
+    ShardMap newer = newerMap().orElse(null);
+    if (newer == null) {
+      return;
+    }
+    follow(newer);
+    if (own == null && maps.confirmed()) {
+      checkNotLeftBehind(config, newer);
+    }
+  }
+
+  /** Two processes with one peer id would vote twice. */
+  private void checkLeft(NodeInfo old) {
+    if (new AdminPeers(channels)
+        .status(old)
+        .join()
+        .filter(status -> status.getPeerId().equals(peerId))
+        .isPresent()) {
+      throw new StartException(
+          StartException.IN_USE,
+          "node "
+              + old.nodeId()
+              + " still runs at "
+              + old.address()
+              + ". Stop it, then copy its data directory again: this copy lacks its latest writes");
+    }
+  }
+
+  /** What a move leaves on the old machine lacks the votes and writes since. */
+  private void checkNotLeftBehind(NodeConfig config, ShardMap newer) throws IOException {
+    NodeInfo there = newer.findNode(config.self().id());
+    boolean shares =
+        newer.groups().stream()
+            .anyMatch(group -> group.replicaOf(peerId) != null && group.replicas().size() > 1);
+    NodeInfo here = maps.map().findNode(config.self().id());
+    if (shares
+        && there != null
+        && here != null
+        && !there.raftAddress().equals(here.raftAddress())
+        && !AddressCheck.reaches(there.raftAddress(), config)) {
+      throw new StartException(
+          StartException.BAD_INPUT,
+          "node "
+              + there.nodeId()
+              + " has moved to the raft-address "
+              + there.raftAddress()
+              + ", so "
+              + directory.root()
+              + " is an outdated copy. Only if the node never ran there, run 'silkkv readdress' here");
+    }
+  }
+
+  private void follow(ShardMap newer) {
+    ShardMap own = maps.recorded();
+    if (newer.recoveries() > own.recoveries() && (maps.confirmed() || newer.hasForgotten(peerId))) {
+      throw directory.fence();
+    }
+    for (NodeInfo node : own.nodes()) {
+      NodeInfo now = newer.findNode(node.nodeId());
+      if (maps.confirmed()
+          && newer.version() > own.version()
+          && now != null
+          && !now.isAt(node)
+          && now.peerId().equals(node.peerId())
+          && !now.peerId().equals(peerId)) {
+        maps.move(new Moves(List.of(new Moves.Move(node, now))));
+      }
+    }
+  }
+
+  private Optional<ShardMap> newerMap() {
+    ShardMap own = maps.map();
+    Comparator<ShardMap> age =
+        Comparator.comparingInt(ShardMap::recoveries).thenComparingLong(ShardMap::version);
+    var answers =
+        own.nodes().stream()
+            .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
+            .map(node -> ask(node, own.version()))
+            .toList();
+    return answers.stream()
+        .flatMap(answer -> answer.join().stream())
+        .filter(map -> map.clusterId().equals(own.clusterId()) && age.compare(map, own) > 0)
+        .max(age);
+  }
+
+  /** Empty when the node has the known version, or gives no usable answer in time. */
+  private CompletableFuture<Optional<ShardMap>> ask(NodeInfo node, long known) {
+    CompletableFuture<GetShardMapResponse> answer = new CompletableFuture<>();
+    AdminGrpc.newStub(channels.channel(node.nodeId(), Link.SHORT))
+        .withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
+        .getShardMap(
+            GetShardMapRequest.newBuilder().setKnownVersion(known).setLeadersByGroup(true).build(),
+            new StreamObserver<>() {
+              @Override
+              public void onNext(GetShardMapResponse response) {
+                answer.complete(response);
+              }
+
+              @Override
+              public void onError(Throwable failure) {
+                answer.completeExceptionally(failure);
+              }
+
+              @Override
+              public void onCompleted() {
+                answer.complete(GetShardMapResponse.getDefaultInstance());
+              }
+            });
+    return answer
+        .thenApply(
+            response ->
+                Optional.of(response)
+                    .filter(GetShardMapResponse::hasMap)
+                    .map(full -> ShardMap.fromProto(full.getMap())))
+        .exceptionally(failure -> Optional.empty());
+  }
+}

@@ -1,0 +1,37 @@
+package io.silkkv.router;
+
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Gives the groups of a recovered cluster their replicas back, as nodes become available. */
+public final class Regrowing {
+  private Regrowing() {}
+
+  /**
+   * The map with one more replica of a whole group; the same map when none is needed or possible.
+   *
+   * @param able nodes that can take a replica
+   * @param healthy whether all replicas of a group work
+   */
+  public static ShardMap next(ShardMap map, Set<String> able, Predicate<Group> healthy) {
+    if (map.regrowTo() == 0) {
+      return map;
+    }
+    List<Group> small =
+        map.groups().stream()
+            .filter(group -> group.replicas().size() - group.learners().size() < map.regrowTo())
+            .toList();
+    for (Group group : small) {
+      if (group.changing() || Draining.isBusy(map, group) || !healthy.test(group)) {
+        continue;
+      }
+      Shard first = map.shardsOf(group.number()).get(0);
+      String target = Draining.emptiest(map, first, able);
+      if (target != null) {
+        return Membership.replaceInGroup(map, first, "", target);
+      }
+    }
+    return small.isEmpty() ? map.regrown() : map;
+  }
+}

@@ -1,0 +1,192 @@
+package io.silkkv.ops;
+
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.Pruning;
+import io.silkkv.ops.backup.catalog.Retention;
+import io.silkkv.ops.backup.catalog.Verification;
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.ByteText;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Table;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The subcommands of {@code backup}. None needs a cluster. */
+final class CatalogCommands {
+  private CatalogCommands() {}
+
+  static CommandLine addTo(CommandLine backup, Console console) {
+    return backup
+        .addSubcommand(new ListBackups(console))
+        .addSubcommand(new Verify(console))
+        .addSubcommand(new Prune(console));
+  }
+
+  @Command(
+      name = "list",
+      description = "Lists the backups, oldest first.",
+      mixinStandardHelpOptions = true)
+  private static final class ListBackups implements Callable<Integer> {
+    private final Console console;
+    @Mixin private Destination destination = new Destination();
+
+    ListBackups(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      try (Catalog catalog = destination.open(console)) {
+        var unused = catalog.select(List.of());
+        Catalog.Listing listing = catalog.list();
+        Table table = new Table("BACKUP", "TAKEN", "CLUSTER", "SHARDS", "SIZE");
+        for (Catalog.Summary backup : listing.backups()) {
+          table.row(
+              backup.id(),
+              backup.taken().truncatedTo(ChronoUnit.SECONDS),
+              backup.clusterId(),
+              backup.shards(),
+              ByteSize.rounded(backup.bytes()));
+        }
+        console.out().print(table);
+        listing.unreadable().values().forEach(console::report);
+        return listing.unreadable().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
+      }
+    }
+  }
+
+  @Command(
+      name = "verify",
+      description = "Reads every byte of the backups, and names damaged and missing files.",
+      mixinStandardHelpOptions = true)
+  private static final class Verify implements Callable<Integer> {
+    private final Console console;
+    @Mixin private Destination destination = new Destination();
+
+    @Option(names = "--backup", paramLabel = "ID", description = "Only this one; repeatable.")
+    private List<String> named = new ArrayList<>();
+
+    Verify(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      AtomicLong read = new AtomicLong();
+      boolean intact = true;
+      try (Catalog catalog = destination.open(console)) {
+        Verification verification = new Verification(catalog, read::addAndGet);
+        for (String id : catalog.select(named)) {
+          List<String> problems;
+          ProgressLine line =
+              new ProgressLine(console, () -> "checked " + ByteSize.rounded(read.get()));
+          try (line) {
+            problems = verification.problems(id);
+          }
+          console.out().println(id + (problems.isEmpty() ? " ok" : " DAMAGED"));
+          problems.forEach(problem -> console.out().println("  " + ByteText.printable(problem)));
+          intact &= problems.isEmpty();
+        }
+      }
+      if (!intact) {
+        console.report("new backups would reuse damaged files: move them away, then take a backup");
+      }
+      return intact ? ExitCode.OK : ExitCode.NOT_FOUND;
+    }
+  }
+
+  @Command(
+      name = "prune",
+      description = "Deletes old backups, and the files that no other backup needs.",
+      mixinStandardHelpOptions = true)
+  private static final class Prune implements Callable<Integer> {
+    private static final Pattern AGE = Pattern.compile("([0-9]{1,6})([hdw])");
+
+    private final Console console;
+    @Mixin private Destination destination = new Destination();
+
+    @Option(
+        names = "--keep",
+        paramLabel = "N|AGE",
+        description =
+            "Keep each cluster's newest N, or its newest and all younger than AGE (12h, 30d, 8w)."
+                + " Given twice, keep what either keeps.")
+    private List<String> keep = new ArrayList<>();
+
+    @Option(names = "--backup", paramLabel = "ID", description = "Delete this one; repeatable.")
+    private List<String> named = new ArrayList<>();
+
+    @Option(names = "--dry-run", description = "Only show what would be deleted.")
+    private boolean dryRun;
+
+    Prune(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() {
+      if (keep.isEmpty() && named.isEmpty()) {
+        throw new OpsException(ExitCode.BAD_INPUT, "give --keep N, --keep AGE or --backup ID");
+      }
+      Retention retention = retention();
+      try (Catalog catalog = destination.open(console)) {
+        var unused = catalog.select(named);
+        List<String> doomed = new ArrayList<>(new TreeSet<>(named));
+        if (!keep.isEmpty()) {
+          doomed.addAll(retention.expired(catalog, named));
+        }
+        Pruning pruning = new Pruning(catalog, doomed);
+        Optional<Pruning.Garbage> freed = dryRun ? Optional.of(pruning.plan()) : pruning.run();
+        String verb = dryRun ? "would delete " : "deleted ";
+        doomed.forEach(id -> console.out().println(verb + "backup " + id));
+        freed.ifPresentOrElse(
+            it ->
+                console
+                    .out()
+                    .println(verb + it.files() + " files, " + ByteSize.rounded(it.bytes())),
+            () ->
+                console.report(
+                    "a backup is running or was just killed; a later prune frees the space"));
+        return ExitCode.OK;
+      }
+    }
+
+    private Retention retention() {
+      int last = 1;
+      long hours = 0;
+      for (String rule : keep) {
+        Matcher age = AGE.matcher(rule);
+        if (age.matches()) {
+          int unit =
+              switch (age.group(2)) {
+                case "h" -> 1;
+                case "d" -> 24;
+                default -> 7 * 24;
+              };
+          hours = Math.max(hours, Long.parseLong(age.group(1)) * unit);
+        } else if (rule.matches("[1-9][0-9]{0,8}")) {
+          last = Math.max(last, Integer.parseInt(rule));
+        } else {
+          throw new OpsException(
+              ExitCode.BAD_INPUT,
+              "--keep '" + rule + "' must be a count from 1, or an age such as 12h, 30d or 8w");
+        }
+      }
+      return new Retention(last, Duration.ofHours(hours));
+    }
+  }
+}

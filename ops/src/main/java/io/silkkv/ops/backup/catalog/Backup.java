@@ -1,0 +1,84 @@
+package io.silkkv.ops.backup.catalog;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyText;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * One consistent cut through all shards of a cluster.
+ *
+ * @param featureLevel of the cluster; bounds the formats of the files
+ * @param shards in key order; they cover every key once
+ * @param access users and roles; empty for none
+ */
+public record Backup(
+    String id,
+    Instant taken,
+    String clusterId,
+    int featureLevel,
+    List<Shard> shards,
+    ByteString access) {
+
+  /**
+   * The image of a shard. Its tables may also hold other keys and later sequences.
+   *
+   * @param end exclusive; empty for none
+   * @param sequence of the last write in the backup
+   * @param nodeId whose replica was copied
+   * @param files an engine directory
+   */
+  public record Shard(
+      long id, ByteString start, ByteString end, long sequence, String nodeId, List<File> files) {
+    public Shard {
+      files = List.copyOf(files);
+    }
+  }
+
+  /**
+   * A file of an image.
+   *
+   * @param name in the engine directory
+   * @param sha256 in lower-case hex
+   */
+  public record File(String name, long bytes, String sha256) {
+    private static final Pattern NAME = Pattern.compile("\\w[\\w.-]*");
+
+    public File {
+      // Both become parts of paths.
+      if (!NAME.matcher(name).matches() || !Sha256.isHex(sha256)) {
+        throw new IllegalArgumentException("bad file name or hash: " + name + ", " + sha256);
+      }
+    }
+  }
+
+  public Backup {
+    shards = List.copyOf(shards);
+    ByteString next = ByteString.EMPTY;
+    for (Shard shard : shards) {
+      if (!shard.start().equals(next)) {
+        throw new IllegalArgumentException("a gap or an overlap before shard " + shard.id());
+      }
+      next = shard.end().isEmpty() ? null : shard.end();
+    }
+    if (next != null) {
+      throw new IllegalArgumentException("no shard has the keys from " + KeyText.show(next));
+    }
+  }
+
+  /** The files of all shards. */
+  public List<File> files() {
+    return shards.stream().flatMap(shard -> shard.files().stream()).toList();
+  }
+
+  /** Size of all images, shared files included. */
+  public long bytes() {
+    return files().stream().mapToLong(File::bytes).sum();
+  }
+
+  /** No key in it has a larger version. */
+  public long sequence() {
+    return shards.stream().mapToLong(Shard::sequence).max().orElseThrow();
+  }
+}

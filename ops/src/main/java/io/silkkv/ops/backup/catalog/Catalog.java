@@ -1,0 +1,287 @@
+package io.silkkv.ops.backup.catalog;
+
+import io.silkkv.ops.backup.store.DirectoryStore;
+import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The backups of a destination. Public methods fail with {@link OpsException}. Thread-safe.
+ *
+ * <pre>
+ * backups/ID.json   a {@link Description}; written last, so a backup is whole or absent
+ * files/SHA256      a file of any number of backups
+ * locks/KIND-UUID   a {@link Lease}
+ * ID = yyyyMMdd-HHmmss-SSS "-" 4 hex digits      UTC, so ids sort by age
+ * </pre>
+ */
+public final class Catalog implements AutoCloseable {
+  private static final String BACKUPS = "backups";
+  private static final String FILES = "files";
+  private static final Pattern DESCRIPTION =
+      Pattern.compile("(\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{4})\\.json");
+  private static final DateTimeFormatter ID_TIME =
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS-", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final int BUFFER_BYTES = 256 << 10;
+
+  private final ObjectStore store;
+  private final InstantSource clock;
+
+  /** A backup without its list of files. */
+  public record Summary(
+      String id, Instant taken, String clusterId, int shards, long bytes, long sequence) {}
+
+  /**
+   * All backups, oldest first.
+   *
+   * @param unreadable what is wrong with a description, by id
+   */
+  public record Listing(List<Summary> backups, Map<String, String> unreadable) {}
+
+  /** Takes over the store. */
+  public Catalog(ObjectStore store, InstantSource clock) {
+    this.store = store;
+    this.clock = clock;
+  }
+
+  public static Catalog at(Path directory) {
+    return new Catalog(new DirectoryStore(directory), InstantSource.system());
+  }
+
+  /** Oldest first. */
+  public List<String> ids() {
+    try {
+      return store.list(BACKUPS).stream()
+          .map(item -> DESCRIPTION.matcher(item.name()))
+          .filter(Matcher::matches)
+          .map(name -> name.group(1))
+          .sorted()
+          .toList();
+    } catch (IOException e) {
+      throw failure("read", e);
+    }
+  }
+
+  /** The named backups, which must exist; without names all, which must be at least one. */
+  public List<String> select(List<String> named) {
+    List<String> ids = ids();
+    if (ids.isEmpty()) {
+      throw new OpsException(ExitCode.NOT_FOUND, "there is no backup in " + store);
+    }
+    for (String id : named) {
+      if (!ids.contains(id)) {
+        throw new OpsException(
+            ExitCode.NOT_FOUND, store + " has no backup '" + id + "'; see 'silkkv backup list'");
+      }
+    }
+    return named.isEmpty() ? ids : ids.stream().filter(named::contains).toList();
+  }
+
+  public Listing list() {
+    List<Summary> backups = new ArrayList<>();
+    Map<String, String> unreadable = new TreeMap<>();
+    for (String id : ids()) {
+      tryRead(id, problem -> unreadable.put(id, problem))
+          .map(
+              it ->
+                  new Summary(
+                      id,
+                      it.taken(),
+                      it.clusterId(),
+                      it.shards().size(),
+                      it.bytes(),
+                      it.sequence()))
+          .ifPresent(backups::add);
+    }
+    return new Listing(backups, unreadable);
+  }
+
+  /** The newest readable backup of a cluster. */
+  public Optional<Backup> latestOf(String clusterId) {
+    return ids().stream()
+        .sorted(Comparator.reverseOrder())
+        .flatMap(id -> tryRead(id, problem -> {}).stream())
+        .filter(backup -> backup.clusterId().equals(clusterId))
+        .findFirst();
+  }
+
+  public Backup read(String id) {
+    try {
+      return decode(id);
+    } catch (IOException e) {
+      throw failure("read", e);
+    }
+  }
+
+  Optional<Backup> tryRead(String id, Consumer<String> damaged) {
+    try {
+      return Optional.of(decode(id));
+    } catch (DamagedException e) {
+      damaged.accept(UserFiles.reason(e));
+      return Optional.empty();
+    } catch (IOException e) {
+      throw failure("read", e);
+    }
+  }
+
+  private Backup decode(String id) throws IOException {
+    String name = store + "/" + descriptionPath(id);
+    try (InputStream in = store.open(descriptionPath(id))) {
+      return Description.decode(name, in.readNBytes(Description.MAX_BYTES));
+    } catch (NoSuchFileException e) {
+      throw new DamagedException(name + " is missing");
+    }
+  }
+
+  /** Copies a file to the local disk, and checks it. */
+  public void download(Backup.File file, Path target) {
+    try (OutputStream out = Files.newOutputStream(target)) {
+      copy(file, out);
+    } catch (IOException e) {
+      throw failure("download " + target + " from", e);
+    }
+  }
+
+  void copy(Backup.File file, OutputStream out) throws IOException {
+    MessageDigest digest = Sha256.start();
+    long bytes = 0;
+    try (InputStream in = store.open(filePath(file.sha256()))) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+        digest.update(buffer, 0, read);
+        out.write(buffer, 0, read);
+        bytes += read;
+      }
+    } catch (NoSuchFileException e) {
+      throw damaged(file, "is missing");
+    }
+    checkSize(file, bytes);
+    if (!Sha256.hex(digest).equals(file.sha256())) {
+      throw damaged(file, "has a wrong checksum");
+    }
+  }
+
+  /** Checks that all files of a backup exist and have their size. Reads none of them. */
+  public void checkComplete(Backup backup) {
+    try {
+      Map<String, Long> sizes = fileSizes();
+      for (Backup.File file : backup.files()) {
+        Long bytes = sizes.get(file.sha256());
+        if (bytes == null) {
+          throw damaged(file, "is missing");
+        }
+        checkSize(file, bytes);
+      }
+    } catch (IOException e) {
+      throw failure("read", e);
+    }
+  }
+
+  private void checkSize(Backup.File file, long bytes) throws DamagedException {
+    if (bytes != file.bytes()) {
+      throw damaged(file, "has " + bytes + " bytes instead of " + file.bytes());
+    }
+  }
+
+  private DamagedException damaged(Backup.File file, String how) {
+    return new DamagedException(store + "/" + filePath(file.sha256()) + " " + how);
+  }
+
+  /**
+   * Starts a backup.
+   *
+   * @param notices told when it has to wait for a prune
+   */
+  public BackupWriter begin(Consumer<String> notices) {
+    // S3 explains a refused listing better than a refused upload.
+    var unused = ids();
+    try {
+      Lease lease = Lease.take(store, Lease.Kind.BACKUP, clock);
+      try {
+        lease.awaitNo(Lease.Kind.PRUNE, notices);
+        String id = ID_TIME.format(clock.instant()) + UUID.randomUUID().toString().substring(0, 4);
+        return new BackupWriter(this, id, lease, notices);
+      } catch (IOException | RuntimeException e) {
+        lease.close();
+        throw e;
+      }
+    } catch (IOException e) {
+      throw failure("write to", e);
+    }
+  }
+
+  /** By hash. Objects with other names are not ours. */
+  Map<String, Long> fileSizes() throws IOException {
+    Map<String, Long> sizes = new HashMap<>();
+    for (ObjectStore.Item item : store.list(FILES)) {
+      if (Sha256.isHex(item.name())) {
+        sizes.put(item.name(), item.bytes());
+      }
+    }
+    return sizes;
+  }
+
+  static String descriptionPath(String id) {
+    return BACKUPS + "/" + id + ".json";
+  }
+
+  static String filePath(String sha256) {
+    return FILES + "/" + sha256;
+  }
+
+  ObjectStore store() {
+    return store;
+  }
+
+  InstantSource clock() {
+    return clock;
+  }
+
+  OpsException failure(String verb, IOException cause) {
+    if (cause instanceof DamagedException) {
+      return new OpsException(
+          ExitCode.DAMAGED,
+          cause.getMessage() + "; 'silkkv backup verify' shows which backups are intact",
+          cause);
+    }
+    return new OpsException(
+        cause instanceof FileSystemException ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE,
+        "cannot " + verb + " " + store + ": " + UserFiles.reason(cause),
+        cause);
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+
+  @Override
+  public String toString() {
+    return store.toString();
+  }
+}

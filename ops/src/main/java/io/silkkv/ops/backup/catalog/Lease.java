@@ -1,0 +1,165 @@
+package io.silkkv.ops.backup.catalog;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.ops.backup.store.ObjectStore;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a prune from deleting files that a running backup counts on. Each writes its lock and then
+ * looks for the other's, so at least one sees the other. The backup then waits, or the prune
+ * deletes no files.
+ *
+ * <p>A lock is an object that its holder keeps rewriting. Its age is measured against the reader's
+ * own lock, so no two clocks are compared. Thread-safe.
+ */
+final class Lease implements AutoCloseable {
+  static final Duration EXPIRY = Duration.ofMinutes(3);
+
+  private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+  private static final String LOCKS = "locks";
+  private static final Pattern NAME = Pattern.compile("(BACKUP|PRUNE)-[0-9a-f-]{36}");
+  private static final long RENEW_SECONDS = 15;
+  private static final Duration POLL = Duration.ofSeconds(1);
+
+  enum Kind {
+    BACKUP,
+    PRUNE
+  }
+
+  private final ObjectStore store;
+  private final String name;
+
+  /** A wall clock, because a monotonic one stops while the machine is suspended. */
+  private final InstantSource clock;
+
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "backup-lease");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /** Stops at the first renewal that comes too late. */
+  @GuardedBy("this")
+  private Instant renewed;
+
+  /** The locks at a moment, and the store's time before which one has expired. */
+  record Locks(List<ObjectStore.Item> all, Instant cutoff) {
+    boolean held(Kind kind) {
+      return all.stream().anyMatch(lock -> lock.name().startsWith(kind.name()) && !expired(lock));
+    }
+
+    private boolean expired(ObjectStore.Item lock) {
+      return lock.modified().isBefore(cutoff);
+    }
+  }
+
+  private Lease(ObjectStore store, Kind kind, InstantSource clock) {
+    this.store = store;
+    this.name = kind + "-" + UUID.randomUUID();
+    this.clock = clock;
+    this.renewed = clock.instant();
+  }
+
+  /** The lock is first written by {@link #look}. */
+  static Lease take(ObjectStore store, Kind kind, InstantSource clock) {
+    Lease lease = new Lease(store, kind, clock);
+    Future<?> unused =
+        lease.timer.scheduleWithFixedDelay(
+            lease::tryRenew, RENEW_SECONDS, RENEW_SECONDS, TimeUnit.SECONDS);
+    return lease;
+  }
+
+  private synchronized void tryRenew() {
+    try {
+      if (!timer.isShutdown()) {
+        renew();
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot renew lock {}", name, e);
+    }
+  }
+
+  private synchronized void renew() throws IOException {
+    Instant started = clock.instant();
+    store.put(LOCKS + "/" + name, (started + "\n").getBytes(UTF_8));
+    if (!lapsed()) {
+      renewed = started;
+    }
+  }
+
+  /** Whether others may ever have seen it expired, or soon will. */
+  synchronized boolean lapsed() {
+    return clock.instant().isAfter(renewed.plus(EXPIRY.dividedBy(2)));
+  }
+
+  /** Writes this lock, then reads all. */
+  synchronized Locks look() throws IOException {
+    renew();
+    List<ObjectStore.Item> all =
+        store.list(LOCKS).stream().filter(lock -> NAME.matcher(lock.name()).matches()).toList();
+    ObjectStore.Item own =
+        all.stream()
+            .filter(lock -> lock.name().equals(name))
+            .findAny()
+            .orElseThrow(() -> new IOException("it does not list an object that was just written"));
+    return new Locks(all, own.modified().minus(EXPIRY));
+  }
+
+  void awaitNo(Kind other, Consumer<String> notices) throws IOException {
+    if (!look().held(other)) {
+      return;
+    }
+    notices.accept(
+        "waiting for a "
+            + other.name().toLowerCase(Locale.ROOT)
+            + " of "
+            + store
+            + "; if it was killed, its lock expires within "
+            + EXPIRY.toMinutes()
+            + " minutes");
+    while (look().held(other)) {
+      LockSupport.parkNanos(POLL.toNanos());
+      if (Thread.currentThread().isInterrupted()) {
+        throw new InterruptedIOException("interrupted");
+      }
+    }
+  }
+
+  void deleteExpired(Locks locks) throws IOException {
+    for (ObjectStore.Item lock : locks.all()) {
+      if (locks.expired(lock)) {
+        store.delete(LOCKS + "/" + lock.name());
+      }
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    timer.shutdown();
+    try {
+      store.delete(LOCKS + "/" + name);
+    } catch (IOException e) {
+      LOG.debug("lock {} is left to expire", name, e);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package io.silkkv.ops.backup.store;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * Objects named {@code folder/name}. A write is atomic and durable, and every later read or listing
+ * sees it. {@code toString} is the location for messages. Thread-safe.
+ *
+ * <p>A {@link java.nio.file.FileSystemException} is a refusal that a retry does not change.
+ */
+public interface ObjectStore extends AutoCloseable {
+  /**
+   * An object in a listing.
+   *
+   * @param name without its folder
+   * @param modified by the store's clock
+   */
+  record Item(String name, long bytes, Instant modified) {}
+
+  /** An object that is being written. Closing drops it unless it is published. Not thread-safe. */
+  interface Draft extends Closeable {
+    void write(ByteBuffer bytes) throws IOException;
+
+    /** Stores it, in place of any object of that name. */
+    void publish(String path) throws IOException;
+  }
+
+  Draft draft() throws IOException;
+
+  default void put(String path, byte[] content) throws IOException {
+    try (Draft draft = draft()) {
+      draft.write(ByteBuffer.wrap(content));
+      draft.publish(path);
+    }
+  }
+
+  /** Reads an object; {@link java.nio.file.NoSuchFileException} if it is missing. */
+  InputStream open(String path) throws IOException;
+
+  /** The objects of a folder, in any order; none if it is missing. */
+  List<Item> list(String folder) throws IOException;
+
+  /** Deletes an object if it exists. */
+  void delete(String path) throws IOException;
+
+  /**
+   * Deletes what killed writers left, if it was last written before a time of the store's clock.
+   */
+  void deleteDrafts(Instant before) throws IOException;
+
+  @Override
+  void close();
+}

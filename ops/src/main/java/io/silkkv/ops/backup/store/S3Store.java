@@ -1,0 +1,280 @@
+package io.silkkv.ops.backup.store;
+
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
+import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
+import software.amazon.awssdk.core.ResponseInputStream;
+import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
+import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkException;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
+import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
+import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
+
+/**
+ * Objects in an S3 bucket. Each is spooled to a local file and sent in one PUT, so the SDK can
+ * retry it and a killed upload leaves nothing in the bucket.
+ */
+public final class S3Store implements ObjectStore {
+  /** S3's limit for one PUT. */
+  private static final long MAX_OBJECT_BYTES = 5L << 30;
+
+  private static final int ATTEMPTS = 6;
+
+  private final S3Location location;
+  private final Path scratch;
+  private final S3Client client;
+
+  /**
+   * @param environment without an access key in it, the SDK's default chain finds the credentials
+   * @param scratch directory for uploads in progress
+   * @throws OpsException when credentials or region are missing
+   */
+  public S3Store(S3Location location, Map<String, String> environment, Path scratch) {
+    this.location = location;
+    this.scratch = scratch;
+    S3ClientBuilder builder =
+        S3Client.builder()
+            .credentialsProvider(credentials(environment))
+            .region(region(location))
+            .defaultsMode(DefaultsMode.STANDARD)
+            .httpClientBuilder(UrlConnectionHttpClient.builder())
+            .overrideConfiguration(all -> all.retryStrategy(retry -> retry.maxAttempts(ATTEMPTS)))
+            // Not every server knows chunked uploads and trailing checksums. Content-MD5 does their
+            // job.
+            .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
+            .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
+            .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED);
+    if (location.endpoint() != null) {
+      builder.endpointOverride(location.endpoint()).forcePathStyle(true);
+    }
+    this.client = builder.build();
+  }
+
+  private static AwsCredentialsProvider credentials(Map<String, String> environment) {
+    String id = environment.getOrDefault("AWS_ACCESS_KEY_ID", "").strip();
+    String secret = environment.getOrDefault("AWS_SECRET_ACCESS_KEY", "").strip();
+    String token = environment.getOrDefault("AWS_SESSION_TOKEN", "").strip();
+    if (!id.isEmpty() && !secret.isEmpty()) {
+      return StaticCredentialsProvider.create(
+          token.isEmpty()
+              ? AwsBasicCredentials.create(id, secret)
+              : AwsSessionCredentials.create(id, secret, token));
+    }
+    DefaultCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
+    try {
+      chain.resolveCredentials();
+      return chain;
+    } catch (SdkException e) {
+      chain.close();
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "no credentials for S3; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE",
+          e);
+    }
+  }
+
+  private static Region region(S3Location location) {
+    try {
+      return location.region() == null
+          ? new DefaultAwsRegionProviderChain().getRegion()
+          : Region.of(location.region());
+    } catch (SdkException e) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "no region for " + location + "; give --s3-region or --s3-endpoint",
+          e);
+    }
+  }
+
+  @Override
+  public Draft draft() throws IOException {
+    return new Spool();
+  }
+
+  @Override
+  public InputStream open(String path) throws IOException {
+    ResponseInputStream<GetObjectResponse> whole = get(path, null);
+    Long length = whole.response().contentLength();
+    return length == null
+        ? whole
+        : new ResumingStream(whole, length, offset -> get(path, "bytes=" + offset + "-"));
+  }
+
+  private ResponseInputStream<GetObjectResponse> get(String path, @Nullable String range)
+      throws IOException {
+    try {
+      return client.getObject(get -> get.bucket(location.bucket()).key(key(path)).range(range));
+    } catch (SdkException e) {
+      throw explain(path, e);
+    }
+  }
+
+  @Override
+  public List<Item> list(String folder) throws IOException {
+    String prefix = key(folder + "/");
+    try {
+      return client
+          .listObjectsV2Paginator(
+              list -> list.bucket(location.bucket()).prefix(prefix).delimiter("/"))
+          .contents()
+          .stream()
+          .map(
+              each ->
+                  new Item(each.key().substring(prefix.length()), each.size(), each.lastModified()))
+          .toList();
+    } catch (SdkException e) {
+      throw explain(folder, e);
+    }
+  }
+
+  @Override
+  public void delete(String path) throws IOException {
+    try {
+      client.deleteObject(delete -> delete.bucket(location.bucket()).key(key(path)));
+    } catch (SdkException e) {
+      throw explain(path, e);
+    }
+  }
+
+  @Override
+  public void deleteDrafts(Instant before) {}
+
+  private String key(String path) {
+    return location.prefix() + path;
+  }
+
+  private IOException explain(String path, SdkException failure) {
+    if (failure instanceof NoSuchKeyException) {
+      return new NoSuchFileException(path);
+    }
+    if (failure instanceof NoSuchBucketException) {
+      return new FileSystemException(
+          path, null, "bucket " + location.bucket() + " does not exist; create it first");
+    }
+    String server = Objects.toString(location.endpoint(), "S3");
+    if (!(failure instanceof S3Exception answer)) {
+      return new IOException(server + ": " + failure.rawMessage(), failure);
+    }
+    String said =
+        (server
+                + " answers "
+                + answer.statusCode()
+                + " "
+                + Objects.toString(answer.awsErrorDetails().errorCode(), ""))
+            .strip();
+    return switch (answer.statusCode()) {
+      case 401, 403 ->
+          new FileSystemException(path, null, said + "; check the credentials and their rights");
+      case 301, 400, 404 ->
+          new FileSystemException(
+              path, null, said + "; check the bucket, --s3-region and --s3-endpoint");
+      default -> new IOException(said, failure);
+    };
+  }
+
+  @Override
+  public void close() {
+    client.close();
+  }
+
+  @Override
+  public String toString() {
+    return location.toString();
+  }
+
+  private final class Spool implements Draft {
+    private final FileChannel file;
+
+    Spool() throws IOException {
+      // Unlinked at once, so a kill leaves no file.
+      file =
+          FileChannel.open(
+              Files.createTempFile(scratch, "silkkv-upload", ""),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+    }
+
+    @Override
+    public void write(ByteBuffer bytes) throws IOException {
+      try {
+        while (bytes.hasRemaining()) {
+          file.write(bytes);
+        }
+      } catch (IOException e) {
+        throw new IOException("temporary file in " + scratch + ": " + UserFiles.reason(e), e);
+      }
+    }
+
+    @Override
+    public void publish(String path) throws IOException {
+      if (file.size() > MAX_OBJECT_BYTES) {
+        throw new FileSystemException(
+            path, null, "a file exceeds S3's limit of 5 GiB; back up to a directory");
+      }
+      String md5 = Md5Utils.md5AsBase64(fromStart());
+      try {
+        client.putObject(
+            put -> put.bucket(location.bucket()).key(key(path)).contentMD5(md5),
+            RequestBody.fromContentProvider(
+                this::fromStart, file.size(), "application/octet-stream"));
+      } catch (SdkException e) {
+        throw explain(path, e);
+      }
+    }
+
+    /** Has its own position and leaves the file open: the SDK reads it to sign and to retry. */
+    private InputStream fromStart() {
+      return new InputStream() {
+        private long offset;
+
+        @Override
+        public int read() throws IOException {
+          byte[] one = new byte[1];
+          return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] target, int from, int count) throws IOException {
+          int read = file.read(ByteBuffer.wrap(target, from, count), offset);
+          offset += Math.max(0, read);
+          return read;
+        }
+      };
+    }
+
+    @Override
+    public void close() throws IOException {
+      file.close();
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.silkkv.ops.restore;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.ImageReader;
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Limits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The keys and values of a backup, in order. Each file is checked before it is used. */
+public final class BackupReader {
+  private final Catalog catalog;
+  private final Backup backup;
+  private final Path scratch;
+  private final AtomicLong fetched = new AtomicLong();
+
+  /** Keeps the tables that it is reading in a new directory under {@code scratch}. */
+  public BackupReader(Catalog catalog, Backup backup, Path scratch) {
+    if (backup.featureLevel() > Feature.SUPPORTED_LEVEL) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "backup " + backup.id() + " is of a newer release; restore it with that");
+    }
+    this.catalog = catalog;
+    this.backup = backup;
+    this.scratch = scratch;
+  }
+
+  /**
+   * Reads a range of keys.
+   *
+   * @param end exclusive; empty for none
+   * @throws OpsException when the backup is damaged or out of reach
+   */
+  public void read(ByteString start, ByteString end, ImageReader.Sink sink)
+      throws IOException, InterruptedException {
+    Path directory = Files.createTempDirectory(scratch, "silkkv-restore");
+    try {
+      ImageReader reader = new ImageReader(directory);
+      for (Backup.Shard shard : backup.shards()) {
+        Slice from = Collections.max(List.of(slice(start), slice(shard.start())));
+        Slice to = Collections.min(List.of(bound(end), bound(shard.end())));
+        if (from.compareTo(to) < 0) {
+          reader.scan(new StoredImage(shard), shard.sequence(), from, to, sink);
+        }
+      }
+    } catch (CorruptionException e) {
+      throw new OpsException(ExitCode.DAMAGED, "backup " + backup.id() + ": " + e.getMessage(), e);
+    } finally {
+      Files.delete(directory);
+    }
+  }
+
+  /** Reads a range, and so checks every file that it needs. */
+  public long count(ByteString start, ByteString end) throws IOException, InterruptedException {
+    AtomicLong keys = new AtomicLong();
+    read(start, end, (key, value) -> keys.incrementAndGet());
+    return keys.get();
+  }
+
+  /** Bytes downloaded so far. Thread-safe. */
+  public long fetched() {
+    return fetched.get();
+  }
+
+  private static Slice bound(ByteString end) {
+    return slice(end.isEmpty() ? Limits.BEHIND_ALL_KEYS : end);
+  }
+
+  private static Slice slice(ByteString key) {
+    return Slice.wrap(key.toByteArray());
+  }
+
+  private final class StoredImage implements ImageReader.Image {
+    private final Map<String, Backup.File> files = new HashMap<>();
+
+    StoredImage(Backup.Shard shard) {
+      shard.files().forEach(file -> files.put(file.name(), file));
+    }
+
+    @Override
+    public List<String> names() {
+      return List.copyOf(files.keySet());
+    }
+
+    @Override
+    public void fetch(String name, Path target) {
+      Backup.File file = files.get(name);
+      if (file == null) {
+        throw new CorruptionException(name, -1, "the description does not list it");
+      }
+      catalog.download(file, target);
+      fetched.addAndGet(file.bytes());
+    }
+  }
+}

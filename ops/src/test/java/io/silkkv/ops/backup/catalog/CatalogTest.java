@@ -1,0 +1,136 @@
+package io.silkkv.ops.backup.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.ops.backup.store.DirectoryStore;
+import io.silkkv.ops.backup.store.ObjectStore;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class CatalogTest extends CatalogContract {
+  @TempDir Path dir;
+
+  @Override
+  protected ObjectStore emptyStore() {
+    return new DirectoryStore(dir);
+  }
+
+  @Test
+  void retentionCountsEachClusterByItself() {
+    List<String> ids = Stream.of("a", "a", "b", "b", "b").map(name -> take(name).id()).toList();
+    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of()))
+        .containsExactly(ids.get(2));
+    assertThat(new Retention(1, Duration.ofHours(36)).expired(catalog, List.of()))
+        .containsExactly(ids.get(0), ids.get(2));
+    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of(ids.get(4)))).isEmpty();
+  }
+
+  @Test
+  void anUnreadableDescriptionStopsPruneUntilItIsNamed() throws IOException {
+    Backup old = take("c", "one");
+    Backup broken = take("c", "two");
+    store.put(Catalog.descriptionPath(broken.id()), new byte[0]);
+    assertThat(catalog.list().unreadable()).containsOnlyKeys(broken.id());
+    assertThat(catalog.latestOf("c")).contains(old);
+    assertThatThrownBy(new Pruning(catalog, List.of(old.id()))::run)
+        .hasMessageContaining("--backup " + broken.id());
+    assertThat(new Pruning(catalog, List.of(broken.id())).run())
+        .contains(new Pruning.Garbage(1, 3));
+    assertThat(problems(old)).isEmpty();
+  }
+
+  @Test
+  void aBackupThatStallsWhileAPruneTakesItsFilesDoesNotCommit() {
+    Catalog other = catalog;
+    catalog =
+        intercepted(
+            call -> {
+              if (call.startsWith("put[backups/")) {
+                now = now.plus(Lease.EXPIRY);
+                age("locks");
+                assertThat(new Pruning(other, List.of()).run()).contains(new Pruning.Garbage(1, 4));
+              }
+            });
+    assertThatThrownBy(() -> take("c", "lost")).hasMessageContaining("deleted during the backup");
+    assertThat(catalog.ids()).isEmpty();
+  }
+
+  @Test
+  void aPruneThatStallsDeletesNoMoreFiles() throws IOException {
+    Backup old = take("c", "one", "two");
+    Catalog stalling =
+        intercepted(
+            call -> {
+              if (call.startsWith("delete[files/")) {
+                now = now.plus(Lease.EXPIRY);
+              }
+            });
+    assertThatThrownBy(new Pruning(stalling, List.of(old.id()))::run)
+        .hasMessageContaining("not renewed");
+    assertThat(store.list("files")).hasSize(1);
+  }
+
+  @Test
+  void pruneRemovesWhatAKilledBackupLeft() throws IOException {
+    store.put("locks/BACKUP-" + new UUID(1, 2), new byte[1]);
+    Files.createFile(dir.resolve("drafts/1.silkkv-draft"));
+    age("locks");
+    age("drafts");
+    assertThat(new Pruning(catalog, List.of()).run()).isPresent();
+    assertThat(dir.resolve("locks")).isEmptyDirectory();
+    assertThat(dir.resolve("drafts")).isEmptyDirectory();
+  }
+
+  @Test
+  void everyListedBackupIsIntactAtEachStepOfBackupAndPrune() {
+    Backup old = take("c", "shared", "old");
+    Catalog plain = catalog;
+    catalog =
+        intercepted(
+            call ->
+                assertThat(plain.ids())
+                    .isNotEmpty()
+                    .flatMap(new Verification(plain, bytes -> {})::problems)
+                    .isEmpty());
+    Backup next = take("c", "shared", "new");
+    assertThat(new Pruning(catalog, List.of(old.id())).run()).isPresent();
+    assertThat(catalog.ids()).containsExactly(next.id());
+  }
+
+  private void age(String folder) {
+    for (var file : dir.resolve(folder).toFile().listFiles()) {
+      assertThat(file.setLastModified(1_000)).isTrue();
+    }
+  }
+
+  private Catalog intercepted(Consumer<String> before) {
+    Thread test = Thread.currentThread();
+    Object proxy =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {ObjectStore.class},
+            (self, method, arguments) -> {
+              if (Thread.currentThread().equals(test)) {
+                before.accept(method.getName() + Arrays.toString(arguments));
+              }
+              try {
+                return method.invoke(store, arguments);
+              } catch (InvocationTargetException e) {
+                throw e.getCause();
+              }
+            });
+    return new Catalog((ObjectStore) proxy, () -> now);
+  }
+}

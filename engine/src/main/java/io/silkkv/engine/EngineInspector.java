@@ -144,7 +144,7 @@ public final class EngineInspector {
       throw new CorruptionException(
           path.toString(), -1, "the manifest names this table but the file is missing");
     }
-    try (SSTableReader reader = open(path)) {
+    try (SSTableReader reader = open(path, expected.largestSequence())) {
       TableMetadata found =
           TableMetadata.of(
               expected.number(),
@@ -168,10 +168,10 @@ public final class EngineInspector {
     }
   }
 
-  private SSTableReader open(Path path) throws IOException {
+  private SSTableReader open(Path path, long sequence) throws IOException {
     BlockCache cache = new BlockCache(0);
     return SSTableReader.open(
-        files.open(path), path.toString(), cache.newId(), cache, IoClass.SCRUB);
+        files.open(path), path.toString(), cache.newId(), cache, IoClass.SCRUB, sequence);
   }
 
   /**
@@ -180,7 +180,7 @@ public final class EngineInspector {
    * @param limit most entries to write
    */
   public void dumpTable(Path table, long limit, Consumer<String> lines) throws IOException {
-    try (SSTableReader reader = open(table);
+    try (SSTableReader reader = open(table, 0);
         InternalIterator entries = reader.iterator(IoClass.SCRUB, false)) {
       SSTableProperties properties = reader.properties();
       lines.accept("file bytes        " + properties.fileBytes());
@@ -193,6 +193,9 @@ public final class EngineInspector {
               + properties.smallestSequence()
               + " to "
               + properties.largestSequence());
+      if (reader.isForIngest()) {
+        lines.accept("ingested          the manifest has the sequence of all entries");
+      }
       lines.accept("compression       " + properties.compression());
       lines.accept("prefixes          " + properties.prefixes());
       lines.accept("smallest key      " + text(properties.smallest()));

@@ -127,7 +127,7 @@ public final class EngineMerge {
     }
     // The file may hold stale entries before the first key that the manifest states.
     Slice from = startsInside ? table.smallest() : part.start();
-    try (SSTableReader reader = open(source);
+    try (SSTableReader reader = open(source, table.largestSequence());
         InternalIterator entries = reader.iterator(WHY, false)) {
       RangeDeletions ranges = reader.properties().ranges().within(from, part.end());
       entries.seek(from, Long.MAX_VALUE);
@@ -141,10 +141,10 @@ public final class EngineMerge {
     }
   }
 
-  private SSTableReader open(Path table) throws IOException {
+  private SSTableReader open(Path table, long sequence) throws IOException {
     long cacheId = resources.cache().newId();
     return SSTableReader.open(
-        files.openUncached(table), table.toString(), cacheId, resources.cache(), WHY);
+        files.openUncached(table), table.toString(), cacheId, resources.cache(), WHY, sequence);
   }
 
   private SSTableProperties copy(InternalIterator entries, Slice end, RangeDeletions ranges)

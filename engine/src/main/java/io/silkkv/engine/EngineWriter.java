@@ -8,10 +8,12 @@ import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.flush.PendingFlush;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.read.PublishedState;
+import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.VersionEdit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The write path: fills the active memtable and hands it to the flush queue. One thread at a time
@@ -50,9 +52,13 @@ final class EngineWriter {
 
   /** Adds a batch and makes it visible. When this fails, half of it may be in the memtable. */
   void write(WriteBatch batch, LogPosition position) {
+    write(batch, position.sequence(), position);
+  }
+
+  private void write(WriteBatch batch, long lastSequence, LogPosition position) {
     MemTable memtable = active;
     long before = memtable.sizeBytes();
-    long sequence = position.sequence() - batch.count();
+    long sequence = lastSequence - batch.count();
     for (WriteBatch.Mutation mutation : batch.mutations()) {
       long at = ++sequence;
       mutation.accept(
@@ -65,6 +71,13 @@ final class EngineWriter {
     if (!batch.isEmpty()) {
       memory.wrote();
     }
+  }
+
+  /** Makes a batch and a newer table visible together, and queues one flush for both. */
+  void ingest(WriteBatch before, TableFile table, LogPosition position, byte[] attachment) {
+    state.ingest(table);
+    write(before, position.sequence() - 1, position);
+    var unused = enqueue(table, new VersionEdit.Flushed(position, Slice.wrap(attachment.clone())));
   }
 
   /** Whether the memtable is full, or somebody has asked for its flush. */
@@ -85,15 +98,23 @@ final class EngineWriter {
       if (newest != null && newest.flushed().equals(mark)) {
         return newest.done();
       }
-      return newest == null && durable.get().equals(mark)
-          ? CompletableFuture.completedFuture(mark.position())
-          : queue.add(null, mark);
+      if (newest == null && durable.get().equals(mark)) {
+        return CompletableFuture.completedFuture(mark.position());
+      }
+    }
+    return enqueue(null, mark);
+  }
+
+  private CompletableFuture<LogPosition> enqueue(
+      @Nullable TableFile ingested, VersionEdit.Flushed mark) {
+    if (active.isEmpty()) {
+      return queue.add(null, ingested, mark);
     }
     MemTable full = active;
     MemTable fresh = memtables.get();
     state.rotate(fresh);
     active = fresh;
-    CompletableFuture<LogPosition> done = queue.add(full, mark);
+    CompletableFuture<LogPosition> done = queue.add(full, ingested, mark);
     memory.rotated();
     return done;
   }

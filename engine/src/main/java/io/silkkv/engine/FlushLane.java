@@ -131,7 +131,9 @@ final class FlushLane {
             engine.stopped()),
         () ->
             job.run(
-                next, state.liveSequences(), version -> state.install(version, next.memtable())));
+                next,
+                state.liveSequences(),
+                version -> state.install(version, next.memtable(), next.ingested())));
   }
 
   /** No flush starts after this, and the one under way has ended. */

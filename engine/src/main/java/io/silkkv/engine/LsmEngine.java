@@ -31,6 +31,7 @@ import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.ObsoleteFiles;
 import io.silkkv.engine.version.ReadSources;
+import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionRecovery;
@@ -250,7 +251,7 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public void write(WriteBatch batch, LogPosition position) {
     checkWritable();
-    checkFollows(batch, position);
+    checkFollows(batch.count(), position);
     try {
       writer.write(batch, position);
     } catch (RuntimeException | Error e) {
@@ -260,13 +261,38 @@ public final class LsmEngine implements StorageEngine {
     }
   }
 
-  private void checkFollows(WriteBatch batch, LogPosition position) {
+  @Override
+  public void ingest(WriteBatch before, Path table, LogPosition position, byte[] attachment) {
+    checkWritable();
+    checkFollows(before.count() + 1, position);
+    long now = resources.wallClock().instant().getEpochSecond();
+    TableFile staged = store.openStaged(table, versions.newFileNumber(), position.sequence(), now);
+    try {
+      writer.ingest(before, staged, position, attachment);
+    } catch (RuntimeException | Error e) {
+      fail(e);
+      throw e;
+    }
+    io.changed();
+    flushes.request();
+  }
+
+  @Override
+  public boolean acceptsIngest() {
+    // Each ingest closes a memtable: they must not fill the flush queue and stall writes.
+    return acceptsWrites()
+        && state.waitingTables() == 0
+        && flushQueue.waitingMemtables() < Math.max(1, options.get().maxWaitingMemtables() - 1)
+        && l0Fill() <= 1;
+  }
+
+  private void checkFollows(int edits, LogPosition position) {
     LogPosition last = state.applied();
     if (!position.isAfter(last)
         || position.term() < last.term()
-        || position.sequence() - batch.count() < last.sequence()) {
+        || position.sequence() - edits < last.sequence()) {
       throw new IllegalArgumentException(
-          position + " with " + batch.count() + " edits does not follow " + last + " in " + name);
+          position + " with " + edits + " edits does not follow " + last + " in " + name);
     }
   }
 
@@ -405,7 +431,7 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private void installCompacted(Version next) {
-    state.install(next, null);
+    state.install(next, null, null);
     io.changed();
     stalls.note(stallCause());
   }

@@ -27,10 +27,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The same run of writes, rotations, flushes, compactions, checkpoints and restarts, ended by a
- * crash before each of its file operations in turn. What the next start finds has to be the state
- * at the flushed position, no more and no less, and the flushed position has to be one that was
- * rotated to, not before the last one that was confirmed.
+ * The same run of writes, ingests, rotations, flushes, compactions, checkpoints and restarts, ended
+ * by a crash before each of its file operations in turn. What the next start finds has to be the
+ * state at the flushed position, no more and no less, and the flushed position has to be one that
+ * was rotated to, not before the last one that was confirmed.
  */
 class EngineCrashTest {
   private static final int STEPS = 320;
@@ -96,12 +96,12 @@ class EngineCrashTest {
               2 + fixture.engine.stats().levels().stream().mapToInt(level -> level.files()).sum());
 
       for (EngineModel.Entry entry : run.model.after(index)) {
-        fixture.engine.write(entry.batch(), entry.position());
+        fixture.apply(entry);
       }
       RandomGenerator random = new SplittableRandom(seeded.seed() + 1);
       for (int i = 0; i < 10; i++) {
         EngineModel.Entry entry = run.model.append(EngineModel.randomBatch(random, KEYS));
-        fixture.engine.write(entry.batch(), entry.position());
+        fixture.apply(entry);
         if (i % 3 == 0) {
           fixture.rotate(attachment(run.model.last().index()));
           fixture.jobs.runAll();
@@ -197,9 +197,13 @@ class EngineCrashTest {
     }
 
     private void step(EngineFixture fixture, int choice) {
-      if (choice < 45) {
+      if (choice < 3) {
+        EngineModel.Entry entry = model.appendIngest(random, KEYS);
+        rotatedTo.add(entry.position().index());
+        fixture.apply(entry);
+      } else if (choice < 45) {
         EngineModel.Entry entry = model.append(EngineModel.randomBatch(random, KEYS));
-        fixture.engine.write(entry.batch(), entry.position());
+        fixture.apply(entry);
       } else if (choice < 60) {
         rotatedTo.add(model.last().index());
         rotations.add(fixture.rotate(attachment(model.last().index())));
@@ -215,7 +219,7 @@ class EngineCrashTest {
       } else {
         fixture.reopen();
         for (EngineModel.Entry entry : model.after(fixture.engine.flushed().index())) {
-          fixture.engine.write(entry.batch(), entry.position());
+          fixture.apply(entry);
         }
       }
     }

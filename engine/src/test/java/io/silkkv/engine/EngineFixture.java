@@ -4,21 +4,25 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineException;
+import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.cache.BlockCache;
+import io.silkkv.engine.ingest.TableBuilder;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.memtable.SlabPool;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -110,6 +114,37 @@ final class EngineFixture implements AutoCloseable {
   void reopen() {
     engine.close();
     engine = LsmEngine.open(DIRECTORY, settings::now, resources, told);
+  }
+
+  /** Applies an entry of a model. */
+  void apply(EngineModel.Entry entry) {
+    if (entry.table().isEmpty()) {
+      engine.write(entry.batch(), entry.position());
+    } else {
+      long index = entry.position().index();
+      engine.ingest(
+          entry.batch(),
+          stage(index, entry.table()),
+          entry.position(),
+          ("state at " + index).getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  private Path stage(long index, NavigableMap<Slice, Slice> table) {
+    FileSystem files = resources.files();
+    Path file = Path.of("/data/staged-" + index);
+    try {
+      if (files.exists(file)) {
+        files.delete(file);
+      }
+      try (TableBuilder builder = new TableBuilder(files, file)) {
+        table.forEach(builder::add);
+        var unused = builder.finish();
+      }
+    } catch (IOException e) {
+      throw new EngineIoException("stage " + file, e);
+    }
+    return file;
   }
 
   /** Applies a batch as the next entry of term 1. */

@@ -9,6 +9,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -16,7 +17,12 @@ import java.util.random.RandomGenerator;
 
 /** What an engine should hold: a log of batches, and a map that is the result of applying them. */
 final class EngineModel {
-  record Entry(WriteBatch batch, LogPosition position) {}
+  /** A batch, and the table that is ingested after it unless that is empty. */
+  record Entry(WriteBatch batch, NavigableMap<Slice, Slice> table, LogPosition position) {
+    Entry(WriteBatch batch, LogPosition position) {
+      this(batch, Collections.emptyNavigableMap(), position);
+    }
+  }
 
   private final List<Entry> log = new ArrayList<>();
 
@@ -29,6 +35,25 @@ final class EngineModel {
             last.index() + 1,
             last.sequence() + batch.count());
     Entry entry = new Entry(batch, next);
+    log.add(entry);
+    return entry;
+  }
+
+  /** Makes the next log entry an ingest, which may leave a gap in the sequences. */
+  Entry appendIngest(RandomGenerator random, int keys) {
+    NavigableMap<Slice, Slice> table = new TreeMap<>();
+    for (int i = random.nextInt(random.nextBoolean() ? 2 : 40); i >= 0; i--) {
+      table.put(randomKey(random, keys), randomValue(random));
+    }
+    WriteBatch before = new WriteBatch();
+    if (table.size() > 1 && random.nextInt(3) == 0) {
+      before.deleteRange(table.firstKey(), table.lastKey());
+    }
+    LogPosition last = last();
+    long sequence = last.sequence() + before.count() + 1 + (random.nextInt(4) == 0 ? 1L << 32 : 0);
+    Entry entry =
+        new Entry(
+            before, table, new LogPosition(Math.max(1, last.term()), last.index() + 1, sequence));
     log.add(entry);
     return entry;
   }
@@ -56,7 +81,8 @@ final class EngineModel {
 
   /** Does to a map what an entry does to an engine. */
   static void apply(Entry entry, NavigableMap<Slice, VersionedValue> state) {
-    long sequence = entry.position.sequence() - entry.batch.count();
+    long sequence =
+        entry.position.sequence() - entry.batch.count() - (entry.table.isEmpty() ? 0 : 1);
     for (WriteBatch.Mutation mutation : entry.batch.mutations()) {
       long at = ++sequence;
       mutation.accept(
@@ -64,6 +90,8 @@ final class EngineModel {
           delete -> state.remove(delete.key()),
           range -> state.subMap(range.start(), range.end()).clear());
     }
+    entry.table.forEach(
+        (key, value) -> state.put(key, new VersionedValue(value, entry.position.sequence())));
   }
 
   NavigableMap<Slice, VersionedValue> state() {

@@ -82,9 +82,11 @@ class EngineModelTest {
   }
 
   private void step(int choice) {
-    if (choice < 40) {
+    if (choice < 2) {
+      fixture.apply(model.appendIngest(random, keys));
+    } else if (choice < 40) {
       EngineModel.Entry entry = model.append(EngineModel.randomBatch(random, keys));
-      fixture.engine.write(entry.batch(), entry.position());
+      fixture.apply(entry);
     } else if (choice < 62) {
       fixture.jobs.runOne(LANES.get(random.nextInt(LANES.size())));
     } else if (choice < 67) {
@@ -168,7 +170,7 @@ class EngineModelTest {
     fixture.reopen();
     verifyFlushed(fixture.engine);
     for (EngineModel.Entry entry : model.after(fixture.engine.flushed().index())) {
-      fixture.engine.write(entry.batch(), entry.position());
+      fixture.apply(entry);
     }
     verifyAll();
   }

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * The LSM tree of one replica. It has no log of its own: what is not flushed when the process ends
  * is gone, and the owner replays its Raft log from {@link #flushed()} on.
  *
- * <p>{@link #write} and {@link #rotate} have one caller at a time (the owner serializes them); all
- * other methods may be called from any thread.
+ * <p>{@link #write}, {@link #ingest} and {@link #rotate} have one caller at a time (the owner
+ * serializes them); all other methods may be called from any thread.
  */
 public interface StorageEngine extends AutoCloseable {
   /**
@@ -27,6 +27,28 @@ public interface StorageEngine extends AutoCloseable {
    * @throws EngineException when a background failure has made the engine read-only
    */
   void write(WriteBatch batch, LogPosition position);
+
+  /**
+   * Applies a log entry that brings a whole table, and then does what {@link #rotate} does. All
+   * keys of the table get {@code position.sequence()}. Batch and table become visible together, and
+   * durable together. Opens the table, but writes no file.
+   *
+   * @param before edits that get the sequences right before the table's
+   * @param table made by {@code TableBuilder}, verified and fsynced, on the engine's file system.
+   *     It is hard-linked, and must stay until {@link #flushed()} reaches the position
+   * @throws CorruptionException when the table cannot be opened; nothing has changed
+   */
+  default void ingest(WriteBatch before, Path table, LogPosition position, byte[] attachment) {
+    throw new UnsupportedOperationException("this engine ingests no tables");
+  }
+
+  /**
+   * Whether a leader should admit an ingest: false well before writes would stall. Advisory; {@link
+   * #ingest} works regardless.
+   */
+  default boolean acceptsIngest() {
+    return acceptsWrites();
+  }
 
   /**
    * Whether the owner should call {@link #rotate}: the memtable is full or its memory is wanted.

@@ -14,6 +14,7 @@ import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.engine.version.VersionSet;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -52,26 +53,30 @@ public final class FlushJob {
    */
   public long run(PendingFlush flush, LiveSequences live, Consumer<Version> install) {
     MemTable memtable = flush.memtable();
-    TableFile table = null;
+    List<TableFile> tables = new ArrayList<>();
+    long written = 0;
     if (memtable != null) {
-      table = write(memtable, live);
+      TableFile table = write(memtable, live);
       if (table == null) {
         return -1;
       }
+      tables.add(table);
+      written = table.metadata().fileBytes();
     }
     try {
-      if (table != null) {
+      if (flush.ingested() != null) {
+        tables.add(store.link(flush.ingested(), IoClass.FLUSH));
+      }
+      if (!tables.isEmpty()) {
         store.syncNames();
       }
       versions.apply(
-          VersionEdit.flush(flush.flushed(), table == null ? null : table.metadata()),
-          table == null ? List.of() : List.of(table),
+          VersionEdit.flush(flush.flushed(), tables.stream().map(TableFile::metadata).toList()),
+          tables,
           install);
-      return table == null ? 0 : table.metadata().fileBytes();
+      return written;
     } finally {
-      if (table != null) {
-        table.release();
-      }
+      tables.forEach(TableFile::release);
     }
   }
 

@@ -3,6 +3,7 @@ package io.silkkv.engine.flush;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.memtable.MemTable;
+import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.VersionEdit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -34,8 +35,8 @@ public final class FlushQueue {
    * @return completes when the rotation is durable
    */
   public CompletableFuture<LogPosition> add(
-      @Nullable MemTable memtable, VersionEdit.Flushed flushed) {
-    PendingFlush flush = new PendingFlush(memtable, flushed, new CompletableFuture<>());
+      @Nullable MemTable memtable, @Nullable TableFile ingested, VersionEdit.Flushed flushed) {
+    PendingFlush flush = new PendingFlush(memtable, ingested, flushed, new CompletableFuture<>());
     synchronized (lock) {
       if (failure != null) {
         flush.done().completeExceptionally(failure);

@@ -10,6 +10,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.ReadSources;
+import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.Version;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -190,18 +191,40 @@ public final class PublishedState {
           List<MemTable> memtables = new ArrayList<>();
           memtables.add(fresh);
           memtables.addAll(state.memtables());
-          return new ReadState(memtables, state.version(), state.keyVersions(), state.sources());
+          return state.with(memtables, state.ingested(), state.version());
         });
     fresh.release();
   }
 
-  /** Replaces the version, and lets go of a memtable whose content is in it. */
-  public void install(Version next, @Nullable MemTable flushed) {
+  /**
+   * Adds a table, which shows once its sequence is published; its reference goes over. By the
+   * single writer.
+   */
+  public void ingest(TableFile table) {
+    replace(
+        state -> {
+          List<TableFile> ingested = new ArrayList<>(state.ingested());
+          ingested.add(0, table);
+          return state.with(state.memtables(), ingested, state.version());
+        });
+    table.release();
+  }
+
+  /** Ingested tables that are not in the version yet. */
+  public int waitingTables() {
+    ReadState state = current;
+    return state == null ? 0 : state.ingested().size();
+  }
+
+  /** Replaces the version, and lets go of a memtable and a staged table whose content is in it. */
+  public void install(Version next, @Nullable MemTable flushed, @Nullable TableFile linked) {
     replace(
         state -> {
           List<MemTable> memtables = new ArrayList<>(state.memtables());
           memtables.removeIf(memtable -> memtable == flushed);
-          return new ReadState(memtables, next, state.keyVersions(), state.sources());
+          List<TableFile> ingested = new ArrayList<>(state.ingested());
+          ingested.remove(linked);
+          return state.with(memtables, ingested, next);
         });
   }
 

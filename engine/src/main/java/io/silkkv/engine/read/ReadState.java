@@ -10,6 +10,7 @@ import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.version.ReadSources;
+import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.Version;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,18 +32,41 @@ final class ReadState {
   /** Newest first; the first one is written to. */
   private final List<MemTable> memtables;
 
+  /** Ingested tables that wait for their flush. Their ages lie between those of the memtables. */
+  private final List<TableFile> ingested;
+
   private final Version version;
   private final boolean keyVersions;
   private final ReadSources sources;
   private final AtomicInteger references = new AtomicInteger(1);
 
   ReadState(List<MemTable> memtables, Version version, boolean keyVersions, ReadSources sources) {
+    this(memtables, List.of(), version, keyVersions, sources);
+  }
+
+  private ReadState(
+      List<MemTable> memtables,
+      List<TableFile> ingested,
+      Version version,
+      boolean keyVersions,
+      ReadSources sources) {
     this.memtables = List.copyOf(memtables);
+    this.ingested = List.copyOf(ingested);
     this.version = version;
     this.keyVersions = keyVersions;
     this.sources = sources;
     this.memtables.forEach(MemTable::retain);
+    this.ingested.forEach(TableFile::retain);
     version.retain();
+  }
+
+  /** A state of the same engine with other parts. */
+  ReadState with(List<MemTable> memtables, List<TableFile> ingested, Version version) {
+    return new ReadState(memtables, ingested, version, keyVersions, sources);
+  }
+
+  List<TableFile> ingested() {
+    return ingested;
   }
 
   List<MemTable> memtables() {
@@ -54,18 +78,13 @@ final class ReadState {
     return keyVersions;
   }
 
-  /** Counts where readers find what they look for. */
-  ReadSources sources() {
-    return sources;
-  }
-
   Version version() {
     return version;
   }
 
   /** The newest value of a key that is not newer than a sequence. */
   @Nullable VersionedValue get(Slice key, long sequence, IoClass why) {
-    Found found = inMemtables(key, sequence);
+    Found found = unflushed(key, sequence, why);
     return value(found != null ? found : version.get(key, sequence, why, sources));
   }
 
@@ -80,7 +99,7 @@ final class ReadState {
     List<Slice> sorted = order.stream().map(keys::get).toList();
     @Nullable Found[] found = new Found[keys.size()];
     for (int i = 0; i < found.length; i++) {
-      found[i] = inMemtables(sorted.get(i), sequence);
+      found[i] = unflushed(sorted.get(i), sequence, why);
       Found.report(found[i], loaded);
     }
     version.getAll(sorted, found, sequence, why, sources, loaded);
@@ -89,6 +108,22 @@ final class ReadState {
       values[order.get(i)] = value(found[i]);
     }
     return Arrays.asList(values);
+  }
+
+  private @Nullable Found unflushed(Slice key, long sequence, IoClass why) {
+    Found found = inMemtables(key, sequence);
+    for (int i = 0; i < ingested.size(); i++) {
+      if (mayBeNewer(ingested.get(i), key, found)) {
+        Found newer = ingested.get(i).reader().get(key, sequence, why);
+        found = newer == null ? found : newer;
+      }
+    }
+    return found;
+  }
+
+  private static boolean mayBeNewer(TableFile table, Slice key, @Nullable Found than) {
+    return table.metadata().covers(key)
+        && (than == null || than.sequence() < table.metadata().largestSequence());
   }
 
   private @Nullable Found inMemtables(Slice key, long sequence) {
@@ -115,6 +150,11 @@ final class ReadState {
   /** What memtables and cached blocks say. */
   Probe probe(Slice key, long sequence) {
     Found found = inMemtables(key, sequence);
+    for (int i = 0; i < ingested.size(); i++) {
+      if (mayBeNewer(ingested.get(i), key, found)) {
+        return UNKNOWN;
+      }
+    }
     if (found == null) {
       found = version.probe(key, sequence, sources);
       if (found == null || !found.isUnknown()) {
@@ -144,6 +184,7 @@ final class ReadState {
   MergingIterator iterator(@Nullable Slice lower, @Nullable Slice upper, IoClass why) {
     List<InternalIterator> parts = new ArrayList<>();
     memtables.forEach(memtable -> parts.add(memtable.iterator()));
+    ingested.forEach(table -> parts.add(table.iterator(why, true)));
     parts.addAll(version.iterators(lower, upper, why, true));
     return new MergingIterator(parts);
   }
@@ -167,6 +208,7 @@ final class ReadState {
     }
     if (left == 0) {
       memtables.forEach(MemTable::release);
+      ingested.forEach(TableFile::release);
       version.release();
     }
   }

@@ -17,7 +17,8 @@ import io.silkkv.engine.base.LittleEndian;
  * @param properties where the properties begin
  * @param end where the footer begins
  */
-record Footer(long dictionary, long filters, long indexes, long top, long properties, long end) {
+record Footer(
+    long dictionary, long filters, long indexes, long top, long properties, long end, int version) {
   private static final int PARTS = 5;
   private static final int RESERVED_AT = PARTS * Long.BYTES;
   private static final int VERSION_AT = 48;
@@ -63,7 +64,7 @@ record Footer(long dictionary, long filters, long indexes, long top, long proper
     for (int at = RESERVED_AT; at < VERSION_AT; at += Long.BYTES) {
       target.putLong(0);
     }
-    target.putInt(SSTableFormat.VERSION);
+    target.putInt(version);
     target.putInt(Crc32c.of(target.array(), start, CHECKSUM_AT));
     target.putLong(SSTableFormat.MAGIC);
   }
@@ -85,8 +86,8 @@ record Footer(long dictionary, long filters, long indexes, long top, long proper
       throw new CorruptionException(file, at, "checksum of the footer does not match");
     }
     int version = LittleEndian.getInt(bytes, VERSION_AT);
-    if (Integer.compareUnsigned(version, SSTableFormat.VERSION) > 0) {
-      throw new FormatTooNewException(file, version, SSTableFormat.VERSION);
+    if (Integer.compareUnsigned(version, SSTableFormat.INGEST_VERSION) > 0) {
+      throw new FormatTooNewException(file, version, SSTableFormat.INGEST_VERSION);
     }
     if (version < SSTableFormat.OLDEST_VERSION) {
       throw new FormatTooOldException(file, version, SSTableFormat.OLDEST_VERSION);
@@ -95,7 +96,7 @@ record Footer(long dictionary, long filters, long indexes, long top, long proper
     for (int i = 0; i < PARTS; i++) {
       parts[i] = LittleEndian.getLong(bytes, i * Long.BYTES);
     }
-    Footer footer = new Footer(parts[0], parts[1], parts[2], parts[3], parts[4], at);
+    Footer footer = new Footer(parts[0], parts[1], parts[2], parts[3], parts[4], at, version);
     if (!footer.isPossible()) {
       throw new CorruptionException(file, at, "parts of the file cannot lie so: " + footer);
     }

@@ -3,9 +3,9 @@ package io.silkkv.engine.sstable;
 import io.silkkv.engine.api.Compression;
 
 /**
- * The bytes of a table file, format version 2. Fixed-width integers ({@code u8}, {@code u32},
- * {@code u64}) are little-endian; {@code varint} is {@link io.silkkv.engine.base.Varint}; {@code
- * x{n}} is n times x; {@code len(x)} is the size of x in bytes.
+ * The bytes of a table file, format versions 2 and 3. Fixed-width integers ({@code u8}, {@code
+ * u32}, {@code u64}) are little-endian; {@code varint} is {@link io.silkkv.engine.base.Varint};
+ * {@code x{n}} is n times x; {@code len(x)} is the size of x in bytes.
  *
  * <pre>{@code
  * table       = block(data){1..} [block(dictionary)] block(filter){..} block(index){1..} block(top)
@@ -66,12 +66,19 @@ import io.silkkv.engine.api.Compression;
  *               ; magic: the ASCII bytes "SilkvSST"
  * }</pre>
  *
+ * <p>Version 3 is a table that was built for an ingest. It holds only puts, all with sequence 0.
+ * Readers add the sequence that the manifest states for the table. The layout is that of version 2;
+ * the number keeps a release that would not add the sequence from opening the table.
+ *
  * <p>Later versions may change everything but this: a table ends with version, checksum of the 52
  * bytes before it, and magic. So a file of a newer release is told apart from a damaged one.
  */
 final class SSTableFormat {
-  /** The version that is written, and the only one that is read. */
+  /** The version that flushes and compactions write. */
   static final int VERSION = 2;
+
+  /** The version of tables for an ingest, and the newest that is read. */
+  static final int INGEST_VERSION = 3;
 
   /** Oldest version that is read; version 1 had no compression and was never released. */
   static final int OLDEST_VERSION = 2;

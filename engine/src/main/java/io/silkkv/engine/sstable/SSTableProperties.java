@@ -46,6 +46,23 @@ public record SSTableProperties(
   private static final int NUMBERS = 8;
   private static final int RANGES = 32;
 
+  /** The same with a number added to the sequences of the entries. */
+  SSTableProperties shifted(long by) {
+    return new SSTableProperties(
+        smallest,
+        largest,
+        smallestSequence + by,
+        largestSequence + by,
+        entries,
+        deletions,
+        fileBytes,
+        rawKeyBytes,
+        rawValueBytes,
+        compression,
+        prefixes,
+        ranges);
+  }
+
   /** Appends the contents of the properties block. */
   void encode(ByteSink target) {
     put(target, KEY_ORDER, Slice.utf8(SSTableFormat.KEY_ORDER));

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,8 +42,10 @@ public final class SSTableReader implements AutoCloseable {
   private final TopIndex top;
   private final SSTableProperties properties;
   private final TableBlocks blocks;
+  private final long sequenceShift;
 
-  private SSTableReader(BlockFile file, long cacheId, BlockCache cache, IoClass why) {
+  private SSTableReader(
+      BlockFile file, long cacheId, BlockCache cache, IoClass why, long sequence) {
     this.file = file;
     this.cacheId = cacheId;
     this.cache = cache;
@@ -51,7 +54,9 @@ public final class SSTableReader implements AutoCloseable {
     if (footer.hasDictionary()) {
       file.useDictionary(this::dictionary);
     }
-    this.properties = readProperties(opening, footer.propertiesHandle(), why);
+    this.sequenceShift = isForIngest() ? sequence : 0;
+    this.properties =
+        readProperties(opening, footer.propertiesHandle(), why).shifted(sequenceShift);
     this.top = TopIndex.decode(opening.readBlock(footer.topHandle(), why), footer, file.name());
     boolean packs = properties.compression() != Compression.NONE;
     this.blocks = new TableBlocks(file, cache, cacheId, top, packs);
@@ -75,9 +80,19 @@ public final class SSTableReader implements AutoCloseable {
    */
   public static SSTableReader open(
       ReadableFile file, String name, long cacheId, BlockCache cache, IoClass why) {
+    return open(file, name, cacheId, cache, why, 0);
+  }
+
+  /**
+   * Opens a table of a tree.
+   *
+   * @param sequence its largest sequence in the manifest; all entries of an ingested table have it
+   */
+  public static SSTableReader open(
+      ReadableFile file, String name, long cacheId, BlockCache cache, IoClass why, long sequence) {
     BlockFile blocks = new BlockFile(file, name);
     try {
-      return new SSTableReader(blocks, cacheId, cache, why);
+      return new SSTableReader(blocks, cacheId, cache, why, sequence);
     } catch (EngineException e) {
       try {
         blocks.close();
@@ -91,6 +106,16 @@ public final class SSTableReader implements AutoCloseable {
   /** The name given when it was opened. */
   public String name() {
     return file.name();
+  }
+
+  /** Whether it was written by {@link SSTableWriter#forIngest}. */
+  public boolean isForIngest() {
+    return footer.version() == SSTableFormat.INGEST_VERSION;
+  }
+
+  /** What readers add to the sequences in the file. */
+  long sequenceShift() {
+    return sequenceShift;
   }
 
   /** What the table holds. */
@@ -225,7 +250,12 @@ public final class SSTableReader implements AutoCloseable {
    * @return false when it was stopped
    */
   public boolean verify(BooleanSupplier stopped) {
-    return new TableVerifier(this, stopped).run();
+    return new TableVerifier(this, IoClass.SCRUB, stopped, (key, value) -> {}).run();
+  }
+
+  /** {@link #verify()} that also shows each key and value, valid during the call. */
+  public void verify(IoClass why, BiConsumer<Slice, Slice> entries) {
+    boolean unused = new TableVerifier(this, why, () -> false, entries).run();
   }
 
   /** {@link #verify(BooleanSupplier)} that nobody stops. */

@@ -23,6 +23,7 @@ public final class SSTableWriter {
   private final BlockPacker packer;
   private final SSTableOptions options;
   private final BodyWriter body;
+  private final int version;
 
   /** Holds the first entries while they are few; null without a dictionary, and afterwards. */
   private @Nullable DictionarySampler sampler;
@@ -46,6 +47,11 @@ public final class SSTableWriter {
    * @param name path of the file, for messages
    */
   public SSTableWriter(WritableFile file, String name, SSTableOptions options) {
+    this(file, name, options, SSTableFormat.VERSION);
+  }
+
+  private SSTableWriter(WritableFile file, String name, SSTableOptions options, int version) {
+    this.version = version;
     this.output = new ChunkedOutput(file, name);
     this.packer = new BlockPacker(options.compression());
     this.options = options;
@@ -54,6 +60,11 @@ public final class SSTableWriter {
         options.compression() == Compression.ZSTD && options.dictionaryBytes() > 0
             ? new DictionarySampler(options)
             : null;
+  }
+
+  /** A writer of a table that gets its sequence when it is ingested. Add puts of sequence 0. */
+  public static SSTableWriter forIngest(WritableFile file, String name, SSTableOptions options) {
+    return new SSTableWriter(file, name, options, SSTableFormat.INGEST_VERSION);
   }
 
   /**
@@ -143,7 +154,8 @@ public final class SSTableWriter {
             parts.indexes(),
             parts.top(),
             propertiesAt,
-            output.size())
+            output.size(),
+            version)
         .encode(sink);
     output.write(sink.array(), sink.size());
     packer.close();

@@ -52,13 +52,14 @@ final class TableIterator implements InternalIterator {
   @Override
   public void seek(Slice userKey, long sequence) {
     data.unposition();
-    index.seek(userKey, sequence);
+    long stored = sequence - table.sequenceShift();
+    index.seek(userKey, stored);
     if (!index.valid()) {
       unload();
       return;
     }
     load();
-    data.seek(userKey, sequence);
+    data.seek(userKey, stored);
     if (!data.valid()) {
       // The index key lies between this block and the next, and the target between both.
       nextBlock();
@@ -70,7 +71,7 @@ final class TableIterator implements InternalIterator {
     seek(userKey, sequence);
     if (!valid()) {
       seekToLast();
-    } else if (data.compareTo(userKey, sequence) > 0) {
+    } else if (data.compareTo(userKey, sequence - table.sequenceShift()) > 0) {
       prev();
     }
   }
@@ -109,7 +110,7 @@ final class TableIterator implements InternalIterator {
   @Override
   public long sequence() {
     checkValid();
-    return data.sequence();
+    return data.sequence() + table.sequenceShift();
   }
 
   @Override

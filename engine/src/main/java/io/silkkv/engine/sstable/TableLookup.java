@@ -41,7 +41,8 @@ public final class TableLookup implements AutoCloseable {
    * {@link Found#UNKNOWN} when only the file can tell and must not be read.
    */
   public @Nullable Found find(Slice key, long sequence) {
-    int at = top.find(key, sequence);
+    long stored = sequence - table.sequenceShift();
+    int at = top.find(key, stored);
     if (at == top.size()) {
       return null;
     }
@@ -59,7 +60,7 @@ public final class TableLookup implements AutoCloseable {
     if (entries == null) {
       return Found.UNKNOWN;
     }
-    entries.seek(key, sequence);
+    entries.seek(key, stored);
     if (!entries.valid()) {
       throw table.endsEarly(partition);
     }
@@ -67,9 +68,9 @@ public final class TableLookup implements AutoCloseable {
     if (block == null) {
       return Found.UNKNOWN;
     }
-    block.seek(key, sequence);
+    block.seek(key, stored);
     return block.valid() && block.keyEquals(key)
-        ? new Found(block.kind(), block.sequence(), block.valueCopy())
+        ? new Found(block.kind(), block.sequence() + table.sequenceShift(), block.valueCopy())
         : null;
   }
 

@@ -3,6 +3,7 @@ package io.silkkv.engine.sstable;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -18,7 +19,9 @@ final class TableVerifier {
   private final BlockIterator index;
   private final BlockIterator data;
   private final BlockSource source;
+  private final IoClass why;
   private final BooleanSupplier stopped;
+  private final BiConsumer<Slice, Slice> visitor;
 
   private @Nullable Slice lastKey;
   private long lastSequence;
@@ -35,12 +38,15 @@ final class TableVerifier {
 
   private @Nullable BlockHandle filterHandle;
 
-  TableVerifier(SSTableReader table, BooleanSupplier stopped) {
+  TableVerifier(
+      SSTableReader table, IoClass why, BooleanSupplier stopped, BiConsumer<Slice, Slice> visitor) {
     this.table = table;
+    this.why = why;
+    this.visitor = visitor;
     this.stopped = stopped;
     this.index = new BlockIterator(table.name());
     this.data = new BlockIterator(table.name());
-    this.source = table.readAhead(IoClass.SCRUB, ReadAheadBlocks.WINDOW_BYTES);
+    this.source = table.readAhead(why, ReadAheadBlocks.WINDOW_BYTES);
   }
 
   /** False when stopped. */
@@ -49,8 +55,8 @@ final class TableVerifier {
     for (int at = 0; at < table.top().size(); at++) {
       TopIndex.Partition partition = table.top().get(at);
       filterHandle = partition.filter();
-      filter = filterHandle == null ? null : table.uncachedBlock(filterHandle, IoClass.SCRUB);
-      index.open(table.uncachedBlock(partition.index(), IoClass.SCRUB), partition.index().offset());
+      filter = filterHandle == null ? null : table.uncachedBlock(filterHandle, why);
+      index.open(table.uncachedBlock(partition.index(), why), partition.index().offset());
       expectedOffset = checkPartition(partition, expectedOffset);
       if (expectedOffset == STOPPED) {
         return false;
@@ -121,6 +127,7 @@ final class TableVerifier {
       throw data.corruptEntry("entries are out of order: " + key + " after " + lastKey);
     }
     checkFilter(key);
+    visitor.accept(key, data.value());
     if (lastKey == null) {
       smallest = key.copy();
     }
@@ -139,8 +146,8 @@ final class TableVerifier {
         new SSTableProperties(
             smallest,
             lastKey == null ? Slice.EMPTY : lastKey,
-            smallestSequence,
-            largestSequence,
+            smallestSequence + table.sequenceShift(),
+            largestSequence + table.sequenceShift(),
             entries,
             deletions,
             table.properties().fileBytes(),

@@ -47,7 +47,9 @@ public final class TableStore {
 
   /** Whether a table is laid out as one that would be written to a place now. */
   public boolean fits(TableFile table, Tier tier) {
-    return table.reader().properties().compression() == layout(tier).compression();
+    // An ingested table is compressed for the last level, and passes the others as it is.
+    return (table.reader().isForIngest() && tier != Tier.LAST)
+        || table.reader().properties().compression() == layout(tier).compression();
   }
 
   /** Layout of tables that are written to a place now. A job asks once, for all of its tables. */
@@ -96,6 +98,41 @@ public final class TableStore {
     return open(TableMetadata.of(number, written, createdSeconds, coveredBytes), why);
   }
 
+  /**
+   * Opens a table for an ingest where it is staged. Reads only its end, and that through the page
+   * cache, where its verification has left it.
+   *
+   * @throws CorruptionException when the file is missing, damaged or not built for an ingest
+   */
+  public TableFile openStaged(Path path, long number, long sequence, long createdSeconds) {
+    SSTableReader reader;
+    try {
+      reader =
+          SSTableReader.open(
+              files.open(path), path.toString(), cache.newId(), cache, IoClass.METADATA, sequence);
+    } catch (NoSuchFileException e) {
+      throw new CorruptionException(path.toString(), -1, "the staged table is missing");
+    } catch (IOException e) {
+      throw new EngineIoException("open " + path, e);
+    }
+    if (!reader.isForIngest()) {
+      reader.close();
+      throw new CorruptionException(path.toString(), -1, "it was not built for an ingest");
+    }
+    TableMetadata table = TableMetadata.of(number, reader.properties(), createdSeconds, 0);
+    return new TableFile(table, path, reader, obsoleteFiles, tableMemory);
+  }
+
+  /** Links a staged table into the directory and opens it there. See {@link #syncNames}. */
+  public TableFile link(TableFile staged, IoClass why) {
+    try {
+      files.link(staged.path(), path(staged.metadata().number()));
+    } catch (IOException e) {
+      throw new EngineIoException("link " + staged.path() + " into " + directory, e);
+    }
+    return open(staged.metadata(), why);
+  }
+
   /** Gives up a table that was begun; its file goes soon. */
   public void abandon(long number, SSTableWriter writer) {
     writer.abandon();
@@ -132,7 +169,9 @@ public final class TableStore {
           -1,
           "it has " + file.size() + " bytes, the manifest says " + table.fileBytes());
     }
-    SSTableReader reader = SSTableReader.open(file, path.toString(), cache.newId(), cache, why);
+    SSTableReader reader =
+        SSTableReader.open(
+            file, path.toString(), cache.newId(), cache, why, table.largestSequence());
     return new TableFile(table, path, reader, obsoleteFiles, tableMemory);
   }
 

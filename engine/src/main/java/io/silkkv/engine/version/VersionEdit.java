@@ -78,9 +78,9 @@ public record VersionEdit(
     removed = List.copyOf(removed);
   }
 
-  /** The edit of a flush; without a table when the memtable was empty. */
-  public static VersionEdit flush(Flushed flushed, @Nullable TableMetadata table) {
-    List<Added> added = table == null ? List.of() : List.of(new Added(0, table));
+  /** The edit of a flush: the memtable unless it was empty, and an ingested table if any. */
+  public static VersionEdit flush(Flushed flushed, List<TableMetadata> tables) {
+    List<Added> added = tables.stream().map(table -> new Added(0, table)).toList();
     return new VersionEdit(0, flushed, added, List.of());
   }
 

@@ -75,7 +75,7 @@ class VersionEditTest {
     VersionEdit nothing = new VersionEdit(0, null, List.of(), List.of());
     assertThat(VersionEdit.decode(nothing.encode())).isEqualTo(nothing);
     VersionEdit before =
-        VersionEdit.flush(new VersionEdit.Flushed(LogPosition.NONE, Slice.EMPTY), null);
+        VersionEdit.flush(new VersionEdit.Flushed(LogPosition.NONE, Slice.EMPTY), List.of());
     assertThat(VersionEdit.decode(before.encode())).isEqualTo(before);
   }
 

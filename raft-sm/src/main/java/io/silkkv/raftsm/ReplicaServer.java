@@ -18,6 +18,7 @@ import io.silkkv.raftsm.repair.FetchedCopies;
 import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.shard.StagedTables;
 import io.silkkv.raftsm.shard.StoreSetup;
 import io.silkkv.raftsm.transfer.CheckpointFetcher;
 import io.silkkv.raftsm.transfer.CheckpointService;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -87,7 +89,7 @@ public final class ReplicaServer implements AutoCloseable {
     this.logBudget = options.raft().logBudget(room, nanoTime);
     this.transport = RaftHost.transport(options, files, listener, nanoTime);
     this.threads = new ReplicaThreads(options.peerId());
-    this.open = new OpenReplicas(nanoTime);
+
     this.stores =
         new ShardStores(
             new StoreSetup(
@@ -96,7 +98,9 @@ public final class ReplicaServer implements AutoCloseable {
                 engines,
                 engines,
                 options.replicas().sessions(),
-                listener::fatal));
+                listener::fatal),
+            room);
+    this.open = new OpenReplicas(nanoTime);
     this.fetcher =
         new CheckpointFetcher(
             files,
@@ -165,9 +169,27 @@ public final class ReplicaServer implements AutoCloseable {
     started.everyTick(checkpoints::tick);
     started.everyTick(() -> machines.values().forEach(KvStateMachine::tick));
     started.everyTick(open::tick);
+    started.everyTick(
+        new StagedSweeper(staged(), this::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))
+            ::tick);
     host = started;
     // Their first elections are a timeout away.
     machines.values().forEach(machine -> machine.member().enforce());
+  }
+
+  private @Nullable List<StagedSweeper.Progress> progress() {
+    List<StagedSweeper.Progress> all = new ArrayList<>();
+    for (long number : machines.keySet()) {
+      GroupReplica group = open.group(number);
+      if (group == null) {
+        return null;
+      }
+      long applied = group.hosted().state().roster().index();
+      all.add(
+          new StagedSweeper.Progress(
+              number, group.leaderPeerId() != null, applied, group.lastLogIndex()));
+    }
+    return all;
   }
 
   private StateMachine newMachine(RaftGroupId group) {
@@ -392,6 +414,11 @@ public final class ReplicaServer implements AutoCloseable {
   /** The shards of all open groups. */
   public Collection<ShardReplica> replicas() {
     return open.shards();
+  }
+
+  /** Where tables wait for {@link ShardReplica#ingest}. */
+  public StagedTables staged() {
+    return stores.staged();
   }
 
   /** The service {@code silkkv.v1.Transfer}, to be bound by the node's gRPC server. */

@@ -1,12 +1,16 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.group.Seat;
@@ -17,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -31,10 +36,15 @@ public final class ShardReplica implements AutoCloseable {
   /** A replica that is further behind than this does not answer in the leader's place. */
   private static final Duration READ_WAIT = Duration.ofMillis(500);
 
+  private static final long INGEST_RETRY_MILLIS = 20;
+
   private final ReplicaStore store;
   private final String name;
   private final FollowerReads reads;
   private final LongAdder proposedCommands = new LongAdder();
+
+  /** Whether an ingest is in flight. One at a time, so that admission sees what the last did. */
+  private final AtomicBoolean ingesting = new AtomicBoolean();
 
   /** Written by the server, when a roster has changed. */
   private volatile GroupReplica group;
@@ -67,10 +77,7 @@ public final class ShardReplica implements AutoCloseable {
    */
   public CompletableFuture<CommandResult> propose(Command command) {
     GroupReplica now = group;
-    ProposalException refusal =
-        closed
-            ? ProposalException.of(Reason.CLOSED, name + " is closed on this node")
-            : now.notLeading(name);
+    ProposalException refusal = notLeading(now);
     if (refusal == null && command.comparesVersions() && !engine().keepsVersions()) {
       refusal =
           ProposalException.of(
@@ -84,6 +91,52 @@ public final class ShardReplica implements AutoCloseable {
       proposedCommands.increment();
     }
     return result;
+  }
+
+  private @Nullable ProposalException notLeading(GroupReplica now) {
+    return closed
+        ? ProposalException.of(Reason.CLOSED, name + " is closed on this node")
+        : now.notLeading(name);
+  }
+
+  /**
+   * Puts an ingest into the log. The caller has checked that its keys are the shard's, and that a
+   * majority of the voters have {@linkplain ReplicaServer#staged staged} its table. Completes and
+   * fails like {@link #propose}. After an unknown outcome, repeat it at the owner of its first key.
+   *
+   * @return {@code Applied}, also for a repeat. Otherwise this shard has never applied it: {@code
+   *     Moved} when it reaches beyond {@link #end}, {@code ConditionFailed} when this node lacks
+   *     the table
+   */
+  public CompletableFuture<CommandResult> ingest(Ingest ingest) {
+    GroupReplica now = group;
+    boolean staged = now.hosted().state().stores().staged().has(ingest);
+    var entry = new LogEntry.Ingestion(now.now(), now.sessionBytes(), shardId(), ingest, staged);
+    byte[] bytes = EntryCodec.entry(entry);
+    ProposalException refusal = admitIngest(now);
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
+    }
+    // A caller's timeout must not keep the flag set.
+    return now.append(entry, bytes).whenComplete((done, failure) -> ingesting.set(false)).copy();
+  }
+
+  private @Nullable ProposalException admitIngest(GroupReplica now) {
+    ProposalException refusal = notLeading(now);
+    refusal = refusal == null ? now.overloaded(shardId()) : refusal;
+    if (refusal != null) {
+      return refusal;
+    }
+    try {
+      return engine().acceptsIngest() && ingesting.compareAndSet(false, true)
+          ? null
+          : ProposalException.retryAfter(
+              Reason.OVERLOADED,
+              INGEST_RETRY_MILLIS,
+              name + " is busy with earlier tables; retry later");
+    } catch (EngineClosedException replaced) {
+      return GroupReplica.notServed(shardId());
+    }
   }
 
   /**

@@ -11,6 +11,7 @@ import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.RosterChange.Divide;
 import io.silkkv.raftsm.command.RosterChange.Drop;
@@ -19,6 +20,7 @@ import io.silkkv.raftsm.command.RosterChange.Merge;
 import io.silkkv.raftsm.command.RosterChange.Release;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.shard.TestTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,6 +167,63 @@ class SharedGroupsTest {
     handOver(13, 11, 10);
     assertRemembered(13, outcomes);
     awaitKeys(13, "a", "b", "c", "x", "y");
+  }
+
+  @Test
+  void anIngestIsAppliedOnceAndItsStagedFilesGo() throws Exception {
+    found(200, ALL, 200);
+    write(200, "a", "x");
+    TestTable table = TestTable.of(1, "v", "b", "c");
+    assertThat(ingest(200, table.ingest())).isInstanceOf(CommandResult.ConditionFailed.class);
+    for (String node : ALL) {
+      table.stage(cluster.server(node).staged());
+    }
+    CommandResult first = ingest(200, table.ingest());
+    awaitKeys(200, "a", "b", "c", "x");
+    removeStaged(ALL);
+
+    var clear = new WriteBatch.DeleteRange(Slice.EMPTY, Slice.utf8("c"));
+    assertThat(ingest(200, new Ingest(new UUID(7, 2), null, clear, 1_000)))
+        .isEqualTo(new CommandResult.Applied(1_002));
+    assertThat(ingest(200, table.ingest())).isEqualTo(first);
+    awaitKeys(200, "c", "x");
+  }
+
+  @Tag("long")
+  @Test
+  void aReplicaWithoutTheTableFetchesTheShard() throws Exception {
+    found(210, ALL, 210, 211);
+    write(211, "a");
+    cluster.stop("n3");
+    TestTable table = TestTable.of(1, "v", "b", "c");
+    for (String node : cluster.running()) {
+      table.stage(cluster.server(node).staged());
+    }
+    assertThat(ingest(211, table.ingest())).isInstanceOf(CommandResult.Applied.class);
+    removeStaged(cluster.running());
+    restart();
+    awaitKeys(211, "a", "b", "c");
+    assertThat(fetched).contains(211L);
+  }
+
+  private CommandResult ingest(long shard, Ingest ingest) {
+    return await()
+        .until(
+            () ->
+                cluster
+                    .replica(cluster.awaitLeader(shard), shard)
+                    .ingest(ingest)
+                    .exceptionally(refused -> null)
+                    .join(),
+            Objects::nonNull);
+  }
+
+  private void removeStaged(List<String> nodes) throws IOException {
+    for (String node : nodes) {
+      Path staged = directory.resolve(node + "/shards/staged");
+      await().untilAsserted(() -> assertThat(staged).isEmptyDirectory());
+      Files.delete(staged);
+    }
   }
 
   /** With one voter, a slow machine causes no election either. */

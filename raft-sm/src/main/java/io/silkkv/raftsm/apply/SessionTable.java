@@ -372,6 +372,11 @@ public final class SessionTable {
     }
   }
 
+  /** Whether a session is open. Changes nothing, not even the order of use. */
+  public boolean knows(UUID clientId) {
+    return sessions.containsKey(clientId);
+  }
+
   /** Number of open sessions. */
   public int size() {
     return sessions.size();

@@ -7,6 +7,7 @@ import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.EntryFormatException;
+import io.silkkv.raftsm.command.Ingest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,13 @@ public final class ShardState {
       }
     }
     return true;
+  }
+
+  /** Whether no key of an ingest was given away. */
+  boolean holds(Ingest ingest) {
+    return end == null
+        || ((ingest.table() == null || holds(ingest.table().last()))
+            && (ingest.clear() == null || ingest.clear().end().compareTo(end) <= 0));
   }
 
   /** Equal states give equal bytes. */

@@ -23,6 +23,8 @@ import java.util.zip.CRC32C;
  *             count:varint  (shard (command | close))*  crc32c:u32              (feature level 2)
  *           | version:u8 (5)  leader-millis:varint  session-bytes:varint
  *             map-version:varint  change  crc32c:u32       ({@link ChangeCodec}; feature level 2)
+ *           | version:u8 (6)  leader-millis:varint  session-bytes:varint
+ *             ingest  crc32c:u32                           ({@link IngestCodec}; feature level 3)
  * shard     = id:varint     (versions 1 to 3 are for the shard that has the group's number)
  * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*
@@ -53,6 +55,7 @@ public final class EntryCodec {
 
   static final int SHARDS_VERSION = 4;
   static final int CHANGE_VERSION = 5;
+  static final int INGEST_VERSION = 6;
 
   /** An entry of one command is at most this much longer than the command. */
   public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 1 + 9 + 4;
@@ -142,6 +145,12 @@ public final class EntryCodec {
     return end(out);
   }
 
+  public static byte[] entry(LogEntry.Ingestion entry) {
+    ByteWriter out = begin(INGEST_VERSION, entry.leaderMillis(), entry.sessionBytes(), 0);
+    IngestCodec.encode(entry, out);
+    return end(out);
+  }
+
   private static ByteWriter begin(int version, long leaderMillis, long sessionBytes, int body) {
     int size = 1 + varintSize(leaderMillis) + varintSize(sessionBytes) + body + 4;
     return new ByteWriter(size).u8(version).varint(leaderMillis).varint(sessionBytes);
@@ -162,7 +171,7 @@ public final class EntryCodec {
     }
     ByteReader in = new ByteReader(WHAT, bytes, bytes.length - 4);
     // The version decides how everything else is laid out, the checksum included.
-    int version = in.version(CHANGE_VERSION);
+    int version = in.version(INGEST_VERSION);
     ByteReader tail = new ByteReader(WHAT, bytes, bytes.length);
     tail.skip(bytes.length - 4);
     if (tail.u32() != checksum(bytes, bytes.length - 4)) {
@@ -176,6 +185,7 @@ public final class EntryCodec {
               new LogEntry.SoloSplit(leaderMillis, sessionBytes, ChangeCodec.decodeSplit(in));
           case CHANGE_VERSION ->
               new LogEntry.Change(leaderMillis, sessionBytes, in.varint(), ChangeCodec.decode(in));
+          case INGEST_VERSION -> IngestCodec.decode(leaderMillis, sessionBytes, in);
           default ->
               new LogEntry.Commands(leaderMillis, sessionBytes, decodeCommands(in, version, group));
         };

@@ -21,4 +21,14 @@ public sealed interface LogEntry {
    */
   record Change(long leaderMillis, long sessionBytes, long mapVersion, RosterChange change)
       implements LogEntry {}
+
+  /**
+   * An ingest into one shard.
+   *
+   * @param staged false when the leader lacks the table. Then the entry only asks whether the
+   *     ingest was applied before
+   */
+  record Ingestion(
+      long leaderMillis, long sessionBytes, long shardId, Ingest ingest, boolean staged)
+      implements LogEntry {}
 }

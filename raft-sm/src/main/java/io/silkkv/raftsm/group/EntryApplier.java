@@ -70,6 +70,8 @@ final class EntryApplier {
       results = commands(commands, at, loggedBytes);
     } else if (entry instanceof LogEntry.SoloSplit split) {
       results = Collections.singletonList(roster.founded() ? MOVED : soloSplit(split, at));
+    } else if (entry instanceof LogEntry.Ingestion ingestion) {
+      results = Collections.singletonList(ingest(ingestion, at));
     } else if (entry instanceof LogEntry.Change change) {
       boolean accepted = roster.accepts(change.mapVersion(), change.change());
       if (accepted) {
@@ -127,6 +129,17 @@ final class EntryApplier {
       bytes += EntryCodec.encodedBytes(command);
     }
     return bytes;
+  }
+
+  /** No result for a shard that has left: only its next owner knows whether this is a repeat. */
+  private @Nullable CommandResult ingest(LogEntry.Ingestion entry, Position at) {
+    Seat seat = roster.served(entry.shardId());
+    if (seat == null) {
+      return null;
+    }
+    CommandResult result = stores.ingest(entry, at.index(), seat.step(at));
+    passed(seat, at);
+    return result;
   }
 
   private @Nullable CommandResult soloSplit(LogEntry.SoloSplit entry, Position at)

@@ -91,7 +91,7 @@ final class Replays {
 
   private boolean isDue(long shardId, Gap gap) {
     ReplicaStore store = stores.find(shardId);
-    return store == null || store.reaches(gap.needs());
+    return store == null || (store.reaches(gap.needs()) && !stores.waitsForTable(store));
   }
 
   /** Replays for the stores that can go on. */

@@ -4,6 +4,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.RepairStatus.Phase;
 import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.group.Chore;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
@@ -127,9 +128,12 @@ public final class GroupRepair {
       if (damage != null) {
         board.damaged(store.shardId(), damage);
       } else if (ticks >= PATIENT_TICKS) {
-        board.damaged(
-            store.shardId(),
-            "the engine ends at index " + index + ", and no log on this node goes on from there");
+        Ingest missing = store.missingTable();
+        String lack =
+            missing == null
+                ? "no log on this node goes on from there"
+                : "the ingested table " + missing.id() + " is not on this node";
+        board.damaged(store.shardId(), "the engine ends at index " + index + ", and " + lack);
       }
     }
     stalls = next;
@@ -156,6 +160,9 @@ public final class GroupRepair {
           handOver(shardId);
           repair(shardId);
         }
+      }
+      if (!board.open().isEmpty()) {
+        passIngests();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -220,6 +227,35 @@ public final class GroupRepair {
           return position;
         });
     board.healed(shardId, peer, store.flushed().index(), state.catchUp(shardId, from));
+  }
+
+  /**
+   * Each table is on a majority, but not each on the same. After the loss of a node, the others may
+   * each be stuck at a table that another has. So any copy that is further helps, also of a shard
+   * that was merged since. A replay goes on from it.
+   */
+  private void passIngests() throws InterruptedException {
+    for (ReplicaStore store : state.stores().all()) {
+      for (String peer : member.otherVoters()) {
+        if (state.isClosed() || !store.missesIngest()) {
+          break;
+        }
+        try {
+          store.receive(
+              store.applied().index() + 1,
+              (directory, minIndex) -> {
+                LogPosition position =
+                    copies.shard(store.shardId(), peer, minIndex, directory, true);
+                store.verify(directory);
+                return position;
+              });
+          pauseTicks = FIRST_PAUSE_TICKS;
+          break;
+        } catch (IOException | RuntimeException e) {
+          LOG.debug("shard {}: {} is no further", store.shardId(), peer, e);
+        }
+      }
+    }
   }
 
   private void fetchGroup(long shardId, String peer) throws IOException, InterruptedException {

@@ -69,6 +69,11 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public boolean acceptsIngest() {
+    return ask(StorageEngine::acceptsIngest);
+  }
+
+  @Override
   public boolean keepsVersions() {
     // The same for all engines of a replica.
     StorageEngine engine = current;

@@ -10,19 +10,24 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.CommandApplier;
+import io.silkkv.raftsm.apply.IngestApplier;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +59,9 @@ public final class ReplicaStore implements AutoCloseable {
 
   private final AtomicLong loggedBytes = new AtomicLong();
 
+  /** Index of the newest ingest that it was offered. */
+  private final AtomicLong lastIngest = new AtomicLong(-1);
+
   /**
    * Newest index that readers may have seen. An engine that is behind it, because it just took the
    * place of another one, is not shown before it has caught up: reads never go back in time.
@@ -77,6 +85,7 @@ public final class ReplicaStore implements AutoCloseable {
   private volatile boolean shared;
   private volatile LogPosition applied = LogPosition.NONE;
   private volatile @Nullable Slice end;
+  private volatile @Nullable Ingest missingTable;
 
   /**
    * Applying failed half-way: the session table may describe commands that the engine does not
@@ -159,6 +168,59 @@ public final class ReplicaStore implements AutoCloseable {
         });
   }
 
+  /**
+   * Applies an ingest.
+   *
+   * @param file its staged table; null when this node has none
+   * @param giveUp asked when the table is missing: whether to go on without its data
+   * @return null when the step is not taken now
+   */
+  @Nullable CommandResult ingest(
+      LogEntry.Ingestion entry, @Nullable Path file, BooleanSupplier giveUp, Step step) {
+    lastIngest.accumulateAndGet(step.index(), Math::max);
+    List<CommandResult> results =
+        take(
+            step,
+            now -> {
+              IngestApplier applier = new IngestApplier(now.engine(), now.state());
+              if (file == null && applier.needsTable(entry) && !giveUp.getAsBoolean()) {
+                missingTable = entry.ingest();
+                return null;
+              }
+              return List.of(applier.apply(entry, file, step.term(), step.index()));
+            });
+    if (results == null) {
+      return null;
+    }
+    // Also after a refusal or a repeat: the staged file stays until this step is flushed.
+    flushSoon();
+    return results.get(0);
+  }
+
+  /** The ingest that is its next step, if its table was not on this node; else null. */
+  public @Nullable Ingest missingTable() {
+    return missingTable;
+  }
+
+  /** Whether an ingest is among the steps that it has missed. */
+  public boolean missesIngest() {
+    return applied.index() < lastIngest.get();
+  }
+
+  /**
+   * Whether a repeat of an ingest would be recognized. Waits for the entry that is being applied.
+   */
+  boolean hasIngested(UUID id) {
+    mutex.lock();
+    try {
+      Open now = open;
+      return now != null && !broken && now.state().sessions().knows(id);
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
   /** Takes a step that changes no data. */
   public void skip(Step step) {
     var unused = take(step, now -> skip(now, step));
@@ -181,7 +243,8 @@ public final class ReplicaStore implements AutoCloseable {
             });
   }
 
-  private @Nullable List<CommandResult> take(Step step, Function<Open, List<CommandResult>> work) {
+  private @Nullable List<CommandResult> take(
+      Step step, Function<Open, @Nullable List<CommandResult>> work) {
     if (step.after() < 0) {
       open(true);
     }
@@ -193,6 +256,9 @@ public final class ReplicaStore implements AutoCloseable {
         return null;
       }
       results = work.apply(now);
+      if (results == null) {
+        return null;
+      }
       publish(now);
       if (now.engine().wantsRotation()) {
         rotationWanted = true;
@@ -449,6 +515,9 @@ public final class ReplicaStore implements AutoCloseable {
       reference.set(now.engine());
     }
     sessionCount = now.state().sessions().size();
+    if (missingTable != null) {
+      missingTable = null;
+    }
     applied = position;
   }
 

@@ -1,11 +1,17 @@
 package io.silkkv.raftsm.shard;
 
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.LogEntry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -20,12 +26,26 @@ public final class ShardStores implements AutoCloseable {
   private static final Pattern NUMBER = Pattern.compile("[1-9]\\d{0,17}");
 
   private final StoreSetup setup;
+  private final StagedTables staged;
   private final ConcurrentMap<Long, Claimed> stores = new ConcurrentHashMap<>();
 
   private record Claimed(ReplicaStore store, int claims) {}
 
+  /** Stores that keep no part of the disk free. */
   public ShardStores(StoreSetup setup) {
+    this(setup, () -> Long.MAX_VALUE);
+  }
+
+  /**
+   * @param room bytes of the disk that staged tables may fill now; must not wait
+   */
+  public ShardStores(StoreSetup setup, LongSupplier room) {
     this.setup = setup;
+    this.staged = new StagedTables(setup.files(), setup.shardsDirectory().resolve("staged"), room);
+  }
+
+  public StagedTables staged() {
+    return staged;
   }
 
   /** The stores that one group needs. Thread-safe. */
@@ -34,6 +54,11 @@ public final class ShardStores implements AutoCloseable {
 
     /** Never false again. */
     private volatile boolean closed;
+
+    /** Index in the group's log. Written before entries are applied. */
+    private volatile long tablesLostUpTo = -1;
+
+    private final AtomicInteger tablesGivenUp = new AtomicInteger();
 
     private Claims() {}
 
@@ -69,6 +94,49 @@ public final class ShardStores implements AutoCloseable {
     public void close() {
       closed = true;
       own.keySet().forEach(this::release);
+    }
+
+    /**
+     * Offers a store an ingest, with its staged table.
+     *
+     * @param logIndex of the entry in the group's log
+     * @return null when the step is not taken now
+     */
+    public @Nullable CommandResult ingest(LogEntry.Ingestion entry, long logIndex, Step step) {
+      ReplicaStore store = get(entry.shardId());
+      Path file = staged.use(entry.ingest(), store, step.index());
+      return store.ingest(entry, file, () -> giveUp(entry, logIndex), step);
+    }
+
+    private boolean giveUp(LogEntry.Ingestion entry, long logIndex) {
+      if (logIndex > tablesLostUpTo) {
+        return false;
+      }
+      LOG.warn("shard {}: goes on without the lost table {}", entry.shardId(), entry.ingest().id());
+      tablesGivenUp.incrementAndGet();
+      return true;
+    }
+
+    /** Whether the next step of a store needs a table that is still not staged. Never waits. */
+    public boolean waitsForTable(ReplicaStore store) {
+      Ingest missing = store.missingTable();
+      return missing != null && !staged.has(missing);
+    }
+
+    /**
+     * Up to an index of the log, an ingest whose table is missing changes no key. Only for a
+     * group's last replica: others would differ from it.
+     */
+    public void giveUpTables(long logIndex) {
+      tablesLostUpTo = logIndex;
+    }
+
+    public int tablesGivenUp() {
+      return tablesGivenUp.get();
+    }
+
+    public StagedTables staged() {
+      return staged;
     }
 
     public NewShards newShards() {
@@ -134,6 +202,7 @@ public final class ShardStores implements AutoCloseable {
           }
           if (known != null) {
             known.store().close();
+            staged.forget(known.store());
           }
           try {
             afterwards.run(setup.directories(id).delete());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.raftsm.command.EntryFormatException.Fault;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -187,14 +188,29 @@ class EntryCodecTest {
   }
 
   @Test
+  void anIngestKeepsItsBytes() {
+    var table = new TableSummary(Slice.utf8("b"), Slice.utf8("c"), 2, 100, -2);
+    var clear = new WriteBatch.DeleteRange(Slice.EMPTY, Slice.utf8("d"));
+    var whole = new LogEntry.Ingestion(1, 2, 3, new Ingest(new UUID(4, 5), table, clear, 9), true);
+    var bare =
+        new LogEntry.Ingestion(
+            1, 2, 3, new Ingest(new UUID(4, 5), null, null, Ingest.MAX_FLOOR), false);
+
+    assertThat(HexFormat.of().formatHex(EntryCodec.entry(whole)))
+        .matches("0601020307" + "0{15}40{15}5" + "09" + "016201630264fffffffe" + "000164" + ".{8}");
+    assertThat(EntryCodec.decode(7, EntryCodec.entry(whole))).isEqualTo(whole);
+    assertThat(EntryCodec.decode(7, EntryCodec.entry(bare))).isEqualTo(bare);
+  }
+
+  @Test
   void anEntryOfANewerReleaseIsNamed() {
     byte[] entry = Entries.encode(1, 0, List.of());
-    entry[0] = 6;
+    entry[0] = 7;
 
     assertThatThrownBy(() -> Entries.decode(entry))
         .isInstanceOfSatisfying(
             EntryFormatException.class, e -> assertThat(e.fault()).isEqualTo(Fault.TOO_NEW))
-        .hasMessageContaining("format version 6")
+        .hasMessageContaining("format version 7")
         .hasMessageContaining("use a newer SilkKV");
   }
 

@@ -2,16 +2,22 @@ package io.silkkv.raftsm.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.testkit.CrashRecorder;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
+import io.silkkv.raftsm.shard.StagedTables;
+import io.silkkv.raftsm.shard.TestTable;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,12 +27,13 @@ class GroupCrashTest {
   @RegisterExtension final Seeded seeded = new Seeded();
 
   @ParameterizedTest
-  @ValueSource(strings = {"found", "split", "merge", "handover"})
+  @ValueSource(strings = {"found", "split", "merge", "handover", "ingest"})
   void everyStepLeavesOneOwnerNoOrphanAndRetriesExactlyOnce(String operation) throws IOException {
     CrashRecorder recorder = new CrashRecorder(new MemFileSystem(), seeded, 1);
     History history = new History(recorder.files());
     try (history) {
       history.put(3, 15, 25);
+      TestTable table = operation.equals("ingest") ? history.stage(2) : null;
       if (!operation.equals("found")) {
         var unused = recorder.take();
       }
@@ -34,6 +41,12 @@ class GroupCrashTest {
         case "split" -> history.split(10);
         case "merge" -> history.merge(25);
         case "handover" -> history.handOver(3);
+        case "ingest" -> {
+          history.ingest(2, table, true);
+          history.leader.settle();
+          history.put(6);
+          history.repeatIngests(true);
+        }
         default -> {}
       }
       history.leader.tick();
@@ -56,8 +69,12 @@ class GroupCrashTest {
     try (History history = new History(new MemFileSystem())) {
       MemFileSystem disk = new MemFileSystem();
       for (int crashes = 0; crashes < 4; crashes++) {
+        int staged = history.tables.size();
         history.goOn(random, 25);
         try (SimulatedNode node = new SimulatedNode(disk, history.logs)) {
+          for (TestTable table : history.tables.subList(staged, history.tables.size())) {
+            table.stage(node.stores.staged());
+          }
           node.catchUp(random);
           disk = disk.crashClone(random);
         }
@@ -76,20 +93,117 @@ class GroupCrashTest {
         SimulatedNode node = new SimulatedNode(new MemFileSystem(), history.logs)) {
       node.peer = history.leader;
       history.goOn(random, 30);
+      for (TestTable table : history.tables) {
+        if (random.nextBoolean()) {
+          table.stage(node.stores.staged());
+        }
+      }
       node.catchUp(random);
       history.goOn(random, 40);
       new GroupFetch(node.group(2), node).run("leader", 0, true, () -> true);
       history.goOn(random, 10);
       node.catchUp(random);
 
-      for (long group : SimulatedNode.GROUPS) {
-        GroupRepair repair =
-            new GroupRepair(node.group(group), follower(), node, node::failed, Runnable::run);
-        for (int tick = 0; tick < 40; tick++) {
-          repair.tick();
+      repair(node);
+      history.verify(node);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nothing", "split", "merge"})
+  void survivorsThatLackDifferentTablesHealEachOther(String between) throws IOException {
+    try (History history = new History(new MemFileSystem());
+        SimulatedNode one = new SimulatedNode(new MemFileSystem(), history.logs);
+        SimulatedNode other = new SimulatedNode(new MemFileSystem(), history.logs)) {
+      one.peer = other;
+      other.peer = one;
+      for (int i = 0; i < 6; i++) {
+        int first = i == 1 ? 25 : 10 + i;
+        TestTable table = history.stage(first);
+        table.stage((i % 2 == 0 ? one : other).stores.staged());
+        history.ingest(first, table, false);
+        if (i == 3 && between.equals("split")) {
+          history.split(12);
+        } else if (i == 3 && between.equals("merge")) {
+          history.merge(25);
         }
       }
+      for (int round = 0; round < 8; round++) {
+        for (SimulatedNode node : List.of(one, other)) {
+          node.catchUp(seeded.random());
+          repair(node);
+        }
+      }
+      for (SimulatedNode node : List.of(one, other)) {
+        history.verify(node);
+      }
+    }
+  }
+
+  @Test
+  void aShardWaitsAloneForALateTableWhichOutlastsItsLeaseOnceItIsNamed() throws IOException {
+    try (History history = new History(new MemFileSystem());
+        SimulatedNode node = new SimulatedNode(new MemFileSystem(), history.logs)) {
+      StagedTables staged = node.stores.staged();
+      TestTable late = history.stage(2);
+      TestTable next = history.stage(3);
+      history.ingest(2, late, true);
+      history.ingest(3, next, false);
+      history.put(4, 25);
+      next.stage(staged);
+      node.catchUp(seeded.random());
+      assertThat(node.group(2).serves(2)).isFalse();
+      assertThat(node.group(2).serves(4)).isTrue();
+
+      IntStream.range(0, 10_000).forEach(second -> staged.age());
+      staged.sweep();
+      late.stage(staged);
+      node.tick();
       history.verify(node);
+      assertThat(staged.isEmpty()).isTrue();
+    }
+  }
+
+  @Test
+  void aRefusedIngestNeedsNoFileAndMayComeAgain() throws IOException {
+    try (History history = new History(new MemFileSystem());
+        SimulatedNode node = new SimulatedNode(new MemFileSystem(), history.logs)) {
+      TestTable table = history.stage(2);
+      assertThat(history.propose(2, table.ingest(), false))
+          .isInstanceOf(CommandResult.ConditionFailed.class);
+      history.split(18);
+      assertThat(history.propose(2, table.ingest(), true)).isEqualTo(new CommandResult.Moved());
+      node.catchUp(seeded.random());
+      history.verify(node);
+
+      history.leader.settle();
+      history.merge(18);
+      history.ingest(2, table, false);
+      history.verify(history.leader);
+    }
+  }
+
+  @Test
+  void aTableThatIsGivenUpClearsNothingAndStillRaisesTheVersions() throws IOException {
+    try (History history = new History(new MemFileSystem());
+        SimulatedNode node = new SimulatedNode(new MemFileSystem(), history.logs)) {
+      history.ingest(0, history.stage(0), true);
+      node.group(2).stores().giveUpTables(Long.MAX_VALUE);
+      node.catchUp(seeded.random());
+
+      assertThat(node.group(2).stores().tablesGivenUp()).isEqualTo(1);
+      assertThat(node.stores.find(2).applied()).isEqualTo(history.leader.stores.find(2).applied());
+      assertThat(node.stores.find(2).engine().get(Slice.utf8("k101"))).isNotNull();
+    }
+  }
+
+  private static void repair(SimulatedNode node) {
+    for (long group : SimulatedNode.GROUPS) {
+      GroupRepair repair =
+          new GroupRepair(node.group(group), follower(), node, node::failed, Runnable::run);
+      for (int tick = 0; tick < 40; tick++) {
+        repair.tick();
+      }
     }
   }
 

@@ -10,11 +10,13 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardCommand;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.shard.TestTable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +26,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
+import java.util.stream.IntStream;
 
 /** Writes the logs of two groups as their leaders would, and knows what must come of them. */
 final class History implements AutoCloseable {
@@ -32,16 +35,26 @@ final class History implements AutoCloseable {
   final Map<Long, List<LogEntry>> logs = Map.of(2L, new ArrayList<>(), 3L, new ArrayList<>());
   final SimulatedNode leader;
 
+  /** All that were built, in order. */
+  final List<TestTable> tables = new ArrayList<>();
+
   /** The shards by their first keys. */
   private final NavigableMap<Integer, Owner> owners = new TreeMap<>();
 
   private final List<Write> writes = new ArrayList<>();
+  private final List<Ingested> ingests = new ArrayList<>();
+
+  /** Value and version of each live key. */
+  private final NavigableMap<Integer, String> values = new TreeMap<>();
+
   private long nextId = 5;
   private long mapVersion;
 
   record Owner(long shardId, long group) {}
 
   private record Write(int key, Command command, long version) {}
+
+  private record Ingested(int first, Ingest ingest, CommandResult result) {}
 
   /** Group 2 begins with shards 2 and 4, and group 3 with none. */
   History(FileSystem files) throws IOException {
@@ -63,7 +76,7 @@ final class History implements AutoCloseable {
   }
 
   private Slice end(int key) {
-    return key(Objects.requireNonNullElse(owners.higherKey(key), KEYS));
+    return key(limit(key));
   }
 
   void put(int... keys) throws IOException {
@@ -79,7 +92,61 @@ final class History implements AutoCloseable {
       assertThat(writes)
           .as("versions of a key grow")
           .noneMatch(write -> write.key() == key && write.version() >= version);
+      values.put(key, "v" + writes.size() + "@" + version);
       writes.add(new Write(key, command, version));
+    }
+  }
+
+  /** Stages a table of every second key from one to the end of its shard, at the leader. */
+  TestTable stage(int first) throws IOException {
+    TestTable table =
+        TestTable.of(
+            tables.size(),
+            "t" + tables.size(),
+            keysFrom(first).mapToObj(key -> key(key).toUtf8()).toArray(String[]::new));
+    tables.add(table);
+    table.stage(leader.stores.staged());
+    return table;
+  }
+
+  private IntStream keysFrom(int first) {
+    return IntStream.iterate(first, key -> key < limit(first), key -> key + 2);
+  }
+
+  private int limit(int key) {
+    return Objects.requireNonNullElse(owners.higherKey(key), KEYS);
+  }
+
+  /** Ingests such a table. A restore also clears the keys between, and raises the versions. */
+  void ingest(int first, TestTable table, boolean restore) throws IOException {
+    Ingest ingest =
+        restore
+            ? new Ingest(
+                table.id(),
+                table.summary(),
+                new WriteBatch.DeleteRange(key(first), end(first)),
+                (long) tables.size() << 32)
+            : table.ingest();
+    CommandResult result = propose(first, ingest, true);
+    long version = ((CommandResult.Applied) result).version();
+    assertThat(version).isGreaterThan(ingest.floor());
+    if (restore) {
+      values.subMap(first, limit(first)).clear();
+    }
+    keysFrom(first).forEach(key -> values.put(key, "t" + tables.indexOf(table) + "@" + version));
+    ingests.add(new Ingested(first, ingest, result));
+  }
+
+  CommandResult propose(int first, Ingest ingest, boolean staged) throws IOException {
+    Owner owner = owner(first);
+    return append(owner.group(), new LogEntry.Ingestion(0, 0, owner.shardId(), ingest, staged))
+        .get(0);
+  }
+
+  /** Repeats all ingests, whose files may be gone by now. */
+  void repeatIngests(boolean staged) throws IOException {
+    for (Ingested each : ingests) {
+      assertThat(propose(each.first(), each.ingest(), staged)).isEqualTo(each.result());
     }
   }
 
@@ -125,11 +192,13 @@ final class History implements AutoCloseable {
   void goOn(RandomGenerator random, int steps) throws IOException {
     for (int i = 0; i < steps; i++) {
       int key = random.nextInt(KEYS);
-      switch (random.nextInt(12)) {
+      switch (random.nextInt(15)) {
         case 0, 1 -> split(key);
         case 2 -> merge(key);
         case 3 -> handOver(key);
         case 4 -> leader.tick();
+        case 5, 6 -> ingest(key, stage(key), random.nextBoolean());
+        case 7 -> repeatIngests(random.nextBoolean());
         default -> put(key);
       }
     }
@@ -151,18 +220,9 @@ final class History implements AutoCloseable {
    * use.
    */
   void verify(SimulatedNode node) throws IOException {
-    Map<Integer, String> expected = new TreeMap<>();
-    for (Write write : writes) {
-      expected.put(
-          write.key(),
-          owner(write.key())
-              + key(write.key()).toUtf8()
-              + "v"
-              + (write.command().session().sequence() - 1)
-              + "@"
-              + write.version());
-    }
-    assertThat(served(node)).containsExactlyInAnyOrderElementsOf(expected.values());
+    List<String> expected = new ArrayList<>();
+    values.forEach((key, value) -> expected.add(owner(key) + key(key).toUtf8() + value));
+    assertThat(served(node)).containsExactlyInAnyOrderElementsOf(expected);
     node.settle();
     assertThat(node.shardsWithFiles())
         .containsExactlyInAnyOrderElementsOf(owners.values().stream().map(Owner::shardId).toList());

@@ -114,6 +114,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   void tick() {
     nanos += TimeUnit.MILLISECONDS.toNanos(100);
     groups.values().forEach(group -> group.tick(() -> true));
+    stores.staged().sweep();
   }
 
   /** Flushes all, takes snapshots, and deletes what nobody needs then. */
@@ -125,6 +126,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     for (long shardId : stores.unclaimed()) {
       stores.deleteUnclaimed(shardId, hadData -> {});
     }
+    stores.staged().sweep();
   }
 
   List<Long> shardsWithFiles() throws IOException {
@@ -147,6 +149,9 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
       long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
       throws IOException {
     ReplicaStore source = peer.stores.find(shardId);
+    if (source == null || !source.reaches(minIndex)) {
+      throw new IOException("shard " + shardId + " is behind " + minIndex);
+    }
     source.flush().join();
     Path checkpoint = Path.of("/data/checkpoint-" + peer.checkpoints++);
     LogPosition position = source.engine().checkpoint(checkpoint);

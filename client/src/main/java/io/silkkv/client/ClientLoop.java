@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
@@ -94,10 +95,9 @@ final class ClientLoop implements Executor {
    * A channel to one node. Its callbacks run on this loop. It connects when it is first used, and
    * fails calls at once while the node is unreachable: repeating them elsewhere is our business.
    */
-  ManagedChannel channel(Endpoint endpoint) {
+  ManagedChannel channel(Endpoint endpoint, ChannelCredentials credentials) {
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port())
-            .usePlaintext()
+        NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port(), credentials)
             .eventLoopGroup(group)
             .channelType(NioSocketChannel.class)
             .executor(this)

@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import io.grpc.ChannelCredentials;
 import java.util.List;
 import java.util.concurrent.Executor;
 
@@ -13,6 +14,7 @@ import java.util.concurrent.Executor;
  * @param maxInFlightBytes keys and values of those calls, and pages that scans wait for
  * @param bulk how scans and large calls travel
  * @param callbackExecutor where futures are completed
+ * @param credentials plaintext, or TLS with any certificate and token
  */
 record ClientOptions(
     List<Endpoint> endpoints,
@@ -21,7 +23,8 @@ record ClientOptions(
     int maxInFlightCalls,
     int maxInFlightBytes,
     Bulk bulk,
-    Executor callbackExecutor) {
+    Executor callbackExecutor,
+    ChannelCredentials credentials) {
 
   /**
    * What must not hold small calls up.

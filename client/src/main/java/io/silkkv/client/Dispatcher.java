@@ -170,6 +170,13 @@ final class Dispatcher implements NodeStream.Replies {
         operation.avoid(attempt.nodeId());
         retry(operation, failure);
       }
+      case SECOND_OPINION -> {
+        if (2 * operation.deniedBy(attempt.nodeId()) > attempt.shard().replicas().size()) {
+          refuse(operation, failure);
+        } else {
+          retry(operation, failure);
+        }
+      }
       case OTHER_REPLICA -> {
         operation.staleNodes().add(attempt.nodeId());
         operation.avoid(null);
@@ -193,9 +200,18 @@ final class Dispatcher implements NodeStream.Replies {
     } else if (remainingNanos(operation) <= 0) {
       expire(operation);
     } else if (map == null) {
-      routes.await(operation);
+      awaitFirstMap(operation);
     } else if (!startParts(operation.split(map))) {
       send(operation, map);
+    }
+  }
+
+  private void awaitFirstMap(Operation<?> operation) {
+    ErrorDetail last = operation.lastFailure();
+    if (last != null && Denials.isDenial(last)) {
+      refuse(operation, last);
+    } else {
+      routes.await(operation);
     }
   }
 
@@ -428,7 +444,7 @@ final class Dispatcher implements NodeStream.Replies {
   private NodeStream open(String address) {
     return new NodeStream(
         address,
-        loop.channel(Endpoint.parse(address)),
+        loop.channel(Endpoint.parse(address), options.credentials()),
         loop,
         sources.nanoTime(),
         retryPolicy,

@@ -47,5 +47,9 @@ public enum ErrorReason {
   /** The calling thread was interrupted. */
   INTERRUPTED,
   /** The client was closed. */
-  CLOSED
+  CLOSED,
+  /** The nodes refused the client's certificate, token or lack of TLS, or the client theirs. */
+  UNAUTHENTICATED,
+  /** The user lacks a right. */
+  PERMISSION_DENIED
 }

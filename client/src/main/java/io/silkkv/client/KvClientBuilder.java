@@ -1,9 +1,17 @@
 package io.silkkv.client;
 
+import io.grpc.ChannelCredentials;
+import io.grpc.CompositeChannelCredentials;
+import io.grpc.InsecureChannelCredentials;
+import io.silkkv.router.tls.BearerToken;
+import io.silkkv.router.tls.ClientTls;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /** Settings of a client. Not thread-safe. {@link #build} does not connect yet. */
 public final class KvClientBuilder {
@@ -18,6 +26,11 @@ public final class KvClientBuilder {
   private int largeWindowBytes = 1 << 20;
   private boolean bulkApart = true;
   private Executor callbackExecutor = Runnable::run;
+  private boolean tls;
+  private @Nullable Path ca;
+  private @Nullable Path cert;
+  private @Nullable Path key;
+  private @Nullable BearerToken token;
 
   KvClientBuilder() {}
 
@@ -31,6 +44,43 @@ public final class KvClientBuilder {
   public KvClientBuilder endpoints(Iterable<String> addresses) {
     addresses.forEach(this::endpoint);
     return this;
+  }
+
+  /** Uses TLS, and trusts the CAs of the JVM unless {@link #tls(Path)} names others. */
+  public KvClientBuilder tls() {
+    tls = true;
+    return this;
+  }
+
+  /** Uses TLS, and trusts only the CAs in a PEM file. It is read again for each connection. */
+  public KvClientBuilder tls(Path caFile) {
+    ca = Objects.requireNonNull(caFile, "caFile");
+    return tls();
+  }
+
+  /**
+   * Uses TLS with a client certificate, whose CN is the user. Both PEM files are read again for
+   * each connection.
+   */
+  public KvClientBuilder certificate(Path certFile, Path keyFile) {
+    cert = Objects.requireNonNull(certFile, "certFile");
+    key = Objects.requireNonNull(keyFile, "keyFile");
+    return tls();
+  }
+
+  /** Uses TLS and sends a token. A token never travels in plaintext. */
+  public KvClientBuilder token(String secret) {
+    token = BearerToken.of(secret);
+    return tls();
+  }
+
+  /**
+   * Like {@link #token}, from a file. Put a new token there before the old one is revoked, and no
+   * call fails.
+   */
+  public KvClientBuilder tokenFile(Path file) {
+    token = BearerToken.inFile(file);
+    return tls();
   }
 
   /**
@@ -119,7 +169,7 @@ public final class KvClientBuilder {
   /**
    * A client with these settings.
    *
-   * @throws IllegalArgumentException when no endpoint was given
+   * @throws IllegalArgumentException when no endpoint was given, or a TLS file cannot be used
    */
   public KvClient build() {
     return new KvClient(ClientCore.start(options(), SystemSources.create()));
@@ -137,7 +187,16 @@ public final class KvClientBuilder {
         maxInFlightCalls,
         maxInFlightBytes,
         new ClientOptions.Bulk(largeWindowBytes, bulkApart),
-        callbackExecutor);
+        callbackExecutor,
+        credentials());
+  }
+
+  private ChannelCredentials credentials() {
+    if (!tls) {
+      return InsecureChannelCredentials.create();
+    }
+    ChannelCredentials encrypted = ClientTls.load(ca, cert, key).credentials();
+    return token == null ? encrypted : CompositeChannelCredentials.create(encrypted, token);
   }
 
   static Duration checked(String what, Duration limit) {

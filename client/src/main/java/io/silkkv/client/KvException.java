@@ -111,6 +111,18 @@ public abstract sealed class KvException extends RuntimeException {
     }
   }
 
+  /**
+   * Authentication failed, in either direction, or the user lacks a right. Fix the credentials or
+   * the roles; a retry does not help.
+   */
+  public static final class AccessDenied extends KvException {
+    private static final long serialVersionUID = 1;
+
+    AccessDenied(ErrorReason reason, String message, boolean maybeApplied) {
+      super(reason, message, maybeApplied, null);
+    }
+  }
+
   /** A node has damaged data or another fault; operators find more in its status and log. */
   public static final class NodeFault extends KvException {
     private static final long serialVersionUID = 1;
@@ -158,6 +170,7 @@ public abstract sealed class KvException extends RuntimeException {
           TOO_MANY_HOPS,
           TOO_STALE ->
           new Unavailable(reason, message, maybeApplied);
+      case UNAUTHENTICATED, PERMISSION_DENIED -> new AccessDenied(reason, message, maybeApplied);
       case VIEW_EXPIRED -> new ViewExpired(message);
       case OVERLOADED, DISK_FULL -> new Overloaded(reason, message, maybeApplied);
       case SESSION_EXPIRED -> new SessionExpired(message, maybeApplied);
@@ -188,8 +201,10 @@ public abstract sealed class KvException extends RuntimeException {
       case TOO_MANY_HOPS -> ErrorReason.TOO_MANY_HOPS;
       case TOO_STALE -> ErrorReason.TOO_STALE;
       case VIEW_EXPIRED -> ErrorReason.VIEW_EXPIRED;
+      case UNAUTHENTICATED -> ErrorReason.UNAUTHENTICATED;
+      case PERMISSION_DENIED -> ErrorReason.PERMISSION_DENIED;
       // A newer node may know reasons that this client does not.
-      default -> ErrorReason.INTERNAL;
+      case INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> ErrorReason.INTERNAL;
     };
   }
 }

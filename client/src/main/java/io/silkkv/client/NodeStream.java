@@ -57,6 +57,9 @@ final class NodeStream {
   /** Whether the last message was one of small calls. */
   private boolean smallSent;
 
+  /** Why the last stream could not open, if for its credentials. */
+  private @Nullable ErrorDetail denial;
+
   private String lastEnd = "";
   private int failures;
   private long retryAtNanos;
@@ -157,7 +160,7 @@ final class NodeStream {
   void reset(String why) {
     Connection broken = connection;
     if (broken != null) {
-      ended(broken, Status.UNAVAILABLE.withDescription(why));
+      ended(broken, Status.UNAVAILABLE.withDescription(why), new Metadata());
       broken.call.cancel(why, null);
       channel.enterIdle();
     }
@@ -239,7 +242,7 @@ final class NodeStream {
     return opened;
   }
 
-  private void ended(Connection ended, Status status) {
+  private void ended(Connection ended, Status status, Metadata trailers) {
     if (ended != connection) {
       return;
     }
@@ -255,8 +258,10 @@ final class NodeStream {
     pendingLarge.clear();
     lastEnd = reason(status);
     String text = "the connection to " + address + " ended: " + lastEnd;
-    ErrorDetail maybe = KvErrors.detail(Reason.UNAVAILABLE, Applied.MAYBE, text);
-    ErrorDetail never = KvErrors.detail(Reason.UNAVAILABLE, Applied.NEVER, text);
+    denial = ended.heard ? null : Denials.find(address, status.asException(trailers));
+    ErrorDetail maybe =
+        denial != null ? denial : KvErrors.detail(Reason.UNAVAILABLE, Applied.MAYBE, text);
+    ErrorDetail never = maybe.toBuilder().setApplied(Applied.NEVER).build();
     lost.forEach(attempt -> replies.failed(attempt, maybe));
     unsent.stream()
         .filter(attempt -> !attempt.isAbandoned())
@@ -264,6 +269,9 @@ final class NodeStream {
   }
 
   private ErrorDetail unreachable() {
+    if (denial != null) {
+      return denial.toBuilder().setApplied(Applied.NEVER).build();
+    }
     return KvErrors.refused(
         Reason.UNAVAILABLE, "node at " + address + " is not reachable now: " + lastEnd);
   }
@@ -299,20 +307,33 @@ final class NodeStream {
       if (this != connection) {
         return;
       }
+      boolean established = heard;
+      String revoked = null;
       heard = true;
       lastHeardNanos = nanoTime.getAsLong();
       for (StreamReply reply : message.getRepliesList()) {
         Attempt attempt = forget(reply.getCallId());
-        if (attempt != null) {
+        if (attempt == null) {
+          continue;
+        }
+        if (established && reply.getError().getReason() == Reason.UNAUTHENTICATED) {
+          revoked = reply.getError().getMessage();
+          replies.failed(
+              attempt, reply.getError().toBuilder().setReason(Reason.UNAVAILABLE).build());
+        } else {
           replies.replied(attempt, reply);
         }
       }
       call.request(1);
+      if (revoked != null) {
+        // The files may hold newer credentials. If not, the next stream is refused.
+        reset(revoked);
+      }
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-      ended(this, status);
+      ended(this, status, trailers);
     }
   }
 }

@@ -42,6 +42,9 @@ abstract sealed class Operation<T>
   // Replicas that were not fresh enough for this read, since one was asked that all had refused.
   private final Set<String> staleNodes = new HashSet<>();
 
+  // Null until a node refuses the credentials, which few calls see.
+  private @Nullable Set<String> deniers;
+
   /**
    * @param deadlineNanos on the client's clock
    * @param weight bytes that count as in flight
@@ -173,8 +176,9 @@ abstract sealed class Operation<T>
     return maybeApplied;
   }
 
-  final @Nullable String avoidedNode() {
-    return avoidedNode;
+  /** Whether the node just failed this call, or refused its credentials. */
+  final boolean avoids(String nodeId) {
+    return nodeId.equals(avoidedNode) || (deniers != null && deniers.contains(nodeId));
   }
 
   final void avoid(@Nullable String nodeId) {
@@ -193,6 +197,15 @@ abstract sealed class Operation<T>
 
   final Set<String> staleNodes() {
     return staleNodes;
+  }
+
+  /** Notes that a node refused the credentials; returns how many different ones have. */
+  final int deniedBy(String nodeId) {
+    if (deniers == null) {
+      deniers = new HashSet<>();
+    }
+    deniers.add(nodeId);
+    return deniers.size();
   }
 
   /** Repetitions so far that did not wait. */

@@ -31,6 +31,8 @@ final class RetryPolicy {
     OTHER_NODE,
     /** Ask another replica; nothing is wrong with this one's node. */
     OTHER_REPLICA,
+    /** Ask another node, since this one may have old files; fail when most replicas agree. */
+    SECOND_OPINION,
     /** Wait. */
     LATER,
     /** The session is gone. */
@@ -46,13 +48,22 @@ final class RetryPolicy {
           BATCH_TOO_LARGE,
           CROSS_SHARD_BATCH,
           VIEW_EXPIRED,
+          PERMISSION_DENIED,
           DISK_FULL ->
           Advice.FAIL;
       case NOT_LEADER, STALE_EPOCH, SHARD_NOT_FOUND -> Advice.NEW_ROUTE;
       case UNAVAILABLE, SHUTTING_DOWN, DATA_CORRUPT -> Advice.OTHER_NODE;
+      case UNAUTHENTICATED -> Advice.SECOND_OPINION;
       case TOO_STALE -> Advice.OTHER_REPLICA;
       case SESSION_EXPIRED -> Advice.NEW_SESSION;
-      default -> Advice.LATER;
+      case NO_LEADER,
+          OVERLOADED,
+          TOO_MANY_HOPS,
+          DEADLINE_EXCEEDED,
+          INTERNAL,
+          REASON_UNSPECIFIED,
+          UNRECOGNIZED ->
+          Advice.LATER;
     };
   }
 

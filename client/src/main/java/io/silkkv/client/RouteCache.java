@@ -165,24 +165,21 @@ final class RouteCache {
   NodeInfo choose(ShardMap known, Shard shard, Operation<?> operation) {
     String wanted = operation.wantedNode();
     NodeInfo node = wanted == null ? null : known.findNode(wanted);
-    if (node != null
-        && !node.nodeId().equals(operation.avoidedNode())
-        && streams.isUsable(address(node))) {
+    if (node != null && !operation.avoids(node.nodeId()) && streams.isUsable(address(node))) {
       return node;
     }
     return operation.readMode().spreads()
         ? chooseReplica(known, shard, operation)
-        : chooseLeader(known, shard, operation.avoidedNode());
+        : chooseLeader(known, shard, operation);
   }
 
   /**
-   * The node to send a call to: the believed leader, else another replica, which forwards.
-   *
-   * @param avoided a node that just failed the call; taken only when there is no other
+   * The node to send a call to: the believed leader, else another replica, which forwards. One that
+   * the call avoids is taken only when there is no other.
    */
-  private NodeInfo chooseLeader(ShardMap known, Shard shard, @Nullable String avoided) {
+  private NodeInfo chooseLeader(ShardMap known, Shard shard, Operation<?> operation) {
     Leader leader = leaders.get(shard.groupNumber());
-    Predicate<String> allowed = nodeId -> !nodeId.equals(avoided);
+    Predicate<String> allowed = nodeId -> !operation.avoids(nodeId);
     Predicate<String> usable =
         nodeId -> allowed.test(nodeId) && streams.isUsable(address(known.node(nodeId)));
     if (leader != null && known.findNode(leader.nodeId()) != null && usable.test(leader.nodeId())) {
@@ -222,7 +219,7 @@ final class RouteCache {
   /** What speaks against a node most is in the highest bits. */
   private long cost(NodeInfo node, Operation<?> operation) {
     String address = address(node);
-    long failed = node.nodeId().equals(operation.avoidedNode()) ? 1L << 48 : 0;
+    long failed = operation.avoids(node.nodeId()) ? 1L << 48 : 0;
     long stale = operation.staleNodes().contains(node.nodeId()) ? 1L << 46 : 0;
     long unreachable = streams.isUsable(address) ? 0 : 1L << 47;
     return failed + stale + unreachable + streams.outstanding(address);
@@ -247,7 +244,7 @@ final class RouteCache {
           refreshScheduled = false;
           if (!refreshing && !closed) {
             refreshing = true;
-            ask(candidates(), null);
+            ask(candidates(), new ArrayList<>());
           }
         },
         delayNanos);
@@ -267,16 +264,13 @@ final class RouteCache {
     return new ArrayDeque<>(order);
   }
 
-  private void ask(ArrayDeque<String> untried, @Nullable ErrorDetail lastFailure) {
+  private void ask(ArrayDeque<String> untried, List<ErrorDetail> failures) {
     if (closed) {
       return;
     }
     String address = untried.poll();
     if (address == null) {
-      failed(
-          lastFailure != null
-              ? lastFailure
-              : KvErrors.refused(Reason.UNAVAILABLE, "there is no node to ask"));
+      failed(verdict(failures));
       return;
     }
     requestMap(
@@ -288,14 +282,19 @@ final class RouteCache {
             try {
               install(address, response);
             } catch (IllegalArgumentException notAMap) {
-              ask(untried, noMap(address, String.valueOf(notAMap.getMessage())));
+              failures.add(noMap(address, String.valueOf(notAMap.getMessage())));
+              ask(untried, failures);
             }
           }
 
           @Override
           public void onError(Throwable failure) {
-            ErrorDetail detail = KvErrors.fromStatus(failure);
-            ask(untried, noMap(address, detail.getMessage()));
+            ErrorDetail denial = Denials.find(address, failure);
+            failures.add(
+                denial != null
+                    ? denial
+                    : noMap(address, KvErrors.fromStatus(failure).getMessage()));
+            ask(untried, failures);
           }
 
           @Override
@@ -429,6 +428,17 @@ final class RouteCache {
     }
   }
 
+  /** Of a refresh that all nodes failed. A denial is final once half of them agree. */
+  private static ErrorDetail verdict(List<ErrorDetail> failures) {
+    List<ErrorDetail> denials = failures.stream().filter(Denials::isDenial).toList();
+    if (denials.isEmpty()) {
+      return failures.get(failures.size() - 1);
+    }
+    return 2 * denials.size() >= failures.size()
+        ? denials.get(0)
+        : KvErrors.refused(Reason.UNAVAILABLE, denials.get(0).getMessage());
+  }
+
   private void failed(ErrorDetail failure) {
     failedRefreshes++;
     ended();
@@ -438,7 +448,11 @@ final class RouteCache {
     } else if (!waiting.isEmpty()) {
       waiting.removeIf(Operation::isObsolete);
       waiting.forEach(operation -> operation.blocked(failure));
-      schedule(LEAST_INTERVAL_NANOS / 2 + retryPolicy.jitterNanos(failedRefreshes));
+      if (Denials.isDenial(failure)) {
+        resumeWaiting();
+      } else {
+        schedule(LEAST_INTERVAL_NANOS / 2 + retryPolicy.jitterNanos(failedRefreshes));
+      }
     }
   }
 

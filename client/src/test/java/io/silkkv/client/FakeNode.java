@@ -1,6 +1,10 @@
 package io.silkkv.client;
 
+import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
+import io.grpc.ServerCredentials;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -35,6 +39,8 @@ final class FakeNode {
   private volatile CountDownLatch gate = new CountDownLatch(0);
   private volatile boolean silent;
   private Server server;
+  private ServerCredentials credentials = InsecureServerCredentials.create();
+  private List<ServerInterceptor> guards = List.of();
 
   FakeNode(FakeCluster cluster, String id) {
     this.cluster = cluster;
@@ -107,13 +113,21 @@ final class FakeNode {
     server = serve(port);
   }
 
+  /** Restarts with TLS. */
+  void secure(ServerCredentials tls, ServerInterceptor guard) {
+    stop();
+    credentials = tls;
+    guards = List.of(guard);
+    restart();
+  }
+
   private Server serve(int onPort) {
     try {
       return NettyServerBuilder.forAddress(
-              new InetSocketAddress(InetAddress.getLoopbackAddress(), onPort))
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), onPort), credentials)
           .maxInboundMessageSize(Limits.MESSAGE_BYTES)
-          .addService(new KvFake())
-          .addService(new AdminFake())
+          .addService(ServerInterceptors.intercept(new KvFake(), guards))
+          .addService(ServerInterceptors.intercept(new AdminFake(), guards))
           .build()
           .start();
     } catch (IOException failure) {

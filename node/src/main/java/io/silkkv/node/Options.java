@@ -21,6 +21,9 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
+import io.silkkv.router.tls.CredentialFileException;
+import io.silkkv.router.tls.NodeTls;
+import io.silkkv.router.tls.TlsMode;
 import java.time.Duration;
 import java.util.List;
 
@@ -127,7 +130,35 @@ final class Options {
         config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES));
   }
 
+  /**
+   * Reads the certificates.
+   *
+   * @throws StartException when they cannot be used
+   */
+  static NodeTls tls(NodeConfig config) {
+    if (config.get(Setting.TLS_MODE) == TlsMode.OFF) {
+      return NodeTls.OFF;
+    }
+    try {
+      return NodeTls.load(
+          config.get(Setting.TLS_MODE),
+          new NodeTls.Files(
+              config.get(Setting.TLS_CERT).orElseThrow(),
+              config.get(Setting.TLS_KEY).orElseThrow(),
+              config.get(Setting.TLS_CA).orElseThrow(),
+              config.get(Setting.TLS_CLIENT_CA).orElse(null)),
+          config.get(Setting.TLS_CLIENT_AUTH),
+          List.of(config.self().address().host(), config.self().raft().host()));
+    } catch (CredentialFileException e) {
+      throw new StartException(StartException.BAD_INPUT, "cannot set up TLS: " + e.getMessage(), e);
+    }
+  }
+
   static ReplicaServerOptions server(NodeConfig config, String peerId) {
+    return server(config, peerId, NodeTls.OFF);
+  }
+
+  static ReplicaServerOptions server(NodeConfig config, String peerId, NodeTls tls) {
     RaftSettings defaults = RaftSettings.defaults();
     return new ReplicaServerOptions(
         peerId,
@@ -148,6 +179,7 @@ final class Options {
         replicas(config),
         TransferOptions.DEFAULT.withRates(
             config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),
-        initialMap(config).groups().size());
+        initialMap(config).groups().size(),
+        tls);
   }
 }

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.router.tls.NodeTls;
 import java.nio.file.Path;
 import java.util.UUID;
 
@@ -16,6 +17,7 @@ import java.util.UUID;
  * @param replicas how replicas work; the session bounds in it are equal on all nodes
  * @param transfer limits of checkpoint transfers
  * @param expectedShards groups that a new node gets at once; more may come and go later
+ * @param tls of the Raft port and of connections to peers
  */
 public record ReplicaServerOptions(
     String peerId,
@@ -25,7 +27,8 @@ public record ReplicaServerOptions(
     RaftSettings raft,
     ReplicaOptions replicas,
     TransferOptions transfer,
-    int expectedShards) {
+    int expectedShards,
+    NodeTls tls) {
   /** What surrounds a single command in a log entry, generously. */
   private static final int ENTRY_EXTRA_BYTES = 2 * 1024;
 
@@ -45,6 +48,29 @@ public record ReplicaServerOptions(
     if (raftPort < 1 || raftPort > 65_535) {
       throw new IllegalArgumentException("the Raft port must be 1 to 65535, is " + raftPort);
     }
+  }
+
+  /** Without TLS. */
+  @SuppressWarnings("checkstyle:ParameterNumber")
+  public ReplicaServerOptions(
+      String peerId,
+      Path dataDirectory,
+      String raftHost,
+      int raftPort,
+      RaftSettings raft,
+      ReplicaOptions replicas,
+      TransferOptions transfer,
+      int expectedShards) {
+    this(
+        peerId,
+        dataDirectory,
+        raftHost,
+        raftPort,
+        raft,
+        replicas,
+        transfer,
+        expectedShards,
+        NodeTls.OFF);
   }
 
   /** Where the Raft logs are. */

@@ -2,12 +2,24 @@ package io.silkkv.node.admin;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsExchange;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.tls.NodeTls;
+import io.silkkv.router.tls.Peer;
+import io.silkkv.router.tls.TlsMode;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import java.io.BufferedWriter;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +56,9 @@ public final class AdminHttp implements AutoCloseable {
 
   private static final String NAME = "name[]=";
 
+  /** A kubelet has no certificate. */
+  private static final Set<String> PROBES = Set.of("/livez", "/readyz");
+
   /** A client that sends or reads slowly holds a thread; probes must still find one. */
   private static final int THREADS = 16;
 
@@ -64,13 +80,28 @@ public final class AdminHttp implements AutoCloseable {
       Supplier<String> events,
       Function<Set<String>, Scrape> metrics) {}
 
+  /** Decides who may see a route. */
+  @FunctionalInterface
+  public interface Gate {
+    /** Why not; null to serve it. */
+    @Nullable ErrorDetail check(
+        String route, Peer peer, @Nullable String authorization, SocketAddress remote);
+  }
+
   private final HttpServer server;
+  private final NodeTls tls;
+
+  /** Filled by the constructor. */
+  private final Set<String> routes = new HashSet<>();
+
+  private volatile Gate gate = (route, peer, authorization, remote) -> null;
   private final ExecutorService threads = threads();
 
   /** Null while the node starts or stops. */
   private volatile @Nullable Pages pages;
 
-  private AdminHttp(HttpServer server) {
+  private AdminHttp(HttpServer server, NodeTls tls) {
+    this.tls = tls;
     this.server = server;
     server.setExecutor(threads);
     serve("/livez", query -> liveness(health()));
@@ -84,11 +115,12 @@ public final class AdminHttp implements AutoCloseable {
   }
 
   /**
-   * Binds and serves.
+   * Binds and serves. The JDK's server speaks one protocol: HTTPS once TLS is required.
    *
    * @param openFiles limit of the process; connections get a small part of it
    */
-  public static AdminHttp start(InetSocketAddress address, long openFiles) throws IOException {
+  public static AdminHttp start(InetSocketAddress address, long openFiles, NodeTls tls)
+      throws IOException {
     // The JDK's server takes limits only from these properties, once. Times are in seconds.
     Map.of(
             "jdk.httpserver.maxConnections",
@@ -99,9 +131,34 @@ public final class AdminHttp implements AutoCloseable {
             "sun.net.httpserver.maxRspTime", "30",
             "sun.net.httpserver.maxReqHeaderSize", "16384")
         .forEach(System.getProperties()::putIfAbsent);
-    AdminHttp http = new AdminHttp(HttpServer.create(address, 16));
+    AdminHttp http =
+        new AdminHttp(
+            tls.mode() == TlsMode.REQUIRE
+                ? https(address, tls)
+                : HttpServer.create(address, THREADS),
+            tls);
     http.server.start();
     return http;
+  }
+
+  /** Without TLS. */
+  public static AdminHttp start(InetSocketAddress address, long openFiles) throws IOException {
+    return start(address, openFiles, NodeTls.OFF);
+  }
+
+  private static HttpServer https(InetSocketAddress address, NodeTls tls) throws IOException {
+    HttpsServer server = HttpsServer.create(address, THREADS);
+    server.setHttpsConfigurator(
+        new HttpsConfigurator(tls.httpsContext()) {
+          @Override
+          public void configure(HttpsParameters connection) {
+            SSLParameters parameters = getSSLContext().getDefaultSSLParameters();
+            parameters.setProtocols(NodeTls.PROTOCOLS.toArray(String[]::new));
+            parameters.setWantClientAuth(true);
+            connection.setSSLParameters(parameters);
+          }
+        });
+    return server;
   }
 
   /** The queue holds one request per connection. */
@@ -120,6 +177,16 @@ public final class AdminHttp implements AutoCloseable {
             });
     pool.allowCoreThreadTimeOut(true);
     return pool;
+  }
+
+  /** Call it before {@link #show}. */
+  public void guard(Gate given) {
+    gate = given;
+  }
+
+  /** The paths that it serves, each with all below it. */
+  public Set<String> routes() {
+    return Set.copyOf(routes);
   }
 
   /** Shows a node until the result is closed. */
@@ -143,6 +210,7 @@ public final class AdminHttp implements AutoCloseable {
   }
 
   private void serve(String path, Function<String, Reply> handler) {
+    routes.add(path);
     server.createContext(
         path,
         exchange -> {
@@ -166,18 +234,53 @@ public final class AdminHttp implements AutoCloseable {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private static Reply answer(
+  private Reply answer(
       HttpExchange exchange, String path, String query, Function<String, Reply> handler) {
     if (!exchange.getRequestMethod().equals("GET") && !exchange.getRequestMethod().equals("HEAD")) {
       return new Answer(405, TEXT, "only GET and HEAD are served\n");
     }
     try {
-      return handler.apply(query);
+      ErrorDetail refusal = refusal(exchange, path);
+      return refusal == null ? handler.apply(query) : refuse(exchange, refusal);
     } catch (RuntimeException e) {
       // The border of the process: the asker gets an answer, the log gets the cause.
       LOG.warn("answering {} failed", path, e);
       return new Answer(500, TEXT, "failed: " + e + "\n");
     }
+  }
+
+  private @Nullable ErrorDetail refusal(HttpExchange exchange, String route) {
+    Peer peer =
+        exchange instanceof HttpsExchange https
+            ? tls.identify(https.getSSLSession())
+            : tls.identifyPlaintext();
+    if (peer instanceof Peer.Refused refused) {
+      if (!PROBES.contains(route)) {
+        tls.refused(NodeTls.Port.HTTP, exchange.getRemoteAddress(), refused.reason());
+        // New certificates need a new handshake.
+        exchange.getResponseHeaders().set("Connection", "close");
+        return KvErrors.refused(Reason.UNAUTHENTICATED, refused.reason());
+      }
+      peer = new Peer.Anonymous();
+    }
+    return gate.check(
+        route,
+        peer,
+        exchange.getRequestHeaders().getFirst("Authorization"),
+        exchange.getRemoteAddress());
+  }
+
+  private static Answer refuse(HttpExchange exchange, ErrorDetail refusal) {
+    int code =
+        switch (refusal.getReason()) {
+          case UNAUTHENTICATED -> 401;
+          case PERMISSION_DENIED -> 403;
+          default -> 503;
+        };
+    if (code == 401) {
+      exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer");
+    }
+    return new Answer(code, TEXT, refusal.getMessage() + "\n");
   }
 
   private static void reply(HttpExchange exchange, Answer answer) throws IOException {

@@ -29,7 +29,16 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class ConfigSource {
   /** Variables of the launcher, which share the prefix but are no settings. */
   private static final Set<String> LAUNCHER_VARIABLES =
-      Set.of("SILKKV_JAVA_HOME", "SILKKV_JAVA_OPTS", "SILKKV_MEMORY_MIB", "SILKKV_REBUILD");
+      Set.of(
+          "SILKKV_JAVA_HOME",
+          "SILKKV_JAVA_OPTS",
+          "SILKKV_CACERT",
+          "SILKKV_CERT",
+          "SILKKV_KEY",
+          "SILKKV_TOKEN",
+          "SILKKV_TOKEN_FILE",
+          "SILKKV_MEMORY_MIB",
+          "SILKKV_REBUILD");
 
   /** What Kubernetes sets in each pod for a Service whose name begins with "silkkv". */
   static final Pattern SERVICE_LINK =

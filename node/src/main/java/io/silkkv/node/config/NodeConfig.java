@@ -4,6 +4,8 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.TierCompression;
+import io.silkkv.router.tls.ClientAuth;
+import io.silkkv.router.tls.TlsMode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +67,12 @@ public final class NodeConfig {
             new NodeAddress(host, self.address().port()),
             new NodeAddress(host, self.raft().port()),
             new NodeAddress(host, self.http().port()));
+  }
+
+  /** Whether these settings alone keep strangers out. */
+  public boolean authenticatesAll() {
+    return get(Setting.TLS_MODE) == TlsMode.REQUIRE
+        && (get(Setting.TLS_CLIENT_AUTH) == ClientAuth.REQUIRED || get(Setting.ACCESS_ENFORCE));
   }
 
   /** {@code io.policy}, with {@code io.device-rate} as the budget that it leaves open. */

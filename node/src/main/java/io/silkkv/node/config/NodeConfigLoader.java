@@ -1,6 +1,7 @@
 package io.silkkv.node.config;
 
 import io.silkkv.router.SplitPoints;
+import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -76,6 +77,7 @@ public final class NodeConfigLoader {
   private void check(NodeConfig config) {
     checkSelf(config);
     checkCluster(config);
+    checkTls(config);
     attempt("io.policy with io.device-rate", config::ioPolicy);
     attempt("engine.options", config::engineOptions);
     checkAtLeast(config, Setting.ENGINE_MEMTABLE_BUDGET_BYTES, Setting.ENGINE_MEMTABLE_BYTES);
@@ -95,7 +97,7 @@ public final class NodeConfigLoader {
         config.get(Setting.CLUSTER_NODES).stream().map(NodeConfig.Member::id).toList();
     if (!ids.contains(id)) {
       violations.add("node.id '" + id + "' is not one of cluster.nodes " + ids + "; add it there");
-    } else if (!config.get(Setting.NODE_ALLOW_NON_LOOPBACK)) {
+    } else if (!config.get(Setting.NODE_ALLOW_NON_LOOPBACK) && !config.authenticatesAll()) {
       NodeConfig.Member listen = config.listen();
       for (NodeAddress address : List.of(listen.address(), listen.raft(), listen.http())) {
         if (!address.isLoopback()) {
@@ -103,8 +105,9 @@ public final class NodeConfigLoader {
               address
                   + " of node "
                   + id
-                  + " is not a loopback address. Connections are neither encrypted nor"
-                  + " authenticated; if the network is trusted, set node.allow-non-loopback=true");
+                  + " is not a loopback address, and anybody could connect. Require TLS with"
+                  + " client certificates or access.enforce;"
+                  + " or, if the network is trusted, set node.allow-non-loopback=true");
         }
       }
     }
@@ -128,6 +131,19 @@ public final class NodeConfigLoader {
               + " shards, but cluster.shards is "
               + shards
               + "; make the two agree");
+    }
+  }
+
+  private void checkTls(NodeConfig config) {
+    TlsMode mode = config.get(Setting.TLS_MODE);
+    for (var file : List.of(Setting.TLS_CERT, Setting.TLS_KEY, Setting.TLS_CA)) {
+      if (mode != TlsMode.OFF && config.get(file).isEmpty()) {
+        violations.add(
+            file + " must be given when tls.mode is " + mode + "; silkkv certs makes the files");
+      }
+    }
+    if (config.get(Setting.ACCESS_ENFORCE) && mode != TlsMode.REQUIRE) {
+      violations.add("access.enforce needs tls.mode=require, but it is " + mode);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.silkkv.node.config;
 
+import static io.silkkv.node.config.ValueType.clientAuth;
 import static io.silkkv.node.config.ValueType.compression;
 import static io.silkkv.node.config.ValueType.count;
 import static io.silkkv.node.config.ValueType.directory;
@@ -7,11 +8,13 @@ import static io.silkkv.node.config.ValueType.flag;
 import static io.silkkv.node.config.ValueType.micros;
 import static io.silkkv.node.config.ValueType.millis;
 import static io.silkkv.node.config.ValueType.nodes;
+import static io.silkkv.node.config.ValueType.optionalFile;
 import static io.silkkv.node.config.ValueType.prefixRule;
 import static io.silkkv.node.config.ValueType.rate;
 import static io.silkkv.node.config.ValueType.size;
 import static io.silkkv.node.config.ValueType.text;
 import static io.silkkv.node.config.ValueType.texts;
+import static io.silkkv.node.config.ValueType.tlsMode;
 import static io.silkkv.node.config.ValueType.uuid;
 
 import io.silkkv.engine.EngineResources;
@@ -22,12 +25,16 @@ import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.tls.ClientAuth;
+import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -111,8 +118,8 @@ public final class Setting<T> {
           "node.allow-non-loopback",
           flag(),
           "false",
-          "Allows addresses that other machines reach. Connections are neither encrypted"
-              + " nor authenticated.");
+          "Allows addresses that other machines reach although anybody may connect. Not needed"
+              + " when TLS is required, with client certificates or `access.enforce`.");
   public static final Setting<Integer> NODE_SHUTDOWN_MILLIS =
       of(
           "node.shutdown-millis",
@@ -445,6 +452,62 @@ public final class Setting<T> {
           "1GiB",
           "Bytes written to shards since their oldest pinned view, summed over the node."
               + " Bounds the space that views hold; beyond, the oldest end.");
+
+  public static final Setting<Boolean> ACCESS_ENFORCE =
+      of(
+          "access.enforce",
+          flag(),
+          "false",
+          "Enforces users and roles from the first start, without `silkkv auth enable`. Needs"
+              + " `tls.mode: require`.");
+
+  public static final Setting<Optional<Path>> TLS_CERT =
+      of(
+          "tls.cert",
+          optionalFile(),
+          "",
+          "PEM certificate of this node, then any intermediates. It must allow server and client"
+              + " use, and name the hosts of address and raft-address.");
+  public static final Setting<Optional<Path>> TLS_KEY =
+      of("tls.key", optionalFile(), "", "Its unencrypted PEM key: RSA, P-256 or P-384.");
+  public static final Setting<Optional<Path>> TLS_CA =
+      of(
+          "tls.ca",
+          optionalFile(),
+          "",
+          "PEM bundle of the CAs of nodes. Whoever has a certificate from them is a node.");
+  public static final Setting<Optional<Path>> TLS_CLIENT_CA =
+      of(
+          "tls.client-ca",
+          optionalFile(),
+          "",
+          "PEM bundle of the CAs of clients. None may be in, above or below `tls.ca`.");
+  public static final Setting<TlsMode> TLS_MODE =
+      auto(
+          "tls.mode",
+          tlsMode(),
+          config ->
+              Stream.of(TLS_CERT, TLS_KEY, TLS_CA, TLS_CLIENT_CA)
+                      .anyMatch(file -> config.get(file).isPresent())
+                  ? TlsMode.REQUIRE
+                  : TlsMode.OFF,
+          "`allow` and `prefer` are the steps of a changeover. Both accept plaintext too and serve"
+              + " plain HTTP; `prefer` connects to other nodes with TLS. `auto`: `require` if a TLS"
+              + " file is set.");
+  public static final Setting<ClientAuth> TLS_CLIENT_AUTH =
+      auto(
+          "tls.client-auth",
+          clientAuth(),
+          config -> config.get(ACCESS_ENFORCE) ? ClientAuth.OPTIONAL : ClientAuth.REQUIRED,
+          "Whether TLS clients need a certificate. Clients with only a token need `optional`,"
+              + " which admits anybody while access control is off. `auto`: `optional` with"
+              + " `access.enforce`, else `required`.");
+  public static final Setting<Integer> TLS_RELOAD_MILLIS =
+      of(
+          "tls.reload-millis",
+          millis(10),
+          "2s",
+          "How often the TLS files are checked for changes. Broken files leave the old ones in use.");
 
   private final String key;
   private final ValueType<T> type;

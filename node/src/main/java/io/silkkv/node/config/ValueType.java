@@ -3,6 +3,8 @@ package io.silkkv.node.config;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.api.Quantities;
+import io.silkkv.router.tls.ClientAuth;
+import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -39,6 +42,21 @@ record ValueType<T>(String description, Function<Object, T> parser) {
 
   static ValueType<Path> directory() {
     return scalar("path", text -> expandHome(text).toAbsolutePath().normalize());
+  }
+
+  static ValueType<Optional<Path>> optionalFile() {
+    return new ValueType<>(
+        "path",
+        raw -> raw.equals("") ? Optional.empty() : Optional.of(directory().parser().apply(raw)));
+  }
+
+  static ValueType<TlsMode> tlsMode() {
+    return form(
+        "off, allow, prefer or require", text -> TlsMode.valueOf(text.toUpperCase(Locale.ROOT)));
+  }
+
+  static ValueType<ClientAuth> clientAuth() {
+    return form("required or optional", text -> ClientAuth.valueOf(text.toUpperCase(Locale.ROOT)));
   }
 
   static ValueType<UUID> uuid() {

@@ -5,9 +5,13 @@ import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.silkkv.node.admission.Connections;
+import io.silkkv.node.tls.ClientPortTls;
 import io.silkkv.router.Limits;
+import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.KvGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -41,13 +45,16 @@ public final class GrpcEndpoint implements AutoCloseable {
   /**
    * Listens, and serves from now on.
    *
+   * @param interceptors see the calls of peers that TLS admits
    * @throws IOException when the address is in use or not this machine's; it names the address
    */
   public static GrpcEndpoint start(
       InetSocketAddress address,
       GrpcThreads threads,
       List<BindableService> services,
-      Connections connections)
+      Connections connections,
+      NodeTls tls,
+      ServerInterceptor... interceptors)
       throws IOException {
     ThreadPoolExecutor otherCalls = otherCalls();
     NettyServerBuilder builder =
@@ -66,12 +73,29 @@ public final class GrpcEndpoint implements AutoCloseable {
             .permitKeepAliveTime(5, TimeUnit.SECONDS)
             .permitKeepAliveWithoutCalls(true);
     connections.guard(builder, threads.serverChannelType(), services);
+    List.of(interceptors).forEach(builder::intercept);
     try {
+      ClientPortTls.secure(builder, tls);
       return new GrpcEndpoint(builder.build().start(), otherCalls);
     } catch (IOException e) {
       otherCalls.shutdown();
       throw e;
     }
+  }
+
+  /** Without TLS. */
+  public static GrpcEndpoint start(
+      InetSocketAddress address,
+      GrpcThreads threads,
+      List<BindableService> services,
+      Connections connections)
+      throws IOException {
+    return start(address, threads, services, connections, NodeTls.OFF);
+  }
+
+  /** What it serves. */
+  public List<ServerServiceDefinition> services() {
+    return server.getServices();
   }
 
   /** The port that it listens on. */

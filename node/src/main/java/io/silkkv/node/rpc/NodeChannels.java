@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.ChannelCredentials;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -10,6 +11,7 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.tls.NodeTls;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +31,7 @@ public final class NodeChannels implements AutoCloseable {
 
   private final ShardMapHolder maps;
   private final GrpcThreads threads;
+  private final ChannelCredentials credentials;
   private final LongSupplier nanoTime;
 
   @GuardedBy("channels")
@@ -41,9 +44,16 @@ public final class NodeChannels implements AutoCloseable {
 
   private record Addressed(String address, ManagedChannel channel, AtomicLong lastAttempt) {}
 
+  /** Without TLS. */
   public NodeChannels(ShardMapHolder maps, GrpcThreads threads, LongSupplier nanoTime) {
+    this(maps, threads, NodeTls.OFF, nanoTime);
+  }
+
+  public NodeChannels(
+      ShardMapHolder maps, GrpcThreads threads, NodeTls tls, LongSupplier nanoTime) {
     this.maps = maps;
     this.threads = threads;
+    this.credentials = tls.credentials();
     this.nanoTime = nanoTime;
   }
 
@@ -110,8 +120,7 @@ public final class NodeChannels implements AutoCloseable {
   }
 
   private ManagedChannel open(String address) {
-    return NettyChannelBuilder.forTarget("dns:///" + address)
-        .usePlaintext()
+    return NettyChannelBuilder.forTarget("dns:///" + address, credentials)
         .userAgent(Connections.NODE_AGENT)
         // The JVM's https.proxyHost is for the web, not for traffic inside a cluster.
         .proxyDetector(target -> null)

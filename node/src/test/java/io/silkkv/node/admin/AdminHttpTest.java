@@ -2,6 +2,7 @@ package io.silkkv.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +27,9 @@ class AdminHttpTest {
 
   @BeforeEach
   void start() throws IOException {
-    http = AdminHttp.start(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096);
+    http =
+        AdminHttp.start(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, NodeTls.OFF);
     shown =
         http.show(
             new AdminHttp.Pages(

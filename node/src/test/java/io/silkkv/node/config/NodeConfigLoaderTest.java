@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.IoPolicy;
+import io.silkkv.router.tls.ClientAuth;
+import io.silkkv.router.tls.TlsMode;
 import java.io.IOException;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
@@ -340,6 +342,28 @@ class NodeConfigLoaderTest {
     assertThatThrownBy(() -> load("engine.options=block-bytes=1,trigger=2"))
         .hasMessageContaining("block-bytes must be 64 to 16777216, not '1'")
         .hasMessageContaining("there is no engine option 'trigger'");
+  }
+
+  @Test
+  void anyTlsFileRequiresTlsAndTheOtherFiles() {
+    assertThat(load().get(Setting.TLS_MODE)).isEqualTo(TlsMode.OFF);
+    assertThatThrownBy(() -> load("tls.ca=ca"))
+        .hasMessageContainingAll("tls.cert must be given when tls.mode is require", "tls.key");
+    assertThatThrownBy(() -> load("tls.mode=on"))
+        .hasMessageContaining("off, allow, prefer or require");
+    assertThatThrownBy(() -> load("access.enforce=true"))
+        .hasMessageContaining("needs tls.mode=require");
+  }
+
+  @Test
+  void onlyANodeThatKeepsStrangersOutListensEverywhereUnasked() throws IOException {
+    Files.writeString(file, GOOD + "tls: {cert: c, key: k, ca: a}\nnode.listen-host: 0.0.0.0\n");
+    assertThat(load().get(Setting.TLS_CLIENT_AUTH)).isEqualTo(ClientAuth.REQUIRED);
+    assertThat(load("access.enforce=true").get(Setting.TLS_CLIENT_AUTH))
+        .isEqualTo(ClientAuth.OPTIONAL);
+    for (String open : List.of("tls.mode=prefer", "tls.client-auth=optional")) {
+      assertThatThrownBy(() -> load(open)).hasMessageContaining("anybody could connect");
+    }
   }
 
   @Test

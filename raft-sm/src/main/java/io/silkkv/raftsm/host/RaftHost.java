@@ -7,6 +7,7 @@ import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.raftsm.log.Votes;
+import io.silkkv.raftsm.transport.PeerAddresses;
 import io.silkkv.raftsm.transport.RaftTransport;
 import io.silkkv.raftsm.transport.ReadGate;
 import java.io.IOException;
@@ -136,6 +137,7 @@ public final class RaftHost implements AutoCloseable {
         options.raft().leaseRatio(),
         options.raft().readTimeout(),
         new Votes(files, options.raftDirectory(), options::shardDirectory, listener::fatal),
+        options.tls(),
         nanoTime);
   }
 
@@ -303,7 +305,7 @@ public final class RaftHost implements AutoCloseable {
   }
 
   public void introduce(List<PeerSpec> peers) {
-    server.getServerRpc().addRaftPeers(peers(peers));
+    PeerAddresses.set(server, peers(peers));
   }
 
   private int groupCount() {

@@ -7,7 +7,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcHttp2ConnectionHandler;
 import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiator;
-import org.apache.ratis.thirdparty.io.grpc.netty.InternalProtocolNegotiators;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
@@ -29,23 +28,24 @@ final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegoti
   /** A peer needs two. */
   private static final int MOST = 1024;
 
-  private final InternalProtocolNegotiator.ProtocolNegotiator plaintext =
-      InternalProtocolNegotiators.serverPlaintext();
+  private final InternalProtocolNegotiator.ProtocolNegotiator next;
   private final int limit;
   private final Semaphore places;
   private final AtomicLong refused = new AtomicLong();
 
-  ConnectionLimit(int limit) {
+  ConnectionLimit(int limit, InternalProtocolNegotiator.ProtocolNegotiator next) {
+    this.next = next;
     this.limit = limit;
     this.places = new Semaphore(limit);
   }
 
   /** A sixteenth of the files that the process may open. */
-  static ConnectionLimit forThisProcess() {
+  static ConnectionLimit forThisProcess(InternalProtocolNegotiator.ProtocolNegotiator next) {
     return new ConnectionLimit(
         ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
             ? (int) Math.max(32, Math.min(MOST, unix.getMaxFileDescriptorCount() / 16))
-            : MOST);
+            : MOST,
+        next);
   }
 
   NettyServerBuilder guard(NettyServerBuilder server) {
@@ -63,7 +63,7 @@ final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegoti
       protected void initChannel(Channel channel) {
         if (places.tryAcquire()) {
           var unused = channel.closeFuture().addListener(closed -> places.release());
-          channel.pipeline().addFirst(plaintext.newHandler(grpc));
+          channel.pipeline().addFirst(next.newHandler(grpc));
         } else {
           refuse(channel);
         }
@@ -86,11 +86,11 @@ final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegoti
 
   @Override
   public AsciiString scheme() {
-    return plaintext.scheme();
+    return next.scheme();
   }
 
   @Override
   public void close() {
-    plaintext.close();
+    next.close();
   }
 }

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.transport;
 
 import io.silkkv.raftsm.log.LogWatch;
 import io.silkkv.raftsm.log.Votes;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -31,6 +32,7 @@ public final class RaftTransport {
   private final Duration lease;
   private final Duration confirmTimeout;
   private final Votes votes;
+  private final NodeTls tls;
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter = new ReplicationMeter();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
@@ -56,6 +58,7 @@ public final class RaftTransport {
       double leaseRatio,
       Duration confirmTimeout,
       Votes votes,
+      NodeTls tls,
       LongSupplier nanoTime) {
     this.peerId = peerId;
     if (!(leaseRatio > 0 && leaseRatio < 1)) {
@@ -65,6 +68,7 @@ public final class RaftTransport {
     this.lease = Duration.ofNanos((long) (electionTimeout.toNanos() * leaseRatio));
     this.confirmTimeout = confirmTimeout;
     this.votes = votes;
+    this.tls = tls;
     this.nanoTime = nanoTime;
   }
 
@@ -82,7 +86,7 @@ public final class RaftTransport {
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
-            ConnectionLimit.forThisProcess()
+            ConnectionLimit.forThisProcess(RaftTls.inbound(tls))
                 .guard(builder)
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new AckGuard(this::durableIndex))
@@ -189,6 +193,10 @@ public final class RaftTransport {
     Objects.requireNonNull(server)
         .getServerRpc()
         .handleException(peer, new IOException(peer + " is silent"), true);
+  }
+
+  NodeTls tls() {
+    return tls;
   }
 
   SilentPeers silentPeers() {

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.transport;
 
 import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcFactory;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -15,15 +16,24 @@ import org.apache.ratis.server.leader.LogAppender;
  */
 final class SilkGrpcFactory extends GrpcFactory {
   private final RaftTransport transport;
+  private final GrpcServices.Customizer customizer;
 
   SilkGrpcFactory(Parameters parameters) {
     super(parameters);
     this.transport = RaftTransport.in(parameters);
+    this.customizer = GrpcConfigKeys.Server.servicesCustomizer(parameters);
   }
 
   @Override
   public GrpcServices newRaftServerRpc(RaftServer server) {
-    return new CandidateServices((GrpcServicesImpl) super.newRaftServerRpc(server), transport);
+    // Ratis' own TLS parameter switches both directions at once. The customizer sets the inbound.
+    GrpcServicesImpl grpc =
+        GrpcServicesImpl.newBuilder()
+            .setServer(server)
+            .setCustomizer(customizer)
+            .setServerSslContextForClient(RaftTls.outbound(transport.tls()))
+            .build();
+    return new CandidateServices(grpc, transport);
   }
 
   @Override

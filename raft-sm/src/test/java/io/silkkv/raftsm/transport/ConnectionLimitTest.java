@@ -3,6 +3,7 @@ package io.silkkv.raftsm.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -17,7 +18,8 @@ class ConnectionLimitTest {
   @Test
   void aSocketBeyondTheLimitIsClosedUntilAnotherLeaves() throws Exception {
     NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(HERE, 0));
-    Server server = new ConnectionLimit(1).guard(builder).build().start();
+    Server server =
+        new ConnectionLimit(1, RaftTls.inbound(NodeTls.OFF)).guard(builder).build().start();
     try {
       try (Socket first = new Socket(HERE, server.getPort())) {
         assertThat(first.getInputStream().read()).isNotNegative();

@@ -1,0 +1,54 @@
+package io.silkkv.node.tls;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.silkkv.router.tls.ClientAuth;
+import io.silkkv.router.tls.NodeTls;
+import io.silkkv.router.tls.TestAuthority;
+import io.silkkv.router.tls.TestAuthority.Issued;
+import io.silkkv.router.tls.TlsMode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TlsWatchTest {
+  private final MeterRegistry meters = new SimpleMeterRegistry();
+  @TempDir private Path dir;
+  private TestAuthority nodes;
+  private TestAuthority clients;
+
+  @BeforeEach
+  void createAuthorities() {
+    nodes = TestAuthority.create(dir, "nodes");
+    clients = TestAuthority.create(dir, "clients");
+  }
+
+  @Test
+  void brokenFilesRaiseTheAlarmUntilGoodOnesCome() throws IOException {
+    Issued own = nodes.issue("n1");
+    NodeTls tls = nodes.nodeTls(TlsMode.REQUIRE, own, clients, ClientAuth.REQUIRED);
+    try (TlsWatch watch = TlsWatch.start(tls, 10)) {
+      watch.bindTo(meters);
+      nodes.issueExpired("n1").replace(own);
+      awaitFailing(1);
+      assertThat(meters.get("silkkv.tls.expiry.timestamp.seconds").gauges())
+          .hasSize(3)
+          .allMatch(gauge -> (long) gauge.value() == TestAuthority.END.getEpochSecond());
+      nodes.issue("n1").replace(own);
+      awaitFailing(0);
+      assertThat(meters.get("silkkv.tls.reloads").functionCounter().count()).isPositive();
+    }
+  }
+
+  private void awaitFailing(int value) {
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> meters.get("silkkv.tls.reload.failing").gauge().value() == value);
+  }
+}

@@ -17,10 +17,12 @@ import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.admission.ClientMeters;
 import io.silkkv.node.admission.Connections;
+import io.silkkv.node.backup.BackupService;
 import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.ingest.IngestService;
 import io.silkkv.node.member.Coordinator;
 import io.silkkv.node.member.GroupChanger;
 import io.silkkv.node.member.Joiner;
@@ -42,6 +44,7 @@ import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.router.Feature;
+import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -147,11 +150,12 @@ public final class KvNode implements AutoCloseable {
     Host.loadLibraries(directory.root());
     String peerId = directory.identity().peerId();
     ShardMapHolder maps = loadMap();
-    AddressCheck.run(config, files, peerId, maps.map());
+    AddressCheck.run(config, files, directory, maps);
     resources = closers.add("engine resources", resources(files, io, nanoTime));
     calibrate(files, resources, nanoTime);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
     NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, nanoTime));
+    closers.add("fence", Fence.start(config, directory, maps, channels, faults));
     EventLog events = new EventLog(InstantSource.system());
     NodeListener listener = new NodeListener(faults, events);
     EngineSettings engine = new EngineSettings(config.engineOptions());
@@ -173,16 +177,7 @@ public final class KvNode implements AutoCloseable {
         closers.add(
             "services",
             new NodeServices(
-                new NodeServices.Identity(
-                    self.id(),
-                    peerId,
-                    VERSION,
-                    true,
-                    resources::io,
-                    () -> Volume.traffic(io, server),
-                    events::recent,
-                    engine,
-                    config.capacity().processors()),
+                identity(io, events, engine),
                 replicas,
                 maps,
                 channels,
@@ -191,12 +186,25 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
     NodeMetrics metrics = metrics(io, replicas, resources);
     Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
-    listen(threads, http, metrics, events);
+    listen(threads, http, metrics, events, bulkServices(maps, disk, nanoTime));
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
     logStart(self);
     watchReadiness(maps, catchUp);
+  }
+
+  private NodeServices.Identity identity(IoCounters io, EventLog events, EngineSettings engine) {
+    return new NodeServices.Identity(
+        config.self().id(),
+        directory.identity().peerId(),
+        VERSION,
+        true,
+        resources::io,
+        () -> Volume.traffic(io, server),
+        events::recent,
+        engine,
+        config.capacity().processors());
   }
 
   private DataDirectory openDirectory(FileSystem files) throws IOException {
@@ -270,12 +278,36 @@ public final class KvNode implements AutoCloseable {
         .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), resources);
   }
 
+  /** The services that move whole files. */
+  private List<BindableService> bulkServices(
+      ShardMapHolder maps, DiskWatch disk, LongSupplier nanoTime) throws IOException {
+    String peerId = directory.identity().peerId();
+    Limits limits = Options.rpc(config).limits();
+    return List.of(
+        server.transferService(),
+        closers.add("ingest", new IngestService(peerId, server, maps, limits, state::noRoom)),
+        closers.add(
+            "backups",
+            new BackupService(
+                config.get(Setting.CLUSTER_ID),
+                server::replica,
+                resources.files(),
+                directory.root().resolve("shards"),
+                disk::room,
+                nanoTime)));
+  }
+
   /** From here on the node can be reached. */
-  private void listen(GrpcThreads threads, AdminHttp http, NodeMetrics metrics, EventLog events)
+  private void listen(
+      GrpcThreads threads,
+      AdminHttp http,
+      NodeMetrics metrics,
+      EventLog events,
+      List<BindableService> bulk)
       throws IOException {
     NodeConfig.Member listen = config.listen();
     List<BindableService> all = new ArrayList<>(services.services());
-    all.add(server.transferService());
+    all.addAll(bulk);
     Connections connections = new Connections(Options.clients(config));
     new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(
@@ -294,16 +326,10 @@ public final class KvNode implements AutoCloseable {
   }
 
   private ShardMapHolder loadMap() throws IOException {
-    byte[] stored = directory.readShardMap();
+    ShardMap map = directory.shardMap();
     ShardMap configured = Options.initialMap(config);
-    if (stored == null) {
+    if (map == null) {
       return new ShardMapHolder(configured, false);
-    }
-    ShardMap map;
-    try {
-      map = ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(stored));
-    } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw directory.damagedShardMap(e);
     }
     if (map.featureLevel() > Feature.SUPPORTED_LEVEL) {
       // This release would rewrite the map without the fields that it does not know.

@@ -298,11 +298,11 @@ public final class NodeServices implements AutoCloseable {
   }
 
   /**
-   * Through the same path as a client's get, so that forwarding and barriers come for free. When
-   * that fails, through another node's: a replica here may have left the group, and then knows of
-   * no leader, before this node has read the map that says so.
+   * Reads a key of the meta shard through the same path as a client's get, so that forwarding and
+   * barriers come for free. When that fails, through another node's: a replica here may have left
+   * the group, and then knows of no leader, before this node has read the map that says so.
    */
-  private CompletableFuture<Optional<ByteString>> readMeta(ByteString key) {
+  public CompletableFuture<Optional<ByteString>> readMeta(ByteString key) {
     return readMeta(key, this::dispatch)
         .exceptionallyCompose(failure -> readMeta(key, forwarder::forwardToAnother));
   }

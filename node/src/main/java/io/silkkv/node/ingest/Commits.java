@@ -1,0 +1,109 @@
+package io.silkkv.node.ingest;
+
+import com.google.protobuf.ByteString;
+import io.grpc.StatusRuntimeException;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.ingest.TableSummary;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.CommitTableResponse;
+import io.silkkv.v1.CommitTableResponse.Outcome;
+import io.silkkv.v1.Reason;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+
+/**
+ * Proposes ingests, after the checks that apply cannot make: the range in the shard map, and how
+ * many disks have the table. Thread-safe.
+ */
+record Commits(ReplicaServer server, ShardMapHolder maps, Function<Shard, String> noRoom) {
+  CompletableFuture<CommitTableResponse> commit(long shardId, Ingest ingest, Set<String> holders) {
+    if (shardId <= ShardMap.META_SHARD_ID) {
+      throw new IllegalArgumentException("shard_id must name a data shard");
+    }
+    Shard shard = maps.map().byId(shardId);
+    ShardReplica replica = server.replica(shardId);
+    if (shard == null || replica == null || !replica.leads()) {
+      throw KvErrors.toStatus(KvErrors.notLeader(shardId, null));
+    }
+    WriteBatch.DeleteRange clear = ingest.clear();
+    if (clear != null) {
+      checkRange(shard, replica, bytes(clear.start()), bytes(clear.end()));
+    }
+    TableSummary table = ingest.table();
+    if (table != null) {
+      checkRange(shard, replica, bytes(table.first()), KeyOrder.next(bytes(table.last())));
+      String full = noRoom.apply(shard);
+      if (!full.isEmpty()) {
+        throw KvErrors.toStatus(KvErrors.refused(Reason.DISK_FULL, full));
+      }
+      if (!isMajority(holders, replica.group().members().voters())
+          || !isMajority(holders, shard.wanted())) {
+        return CompletableFuture.completedFuture(outcome(Outcome.NOT_STAGED).build());
+      }
+    }
+    return replica.ingest(ingest).thenApply(result -> response(shardId, result).build());
+  }
+
+  /** Past the end of a split, the replica decides: only it knows whether this is a repeat. */
+  private static void checkRange(
+      Shard shard, ShardReplica replica, ByteString start, ByteString end) {
+    Slice guarded = replica.end();
+    if (KeyOrder.compare(start, shard.start()) < 0
+        || (exceeds(end, shard) && (guarded == null || exceeds(bytes(guarded), shard)))) {
+      throw stale("shard " + shard.shardId() + " does not own all of these keys");
+    }
+  }
+
+  private static boolean exceeds(ByteString end, Shard shard) {
+    return shard.end() != null && KeyOrder.compare(end, shard.end()) > 0;
+  }
+
+  private static boolean isMajority(Set<String> holders, Set<String> voters) {
+    return 2 * voters.stream().filter(holders::contains).count() > voters.size();
+  }
+
+  private CommitTableResponse.Builder response(long shardId, CommandResult result) {
+    if (result instanceof CommandResult.Applied applied) {
+      return outcome(Outcome.APPLIED).setVersion(applied.version());
+    } else if (result instanceof CommandResult.ConditionFailed) {
+      return outcome(Outcome.NOT_STAGED);
+    } else if (result instanceof CommandResult.Moved) {
+      ShardMap map = maps.map();
+      // A shard that has left its group answers so too, without a look at what it has applied.
+      if (map.byId(shardId) == null
+          || map.merge(shardId) != null
+          || map.handover(shardId) != null) {
+        throw stale("shard " + shardId + " is being merged or handed over");
+      }
+      return outcome(Outcome.SPLIT);
+    }
+    throw KvErrors.toStatus(
+        KvErrors.detail(
+            Reason.SESSION_EXPIRED,
+            Applied.MAYBE,
+            "shard " + shardId + " has forgotten whether it ingested this table"));
+  }
+
+  private static CommitTableResponse.Builder outcome(Outcome outcome) {
+    return CommitTableResponse.newBuilder().setOutcome(outcome);
+  }
+
+  private static StatusRuntimeException stale(String message) {
+    return KvErrors.toStatus(KvErrors.refused(Reason.STALE_EPOCH, message));
+  }
+
+  private static ByteString bytes(Slice key) {
+    return ByteString.copyFrom(key.toByteBuffer());
+  }
+}

@@ -1,0 +1,178 @@
+package io.silkkv.node.ingest;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.ingest.TableSummary;
+import io.silkkv.raftsm.shard.StagedTables;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.UploadTableResponse;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The tables that are arriving. Each has a thread, because the I/O scheduler makes it wait, and
+ * holds two chunks at most: one that is written, and the next. Thread-safe.
+ */
+final class Uploads implements AutoCloseable {
+  private static final int UPLOADS_MAX = 8;
+  private static final int CHUNK_BYTES_MAX = 1 << 20;
+  private static final long IDLE_SECONDS = 30;
+
+  /** A call is answered by then, so that the sender can tell a paced node from a dead one. */
+  private static final long ANSWER_SECONDS = 2;
+
+  private record Name(UUID id, TableSummary table) {}
+
+  private final StagedTables staged;
+  private final Limits limits;
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "silkkv-ingest");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /** A failed one stays until its sender is told, or its place is needed. */
+  @GuardedBy("this")
+  private final Map<Name, Arrival> arriving = new HashMap<>();
+
+  Uploads(StagedTables staged, Limits limits) {
+    this.staged = staged;
+    this.limits = limits;
+  }
+
+  /** Takes a chunk if it is the next one and has room, and tells how far the table has come. */
+  CompletableFuture<UploadTableResponse.Builder> receive(
+      UUID id, TableSummary table, long offset, ByteString chunk) {
+    if (chunk.size() > CHUNK_BYTES_MAX || offset < 0 || chunk.size() > table.bytes() - offset) {
+      throw new IllegalArgumentException(
+          "a chunk must lie within the table, and have " + CHUNK_BYTES_MAX + " bytes at most");
+    }
+    Name name = new Name(id, table);
+    Arrival arrival = arrival(name);
+    return arrival
+        .offer(offset, chunk)
+        .copy()
+        .completeOnTimeout(false, ANSWER_SECONDS, TimeUnit.SECONDS)
+        .whenComplete(
+            (done, failure) -> {
+              if (failure != null || done) {
+                forget(name, arrival);
+              }
+            })
+        .thenApply(
+            done ->
+                UploadTableResponse.newBuilder()
+                    .setStaged(done)
+                    .setReceivedBytes(arrival.received()));
+  }
+
+  private synchronized Arrival arrival(Name name) {
+    Arrival known = arriving.get(name);
+    if (known != null) {
+      return known;
+    }
+    if (arriving.size() == UPLOADS_MAX
+        && !arriving.values().removeIf(other -> other.end.isDone())) {
+      throw KvErrors.toStatus(
+          KvErrors.overloaded("the node receives " + UPLOADS_MAX + " tables already"));
+    }
+    Arrival arrival = new Arrival(name);
+    threads.execute(arrival);
+    arriving.put(name, arrival);
+    return arrival;
+  }
+
+  private synchronized void forget(Name name, Arrival arrival) {
+    arriving.remove(name, arrival);
+  }
+
+  @Override
+  public void close() {
+    threads.shutdownNow();
+    try {
+      threads.awaitTermination(ANSWER_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * @param taken completes with false when there is room for the next one
+   */
+  private record Chunk(ByteString bytes, CompletableFuture<Boolean> taken) {}
+
+  private final class Arrival implements Runnable {
+    private final Name name;
+    private final BlockingQueue<Chunk> next = new ArrayBlockingQueue<>(1);
+
+    /** Completes with true when the table is staged. */
+    private final CompletableFuture<Boolean> end = new CompletableFuture<>();
+
+    @GuardedBy("this")
+    private long received;
+
+    @GuardedBy("this")
+    private CompletableFuture<Boolean> room = CompletableFuture.completedFuture(false);
+
+    Arrival(Name name) {
+      this.name = name;
+    }
+
+    /** Completes when it is worth calling again, with whether the table is staged. */
+    synchronized CompletableFuture<Boolean> offer(long offset, ByteString chunk) {
+      if (offset == received && room.isDone() && !chunk.isEmpty()) {
+        room = new CompletableFuture<>();
+        next.add(new Chunk(chunk, room));
+        received += chunk.size();
+      }
+      return received == name.table().bytes() ? end : end.applyToEither(room, done -> done);
+    }
+
+    synchronized long received() {
+      return received;
+    }
+
+    @Override
+    public void run() {
+      try {
+        if (!staged.has(name.id(), name.table())) {
+          store();
+        }
+        end.complete(true);
+        forget(name, this);
+      } catch (IOException | RuntimeException | InterruptedException e) {
+        end.completeExceptionally(threads.isShutdown() ? new RejectedExecutionException(e) : e);
+      }
+    }
+
+    private void store() throws IOException, InterruptedException {
+      try (StagedTables.Upload file = staged.begin(name.id(), name.table(), limits)) {
+        for (long written = 0; written < name.table().bytes(); ) {
+          Chunk chunk = next.poll(IDLE_SECONDS, TimeUnit.SECONDS);
+          if (chunk == null) {
+            throw KvErrors.toStatus(
+                KvErrors.refused(
+                    Reason.SESSION_EXPIRED, "no chunk came for " + IDLE_SECONDS + " s"));
+          }
+          chunk.taken().complete(false);
+          file.write(chunk.bytes().asReadOnlyByteBuffer());
+          written += chunk.bytes().size();
+        }
+        file.finish();
+      }
+    }
+  }
+}

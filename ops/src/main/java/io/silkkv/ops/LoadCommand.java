@@ -10,7 +10,9 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.load.BulkLoader;
+import io.silkkv.ops.load.IngestLoader;
 import io.silkkv.ops.load.LoadLine;
 import io.silkkv.ops.load.LoadReader;
 import io.silkkv.ops.load.LoadState;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,6 +62,20 @@ final class LoadCommand implements Callable<Integer> {
       description = "Load from the first line, whatever an earlier load has left behind.")
   private boolean restart;
 
+  @Option(
+      names = "--ingest",
+      description =
+          "Sort the records and hand them to the replicas as tables, past the log. Much faster"
+              + " for large files. Needs the admin right.")
+  private boolean ingest;
+
+  @Option(
+      names = "--temp-dir",
+      paramLabel = "DIR",
+      description =
+          "Where --ingest sorts; needs room for all records (default: $TMPDIR, else /tmp).")
+  private @Nullable Path tempDir;
+
   @Parameters(paramLabel = "FILE", description = "The file; - is standard input.")
   private Path file = Path.of("-");
 
@@ -72,8 +89,15 @@ final class LoadCommand implements Callable<Integer> {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--in-flight is " + inFlight + ", but must be 1 to 2048");
     }
+    if (tempDir != null && !ingest) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--temp-dir needs --ingest");
+    }
+    boolean isFile = !UserFiles.isDash(file) && Files.isRegularFile(file);
     try {
-      return !UserFiles.isDash(file) && Files.isRegularFile(file) ? loadFile() : loadPipe();
+      if (ingest) {
+        return ingest(isFile);
+      }
+      return isFile ? loadFile() : loadPipe();
     } catch (IOException e) {
       throw UserFiles.unreadable("load file", file, e);
     }
@@ -149,6 +173,82 @@ final class LoadCommand implements Callable<Integer> {
     if (isFile) {
       deleteState();
     }
+    return report(totals, start.done(), reader, began);
+  }
+
+  private int ingest(boolean isFile) throws IOException, InterruptedException {
+    long began = console.nanoClock().getAsLong();
+    try (LoadReader reader = fileOptions.open(file, console)) {
+      BulkLoader.Totals totals = sortAndIngest(reader, isFile ? Files.size(file) : 0);
+      if (isFile) {
+        deleteState();
+      }
+      return report(totals, BulkLoader.Totals.NONE, reader, began);
+    }
+  }
+
+  private BulkLoader.Totals sortAndIngest(LoadReader reader, long size)
+      throws InterruptedException {
+    Path scratch = scratch();
+    Ingester.Options options =
+        Ingester.Options.DEFAULT
+            .withScratch(scratch)
+            .withPatience(cluster.deadline(DEADLINE_SECONDS));
+    try (AdminClient admin = cluster.admin(ADMIN_DEADLINE);
+        Ingester ingester = new Ingester(admin, options);
+        IngestLoader loader = new IngestLoader(ingester, scratch)) {
+      BulkLoader.Totals totals;
+      IngestWatch sorting =
+          new IngestWatch(console, "sort", size, reader::bytesRead, loader::records);
+      try (sorting) {
+        totals = loader.sort(file, reader, this::skipOrStop);
+      }
+      IngestWatch sending =
+          new IngestWatch(
+              console,
+              "ingest",
+              loader.recordBytes(),
+              () -> ingester.done().bytes(),
+              () -> ingester.done().records());
+      try (sending) {
+        loader.ingest();
+      }
+      return totals;
+    } catch (IOException e) {
+      throw new OpsException(
+          ExitCode.FAULT,
+          "cannot keep temporary files in "
+              + scratch
+              + ": "
+              + UserFiles.reason(e)
+              + "; name another directory with --temp-dir",
+          e);
+    }
+  }
+
+  private Path scratch() {
+    if (tempDir != null) {
+      return tempDir;
+    }
+    String named = console.environment().getOrDefault("TMPDIR", "");
+    return named.isEmpty() ? Ingester.Options.DEFAULT.scratch() : UserFiles.path(named);
+  }
+
+  private void skipOrStop(LoadLine.Unreadable bad) {
+    if (!fileOptions.skipUnreadable()) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "line "
+              + bad.number()
+              + ": "
+              + bad.reason()
+              + ". Nothing was loaded. Mend it, or pass over such lines with --on-error skip");
+    }
+    reportSkipped(bad);
+  }
+
+  private int report(
+      BulkLoader.Totals totals, BulkLoader.Totals before, LoadReader reader, long began) {
     double seconds = Math.max(1e-3, (console.nanoClock().getAsLong() - began) / 1e9);
     console
         .out()
@@ -160,7 +260,7 @@ final class LoadCommand implements Callable<Integer> {
                 totals.lines(),
                 ByteSize.rounded(reader.bytesRead()),
                 seconds,
-                (totals.loaded() - start.done().loaded()) / seconds,
+                (totals.loaded() - before.loaded()) / seconds,
                 totals.skipped()));
     if (totals.loaded() == 0 && totals.skipped() > 0) {
       throw new OpsException(ExitCode.BAD_INPUT, "every line was skipped; check the --format");
@@ -182,7 +282,7 @@ final class LoadCommand implements Callable<Integer> {
   }
 
   private String clusterId() {
-    try (AdminClient admin = new AdminClient(cluster.endpoints(), ADMIN_DEADLINE)) {
+    try (AdminClient admin = cluster.admin(ADMIN_DEADLINE)) {
       return admin.map().shards().clusterId().toString();
     }
   }

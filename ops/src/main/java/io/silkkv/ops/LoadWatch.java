@@ -58,7 +58,14 @@ final class LoadWatch implements AutoCloseable {
     this.file = file;
     this.saved = start.done();
     this.progress = new Progress(size, reader.bytesRead(), console.nanoClock().getAsLong());
-    this.timer =
+    this.timer = startDrawing(console, this::draw);
+    Future<?> unusedSave =
+        timer.scheduleAtFixedRate(this::save, SAVE_MILLIS, SAVE_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** A timer that draws often on a terminal, and seldom in a log; the caller shuts it down. */
+  static ScheduledExecutorService startDrawing(Console console, Runnable draw) {
+    ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(
             task -> {
               Thread thread = new Thread(task, "load-watch");
@@ -67,9 +74,8 @@ final class LoadWatch implements AutoCloseable {
             });
     long drawMillis = console.interactive() ? REDRAW_MILLIS : LINE_MILLIS;
     Future<?> unusedDraw =
-        timer.scheduleAtFixedRate(this::draw, drawMillis, drawMillis, TimeUnit.MILLISECONDS);
-    Future<?> unusedSave =
-        timer.scheduleAtFixedRate(this::save, SAVE_MILLIS, SAVE_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleAtFixedRate(draw, drawMillis, drawMillis, TimeUnit.MILLISECONDS);
+    return timer;
   }
 
   private synchronized void draw() {
@@ -79,11 +85,17 @@ final class LoadWatch implements AutoCloseable {
             console.nanoClock().getAsLong(),
             reader.bytesRead(),
             now.loaded() - start.done().loaded());
+    if (console.interactive() || now.loaded() > 0) {
+      show(console, line);
+    }
+  }
+
+  static void show(Console console, String line) {
     if (console.interactive()) {
       // Back to the start of the line, and clear what a longer line has left.
       console.err().print("\r" + line + "\u001b[K");
       console.err().flush();
-    } else if (now.loaded() > 0) {
+    } else {
       console.err().println(line);
     }
   }

@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
  * with the same key, the last counts.
  */
 public final class FileDigest {
-  private static final long SORT_BYTES = 64 << 20;
-
   private FileDigest() {}
 
   /** Of a file of which nothing is said but the format. */
@@ -31,7 +29,8 @@ public final class FileDigest {
    * @throws OpsException for an unreadable record that is not to be skipped, or when all are
    */
   public static RecordDigest of(Path file, LoadReader reader, boolean skipUnreadable) {
-    try (SortedRecords sorted = new SortedRecords(SORT_BYTES)) {
+    Path scratch = Path.of(System.getProperty("java.io.tmpdir", ""));
+    try (SortedRecords sorted = new SortedRecords(scratch, SortedRecords.MEMORY_BYTES)) {
       boolean skipped = false;
       for (LoadLine line = next(reader, file); line != null; line = next(reader, file)) {
         if (line instanceof LoadLine.Entry entry) {
@@ -50,7 +49,10 @@ public final class FileDigest {
         }
       }
       RecordDigest digest = new RecordDigest();
-      sorted.drain(digest::add);
+      SortedRecords.Source records = sorted.sorted();
+      for (KeyValue record = records.next(); record != null; record = records.next()) {
+        digest.add(record.key(), record.value());
+      }
       if (skipped && digest.count() == 0) {
         throw new OpsException(
             ExitCode.BAD_INPUT, "every line of " + file + " was skipped; check its --format");

@@ -80,14 +80,21 @@ final class LineRecords implements RecordSource {
     boolean ended = false;
     while (!ended && (position < end || fill())) {
       int from = position;
-      while (position < end && buffer[position] != '\n' && buffer[position] != lineEnd) {
-        position++;
-      }
+      position = nextLineEnd();
       line.write(
           buffer, from, Math.min(position - from, LoadReader.LINE_BYTES_MAX + 1 - line.size()));
       ended = position < end;
       position += ended ? 1 : 0;
     }
+  }
+
+  private int nextLineEnd() {
+    for (int i = position; i < end; i++) {
+      if (buffer[i] == '\n' || buffer[i] == lineEnd) {
+        return i;
+      }
+    }
+    return end;
   }
 
   private boolean fill() throws IOException {

@@ -118,8 +118,7 @@ public final class LoadReader implements Closeable {
     return new LoadLine.Entry(source.line(), record.key(), record.value());
   }
 
-  private static void checkSize(String what, byte[] bytes, int limit)
-      throws UnreadableLineException {
+  static void checkSize(String what, byte[] bytes, int limit) throws UnreadableLineException {
     if (bytes.length > limit) {
       throw new UnreadableLineException(
           "the " + what + " has " + bytes.length + " bytes, but the limit is " + limit);

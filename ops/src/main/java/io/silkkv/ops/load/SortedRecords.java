@@ -6,163 +6,234 @@ import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sorts records in bounded memory; of several with one key, the last counts. What does not fit goes
- * to sorted runs in temporary files. Not thread-safe.
+ * to sorted runs in temporary files. These have no name, so a kill leaves none behind. Not
+ * thread-safe.
+ *
+ * <pre>
+ * buffer, run = *(length:u32 key length:u32 value)
+ * </pre>
  */
 final class SortedRecords implements Closeable {
-  /** Each takes a file and, in a merge, the memory of one record. */
-  private static final int RUNS_MAX = 32;
+  /** Sorts 8 GiB in one pass, and 1 TiB in two. */
+  static final int MEMORY_BYTES = 64 << 20;
 
-  private static final int ENTRY_OVERHEAD_BYTES = 96;
+  /** So many runs of one tier become one of the next. Each takes a file, a buffer and a key. */
+  private static final int FAN_IN = 128;
 
-  /** Takes records in key order. */
+  private static final int FILE_BUFFER_BYTES = 64 << 10;
+
+  /** What an element of {@link #offsets} takes. */
+  private static final int OFFSET_BYTES = 24;
+
+  /** Gives records in key order. */
   @FunctionalInterface
-  interface Visitor {
-    void visit(byte[] key, byte[] value) throws IOException;
+  interface Source {
+    /** Null at the end. */
+    @Nullable KeyValue next() throws IOException;
   }
 
-  private final long memoryBytes;
-  private final TreeMap<byte[], byte[]> newest = new TreeMap<>(Arrays::compareUnsigned);
+  private final Path directory;
+  private final int memoryBytes;
 
-  /** Oldest first. */
+  /** Oldest first, so tiers only fall. */
   private final List<Run> runs = new ArrayList<>();
 
-  private long heldBytes;
+  /** Where the records of the buffer begin. */
+  private final List<Integer> offsets = new ArrayList<>();
 
-  SortedRecords(long memoryBytes) {
+  /** One array, because the garbage collector would copy records that are objects. */
+  private ByteBuffer buffer = ByteBuffer.allocate(0);
+
+  SortedRecords(Path directory, int memoryBytes) {
+    this.directory = directory;
     this.memoryBytes = memoryBytes;
   }
 
   void put(byte[] key, byte[] value) throws IOException {
-    newest.put(key, value);
-    heldBytes += (long) key.length + value.length + ENTRY_OVERHEAD_BYTES;
-    if (heldBytes > memoryBytes) {
+    int bytes = 2 * Integer.BYTES + key.length + value.length;
+    if (buffer.position() + offsets.size() * OFFSET_BYTES + bytes > memoryBytes) {
       spill();
     }
+    if (buffer.remaining() < bytes) {
+      int grown = (int) Math.min(4L * buffer.capacity(), memoryBytes);
+      buffer = ByteBuffer.allocate(Math.max(grown, buffer.position() + bytes)).put(buffer.flip());
+    }
+    offsets.add(buffer.position());
+    buffer.putInt(key.length).put(key).putInt(value.length).put(value);
   }
 
-  /** Visits all records; ends the use of this object. */
-  void drain(Visitor visitor) throws IOException {
+  /** All records; nothing may be put afterwards. */
+  Source sorted() throws IOException {
     if (runs.isEmpty()) {
-      drainNewest(visitor);
-    } else {
-      spill();
-      merge(runs, visitor);
+      return new Buffered();
     }
-  }
-
-  private void drainNewest(Visitor visitor) throws IOException {
-    for (Map.Entry<byte[], byte[]> record : newest.entrySet()) {
-      visitor.visit(record.getKey(), record.getValue());
-    }
-    newest.clear();
-    heldBytes = 0;
+    spill();
+    buffer = ByteBuffer.allocate(0);
+    return new Merged(runs);
   }
 
   private void spill() throws IOException {
-    if (runs.size() == RUNS_MAX) {
-      Run merged = addRun();
-      merge(runs.subList(0, RUNS_MAX), merged);
+    addRun(0, new Buffered());
+    offsets.clear();
+    buffer.clear();
+    for (int tier = 0;
+        runs.size() >= FAN_IN && runs.get(runs.size() - FAN_IN).tier == tier;
+        tier++) {
+      int from = runs.size() - FAN_IN;
+      addRun(tier + 1, new Merged(runs.subList(from, runs.size())));
+      runs.subList(from, from + FAN_IN).clear();
     }
-    drainNewest(addRun());
   }
 
-  private Run addRun() throws IOException {
-    Run run = new Run();
+  private void addRun(int tier, Source records) throws IOException {
+    Run run = new Run(directory, tier, runs.isEmpty() ? 0 : runs.get(runs.size() - 1).number + 1);
     runs.add(run);
-    return run;
-  }
-
-  /** Closes the runs and removes them from their list. */
-  private static void merge(List<Run> runs, Visitor visitor) throws IOException {
-    for (Run run : runs) {
-      run.rewind();
-    }
-    for (KeyValue next = least(runs); next != null; next = least(runs)) {
-      visitor.visit(next.key(), next.value());
-      for (Run run : runs) {
-        if (run.head != null && Arrays.equals(run.head.key(), next.key())) {
-          run.advance();
-        }
-      }
-    }
-    discard(runs);
-  }
-
-  private static @Nullable KeyValue least(List<Run> runs) {
-    KeyValue least = null;
-    for (Run run : runs) {
-      if (run.head != null
-          && (least == null || Arrays.compareUnsigned(run.head.key(), least.key()) <= 0)) {
-        least = run.head;
-      }
-    }
-    return least;
-  }
-
-  private static void discard(List<Run> runs) throws IOException {
-    for (Run run : runs) {
-      run.file.close();
-    }
-    runs.clear();
+    run.write(records);
   }
 
   @Override
   public void close() throws IOException {
-    discard(runs);
+    for (Run run : runs) {
+      run.file.close();
+    }
   }
 
-  /** Written once, then read once: {@code *(length key length value)}, lengths of 4 bytes. */
-  private static final class Run implements Visitor {
-    private final FileChannel file;
-    private final DataOutputStream out;
-    private final DataInputStream in;
-    private long unread;
-    private @Nullable KeyValue head;
+  private final class Buffered implements Source {
+    private int at;
 
-    Run() throws IOException {
-      file =
-          FileChannel.open(
-              Files.createTempFile("silkkv-sort", null),
-              StandardOpenOption.READ,
-              StandardOpenOption.WRITE,
-              StandardOpenOption.DELETE_ON_CLOSE);
-      out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
-      in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file)));
+    Buffered() {
+      // Stable: the last of equal keys stays last.
+      offsets.sort(this::compareKeys);
     }
 
     @Override
-    public void visit(byte[] key, byte[] value) throws IOException {
-      out.writeInt(key.length);
-      out.write(key);
-      out.writeInt(value.length);
-      out.write(value);
-      unread++;
+    public @Nullable KeyValue next() {
+      while (at < offsets.size()) {
+        int record = offsets.get(at++);
+        if (at == offsets.size() || compareKeys(record, offsets.get(at)) != 0) {
+          return new KeyValue(field(record), field(end(record)));
+        }
+      }
+      return null;
     }
 
-    void rewind() throws IOException {
+    private int compareKeys(int left, int right) {
+      byte[] bytes = buffer.array();
+      return Arrays.compareUnsigned(
+          bytes, left + Integer.BYTES, end(left), bytes, right + Integer.BYTES, end(right));
+    }
+
+    private byte[] field(int offset) {
+      return Arrays.copyOfRange(buffer.array(), offset + Integer.BYTES, end(offset));
+    }
+
+    private int end(int field) {
+      return field + Integer.BYTES + buffer.getInt(field);
+    }
+  }
+
+  /** Closes each run at its end, which frees its disk space. */
+  private static final class Merged implements Source {
+    private final PriorityQueue<Run> heads =
+        new PriorityQueue<>(
+            Comparator.<Run, byte[]>comparing(run -> run.key, Arrays::compareUnsigned)
+                .thenComparingLong(run -> -run.number));
+
+    Merged(List<Run> runs) throws IOException {
+      for (Run run : runs) {
+        advance(run);
+      }
+    }
+
+    @Override
+    public @Nullable KeyValue next() throws IOException {
+      if (heads.isEmpty()) {
+        return null;
+      }
+      KeyValue newest = take();
+      while (!heads.isEmpty() && Arrays.equals(heads.element().key, newest.key())) {
+        KeyValue unused = take();
+      }
+      return newest;
+    }
+
+    private KeyValue take() throws IOException {
+      Run run = heads.remove();
+      KeyValue record = new KeyValue(run.key, run.readField());
+      advance(run);
+      return record;
+    }
+
+    private void advance(Run run) throws IOException {
+      if (run.unread-- > 0) {
+        run.key = run.readField();
+        heads.add(run);
+      } else {
+        run.file.close();
+      }
+    }
+  }
+
+  /** Written once, then read once. */
+  private static final class Run {
+    private final int tier;
+    private final long number;
+    private final FileChannel file;
+    private final DataInputStream in;
+    private long unread;
+    private byte[] key = {};
+
+    Run(Path directory, int tier, long number) throws IOException {
+      this.tier = tier;
+      this.number = number;
+      file =
+          FileChannel.open(
+              Files.createTempFile(directory, "silkkv-sort", null),
+              StandardOpenOption.READ,
+              StandardOpenOption.WRITE,
+              StandardOpenOption.DELETE_ON_CLOSE);
+      in =
+          new DataInputStream(
+              new BufferedInputStream(Channels.newInputStream(file), FILE_BUFFER_BYTES));
+    }
+
+    void write(Source records) throws IOException {
+      DataOutputStream out =
+          new DataOutputStream(
+              new BufferedOutputStream(Channels.newOutputStream(file), FILE_BUFFER_BYTES));
+      for (KeyValue record = records.next(); record != null; record = records.next()) {
+        out.writeInt(record.key().length);
+        out.write(record.key());
+        out.writeInt(record.value().length);
+        out.write(record.value());
+        unread++;
+      }
       out.flush();
       file.position(0);
-      advance();
     }
 
-    void advance() throws IOException {
-      head =
-          unread-- > 0
-              ? new KeyValue(in.readNBytes(in.readInt()), in.readNBytes(in.readInt()))
-              : null;
+    byte[] readField() throws IOException {
+      byte[] field = new byte[in.readInt()];
+      // The stream keeps the last array that was larger than its buffer.
+      for (int at = 0; at < field.length; at += FILE_BUFFER_BYTES / 2) {
+        in.readFully(field, at, Math.min(field.length - at, FILE_BUFFER_BYTES / 2));
+      }
+      return field;
     }
   }
 }

@@ -32,7 +32,7 @@ final class TsvLines implements LineRecords.Parser {
   }
 
   private void noteOddBytes(String line) {
-    if (line.indexOf('\t') != line.lastIndexOf('\t')) {
+    if (line.indexOf('\t', line.indexOf('\t') + 1) >= 0) {
       notes.accept("further TABs are stored as part of the value; --value-column picks one column");
     }
     if (!dialect.keepCr() && line.contains("\r")) {

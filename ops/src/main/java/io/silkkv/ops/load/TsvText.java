@@ -84,13 +84,13 @@ public final class TsvText {
   }
 
   private static byte[] unescape(byte[] line, int from, int to) throws UnreadableLineException {
+    int at = nextEscape(line, from, to);
+    if (at == to) {
+      return Arrays.copyOfRange(line, from, to);
+    }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(to - from);
-    int at = from;
+    bytes.write(line, from, at - from);
     while (at < to) {
-      if (line[at] != '\\') {
-        bytes.write(line[at++]);
-        continue;
-      }
       int code = at + 1 < to ? line[at + 1] : -1;
       at += 2;
       switch (code) {
@@ -109,8 +109,20 @@ public final class TsvText {
                     + " of the line: known are \\t \\n \\r \\\\ and \\xNN; write a backslash as"
                     + " \\\\, or use --no-escapes");
       }
+      int plain = at;
+      at = nextEscape(line, plain, to);
+      bytes.write(line, plain, at - plain);
     }
     return bytes.toByteArray();
+  }
+
+  private static int nextEscape(byte[] line, int from, int to) {
+    for (int i = from; i < to; i++) {
+      if (line[i] == '\\') {
+        return i;
+      }
+    }
+    return to;
   }
 
   private static int hexByte(byte[] line, int at, int to) throws UnreadableLineException {

@@ -1,0 +1,203 @@
+package io.silkkv.ops.ingest;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.Limits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Brings sorted records into a cluster as tables. Each table appears atomically and once; the
+ * ingest as a whole is not atomic. The caller builds one table while two are delivered.
+ *
+ * <p>For one thread, but any may ask for {@link #done}. A failure of the cluster is an {@link
+ * OpsException}, one of the scratch directory an {@link IOException}.
+ */
+public final class Ingester implements AutoCloseable {
+  private static final int DELIVERIES = 2;
+
+  /**
+   * @param floor the versions in each shard that is touched are above this afterwards
+   * @param replaced ends up with the given records and no others; null to keep other keys
+   * @param scratch has room for five tables
+   * @param patience how long a table is retried after a failure
+   */
+  public record Options(
+      long floor, @Nullable KeyRange replaced, Path scratch, Duration patience, long tableBytes) {
+    public static final Options DEFAULT =
+        new Options(
+            0,
+            null,
+            Path.of(System.getProperty("java.io.tmpdir", "")),
+            Duration.ofSeconds(60),
+            32 << 20);
+
+    public Options withFloor(long version) {
+      return new Options(version, replaced, scratch, patience, tableBytes);
+    }
+
+    /** An empty end is no bound. */
+    public Options replacing(ByteString start, ByteString end) {
+      return new Options(floor, new KeyRange(start, end), scratch, patience, tableBytes);
+    }
+
+    public Options withScratch(Path directory) {
+      return new Options(floor, replaced, directory, patience, tableBytes);
+    }
+
+    public Options withPatience(Duration limit) {
+      return new Options(floor, replaced, scratch, limit, tableBytes);
+    }
+  }
+
+  /**
+   * What is committed.
+   *
+   * @param bytes of keys and values
+   */
+  public record Totals(long records, long bytes, long tables) {
+    private Totals plus(Piece.Table table) {
+      return new Totals(
+          records + table.summary().getEntries(), bytes + table.recordBytes(), tables + 1);
+    }
+  }
+
+  /** One for each delivery, and one for each of its uploads. */
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "ingest");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  private final CompletionService<Piece> deliveries = new ExecutorCompletionService<>(threads);
+  private final AtomicReference<Totals> done = new AtomicReference<>(new Totals(0, 0, 0));
+  private final Options options;
+  private final IngestClient client;
+  private final Limits limits;
+  private final Scratch scratch;
+  private final TableCutter cutter;
+  private int underWay;
+
+  /**
+   * @param admin is not closed
+   * @throws OpsException when the cluster cannot ingest, or the caller may not
+   */
+  public Ingester(AdminClient admin, Options options) {
+    this.options = options;
+    this.client = new IngestClient(admin, threads);
+    this.limits = client.prepare();
+    this.scratch = new Scratch(options.scratch());
+    this.cutter = cutter(options.replaced());
+  }
+
+  /** A table with a larger key or value is refused. */
+  public Limits limits() {
+    return limits;
+  }
+
+  /** Copies a record. Keys must ascend strictly, and lie in the range that is replaced. */
+  public void add(Slice key, Slice value) throws IOException, InterruptedException {
+    cutter.add(key, value);
+    sendFinished();
+  }
+
+  /** As {@link #add(Slice, Slice)}. */
+  public void add(byte[] key, byte[] value) throws IOException, InterruptedException {
+    add(Slice.wrap(key), Slice.wrap(value));
+  }
+
+  /** Returns when all records are committed. */
+  public Totals finish() throws IOException, InterruptedException {
+    cutter.finish();
+    sendFinished();
+    awaitAtMost(0);
+    return done();
+  }
+
+  public Totals done() {
+    return Objects.requireNonNull(done.get());
+  }
+
+  private TableCutter cutter(@Nullable KeyRange replaced) {
+    return new TableCutter(scratch.directory(), options.tableBytes(), client::shards, replaced);
+  }
+
+  private void sendFinished() throws IOException, InterruptedException {
+    for (Piece next = cutter.poll(); next != null; next = cutter.poll()) {
+      awaitAtMost(DELIVERIES - 1);
+      Piece piece = next;
+      var unused =
+          deliveries.submit(
+              () -> {
+                deliver(piece);
+                return piece;
+              });
+      underWay++;
+    }
+  }
+
+  private void awaitAtMost(int left) throws IOException, InterruptedException {
+    while (underWay > left) {
+      underWay--;
+      try {
+        deliveries.take().get();
+      } catch (ExecutionException e) {
+        if (e.getCause() instanceof IOException failure) {
+          throw failure;
+        }
+        throw e.getCause() instanceof OpsException failure ? failure : new IllegalStateException(e);
+      }
+    }
+  }
+
+  private void deliver(Piece piece) throws IOException, InterruptedException {
+    Piece.Table table = piece.table();
+    if (new Delivery(client, piece, options.floor()).run(options.patience())
+        == Delivery.End.SPLIT) {
+      deliverInParts(piece);
+    } else if (table != null) {
+      Files.delete(table.file());
+      done.updateAndGet(totals -> totals.plus(table));
+    }
+  }
+
+  private void deliverInParts(Piece piece) throws IOException, InterruptedException {
+    try (TableCutter parts = cutter(piece.clears() ? piece.range() : null)) {
+      if (piece.table() != null) {
+        parts.addAll(piece.table());
+        Files.delete(piece.table().file());
+      }
+      parts.finish();
+      for (Piece part = parts.poll(); part != null; part = parts.poll()) {
+        deliver(part);
+      }
+    }
+  }
+
+  /** Gives up what is not committed. */
+  @Override
+  public void close() throws IOException {
+    threads.shutdownNow();
+    try (scratch;
+        cutter) {
+      threads.awaitTermination(5, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

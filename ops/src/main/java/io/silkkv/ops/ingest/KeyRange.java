@@ -1,0 +1,25 @@
+package io.silkkv.ops.ingest;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
+import java.util.Objects;
+
+/**
+ * The keys from {@code start} up to, but without, {@code end}.
+ *
+ * @param end empty for no bound, which is kept as {@link Limits#BEHIND_ALL_KEYS}
+ */
+public record KeyRange(ByteString start, ByteString end) {
+  static final KeyRange ALL = new KeyRange(ByteString.EMPTY, ByteString.EMPTY);
+
+  public KeyRange {
+    end = end.isEmpty() ? Limits.BEHIND_ALL_KEYS : end;
+  }
+
+  /** Where the part of this range that a shard owns ends. */
+  ByteString endIn(Shard shard) {
+    return Objects.requireNonNull(KeyOrder.smallerEnd(end, shard.end()));
+  }
+}

@@ -1,0 +1,20 @@
+package io.silkkv.ops.ingest;
+
+import io.silkkv.v1.IngestTable;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one log entry ingests.
+ *
+ * @param range contains the table
+ * @param clears whether all other keys of the range are deleted
+ * @param table null when the range has no records
+ */
+record Piece(UUID id, KeyRange range, boolean clears, @Nullable Table table) {
+  /**
+   * @param recordBytes of its keys and values
+   */
+  record Table(Path file, IngestTable summary, long recordBytes) {}
+}

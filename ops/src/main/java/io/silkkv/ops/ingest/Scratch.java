@@ -1,0 +1,60 @@
+package io.silkkv.ops.ingest;
+
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A private directory for tables. It goes when it is closed, or when a signal ends the JVM. */
+public final class Scratch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Scratch.class);
+
+  private final Path directory;
+  private final Thread hook = new Thread(this::delete, "ingest-cleanup");
+
+  public Scratch(Path parent) {
+    try {
+      directory = Files.createTempDirectory(parent, "silkkv-ingest-");
+    } catch (IOException e) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "cannot make temporary files in "
+              + parent
+              + ": "
+              + UserFiles.reason(e)
+              + "; name another directory",
+          e);
+    }
+    Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  public Path directory() {
+    return directory;
+  }
+
+  private void delete() {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+      for (Path file : files) {
+        Files.deleteIfExists(file);
+      }
+      Files.delete(directory);
+    } catch (IOException e) {
+      LOG.debug("cannot delete {}", directory, e);
+    }
+  }
+
+  @Override
+  public void close() {
+    delete();
+    try {
+      Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException e) {
+      LOG.debug("the JVM is ending", e);
+    }
+  }
+}

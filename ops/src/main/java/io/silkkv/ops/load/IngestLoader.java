@@ -1,0 +1,102 @@
+package io.silkkv.ops.load;
+
+import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.Ingester;
+import io.silkkv.router.Limits;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Loads a file in two steps: sorts all of it, then ingests it. So a bad line stops the load before
+ * anything is stored. For one thread, but any may ask for {@link #records}.
+ */
+public final class IngestLoader implements Closeable {
+  private final Ingester ingester;
+  private final SortedRecords sorter;
+  private final AtomicLong records = new AtomicLong();
+  private long recordBytes;
+
+  /**
+   * @param ingester is not closed
+   * @param scratch needs room for all records
+   */
+  public IngestLoader(Ingester ingester, Path scratch) {
+    this.ingester = ingester;
+    this.sorter = new SortedRecords(scratch, SortedRecords.MEMORY_BYTES);
+  }
+
+  /**
+   * Reads a file to its end.
+   *
+   * @param file its name, for messages
+   * @param onUnreadable throws to stop the load
+   * @throws IOException for a failure of the scratch directory
+   */
+  public BulkLoader.Totals sort(
+      Path file, LoadReader reader, Consumer<LoadLine.Unreadable> onUnreadable) throws IOException {
+    long lines = 0;
+    long skipped = 0;
+    for (LoadLine line = next(reader, file); line != null; line = next(reader, file)) {
+      lines = line.number();
+      if (line instanceof LoadLine.Entry entry) {
+        sorter.put(entry.key(), entry.value());
+        records.incrementAndGet();
+        recordBytes += entry.key().length + entry.value().length;
+      } else if (line instanceof LoadLine.Unreadable bad) {
+        onUnreadable.accept(bad);
+        skipped++;
+      }
+    }
+    return new BulkLoader.Totals(lines, records(), skipped, 0);
+  }
+
+  private @Nullable LoadLine next(LoadReader reader, Path file) {
+    try {
+      LoadLine line = reader.next();
+      return line instanceof LoadLine.Entry entry ? withinLimits(entry) : line;
+    } catch (IOException e) {
+      throw UserFiles.unreadable("load file", file, e);
+    }
+  }
+
+  /** Refuses what a put would, in a cluster whose limits are below the reader's. */
+  private LoadLine withinLimits(LoadLine.Entry entry) {
+    Limits limits = ingester.limits();
+    try {
+      LoadReader.checkSize("key", entry.key(), limits.keyBytes());
+      int rest = limits.batchBytes() - Limits.ITEM_BYTES - entry.key().length;
+      LoadReader.checkSize("value", entry.value(), Math.min(limits.valueBytes(), rest));
+      return entry;
+    } catch (UnreadableLineException e) {
+      return new LoadLine.Unreadable(entry.number(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Records read so far, repeated keys included. */
+  public long records() {
+    return records.get();
+  }
+
+  /** Bytes of their keys and values. */
+  public long recordBytes() {
+    return recordBytes;
+  }
+
+  /** Returns when all that was sorted is committed. */
+  public void ingest() throws IOException, InterruptedException {
+    SortedRecords.Source sorted = sorter.sorted();
+    for (KeyValue record = sorted.next(); record != null; record = sorted.next()) {
+      ingester.add(record.key(), record.value());
+    }
+    ingester.finish();
+  }
+
+  @Override
+  public void close() throws IOException {
+    sorter.close();
+  }
+}

@@ -41,9 +41,8 @@ final class Host {
         config.get(Setting.REQUESTS_DISK_READ_WORKERS),
         config.get(Setting.CLIENTS_MAX_CONNECTIONS));
     config.warnings().forEach(LOG::warn);
-    if (config.get(Setting.NODE_ALLOW_NON_LOOPBACK)) {
-      LOG.warn(
-          "node.allow-non-loopback is on: connections are neither encrypted nor authenticated");
+    if (config.get(Setting.NODE_ALLOW_NON_LOOPBACK) && !config.authenticatesAll()) {
+      LOG.warn("node.allow-non-loopback is on: these settings let anybody connect");
     }
   }
 

@@ -40,6 +40,7 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.node.storage.DiskWatch;
+import io.silkkv.node.tls.TlsWatch;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.log.LogDamagedException;
@@ -48,6 +49,7 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.time.Duration;
@@ -79,6 +81,7 @@ public final class KvNode implements AutoCloseable {
 
   private final NodeConfig config;
   private final Closers closers;
+  private final NodeTls tls;
   private final DataDirectory directory;
   private final EngineResources resources;
   private final ReplicaServer server;
@@ -143,18 +146,21 @@ public final class KvNode implements AutoCloseable {
     this.closers = closers;
     NodeConfig.Member self = config.self();
     Host.log(config);
+    tls = Options.tls(config);
     IoCounters io = new IoCounters();
     LocalFileSystem files = new LocalFileSystem(io, Options.directIo(config));
     directory = closers.add("data directory", openDirectory(files));
     AdminHttp http = closers.add("HTTP", startHttp());
     Host.loadLibraries(directory.root());
+    TlsWatch tlsWatch =
+        closers.add("TLS watch", TlsWatch.start(tls, config.get(Setting.TLS_RELOAD_MILLIS)));
     String peerId = directory.identity().peerId();
     ShardMapHolder maps = loadMap();
     AddressCheck.run(config, files, directory, maps);
     resources = closers.add("engine resources", resources(files, io, nanoTime));
     calibrate(files, resources, nanoTime);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
-    NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, nanoTime));
+    NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, tls, nanoTime));
     closers.add("fence", Fence.start(config, directory, maps, channels, faults));
     EventLog events = new EventLog(InstantSource.system());
     NodeListener listener = new NodeListener(faults, events);
@@ -186,6 +192,7 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
     NodeMetrics metrics = metrics(io, replicas, resources);
     Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
+    tlsWatch.bindTo(metrics.registry());
     listen(threads, http, metrics, events, bulkServices(maps, disk, nanoTime));
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
@@ -220,7 +227,7 @@ public final class KvNode implements AutoCloseable {
     return Listening.on(
         "http-address",
         address,
-        () -> AdminHttp.start(address.toSocketAddress(), config.capacity().openFiles()));
+        () -> AdminHttp.start(address.toSocketAddress(), config.capacity().openFiles(), tls));
   }
 
   private EngineResources resources(LocalFileSystem files, IoCounters io, LongSupplier nanoTime) {
@@ -316,7 +323,8 @@ public final class KvNode implements AutoCloseable {
         () ->
             closers.add(
                 "gRPC",
-                GrpcEndpoint.start(listen.address().toSocketAddress(), threads, all, connections)));
+                GrpcEndpoint.start(
+                    listen.address().toSocketAddress(), threads, all, connections, tls)));
     services.start();
     closers.add(
         "HTTP pages",
@@ -362,7 +370,7 @@ public final class KvNode implements AutoCloseable {
         config.listen().raft(),
         () ->
             ReplicaServer.start(
-                Options.server(config, directory.identity().peerId()),
+                Options.server(config, directory.identity().peerId(), tls),
                 resources,
                 engine,
                 listener,

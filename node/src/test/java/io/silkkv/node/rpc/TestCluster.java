@@ -21,6 +21,7 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.KvGrpc;
@@ -179,7 +180,7 @@ final class TestCluster implements AutoCloseable {
       engine = new EngineSettings(EngineOptions.DEFAULTS);
       maps = new ShardMapHolder(known, false);
       shards.values().forEach(shard -> replicas.add(shard.on(nodeId)));
-      channels = new NodeChannels(maps, threads, System::nanoTime);
+      channels = new NodeChannels(maps, threads, NodeTls.OFF, System::nanoTime);
       services =
           new NodeServices(
               new NodeServices.Identity(
@@ -203,7 +204,8 @@ final class TestCluster implements AutoCloseable {
               new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
               threads,
               services.services(),
-              connections);
+              connections,
+              NodeTls.OFF);
       services.start();
       client =
           NettyChannelBuilder.forAddress("127.0.0.1", endpoint.port())

@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.random.RandomGenerator;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -155,12 +154,12 @@ class GroupCrashTest {
       assertThat(node.group(2).serves(2)).isFalse();
       assertThat(node.group(2).serves(4)).isTrue();
 
-      IntStream.range(0, 10_000).forEach(second -> staged.age());
-      staged.sweep();
+      node.hoursPass();
       late.stage(staged);
       node.tick();
-      history.verify(node);
+      node.settle();
       assertThat(staged.isEmpty()).isTrue();
+      history.verify(node);
     }
   }
 

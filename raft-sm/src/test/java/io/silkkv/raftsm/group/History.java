@@ -224,6 +224,7 @@ final class History implements AutoCloseable {
     values.forEach((key, value) -> expected.add(owner(key) + key(key).toUtf8() + value));
     assertThat(served(node)).containsExactlyInAnyOrderElementsOf(expected);
     node.settle();
+    node.hoursPass();
     assertThat(node.shardsWithFiles())
         .containsExactlyInAnyOrderElementsOf(owners.values().stream().map(Owner::shardId).toList());
     for (Write write : writes) {

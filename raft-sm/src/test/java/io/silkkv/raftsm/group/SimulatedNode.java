@@ -129,6 +129,14 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     stores.staged().sweep();
   }
 
+  /** Ends the leases of the staged tables. */
+  void hoursPass() {
+    for (int second = 0; second < 7_200; second++) {
+      stores.staged().age();
+    }
+    stores.staged().sweep();
+  }
+
   List<Long> shardsWithFiles() throws IOException {
     List<Long> found = new ArrayList<>();
     for (String name : files.list(SHARDS)) {

@@ -4,10 +4,12 @@ import io.grpc.Context;
 import io.grpc.Deadline;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.access.Caller;
 import io.silkkv.node.admission.InboundCall;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.KvGrpc;
@@ -73,7 +75,8 @@ final class KvService extends KvGrpc.KvImplBase {
             request,
             (ServerCallStreamObserver<ScanPage>) out,
             replies(),
-            counters)
+            counters,
+            guard())
         .start();
   }
 
@@ -82,7 +85,7 @@ final class KvService extends KvGrpc.KvImplBase {
     return new StreamSession(
             path,
             clock,
-            views,
+            guard(),
             options,
             (ServerCallStreamObserver<StreamResponse>) out,
             replies(),
@@ -99,7 +102,13 @@ final class KvService extends KvGrpc.KvImplBase {
     UnaryCall.Times times =
         new UnaryCall.Times(
             now, deadline == null ? clock.deadlineAfter(now, 0) : clock.deadlineOf(deadline));
-    path.handle(new UnaryCall<>(call, times, out, response, replies()));
+    CallGuard guard = guard();
+    ErrorDetail refusal = guard.refusal(call);
+    path.handleUnless(refusal, new UnaryCall<>(guard.bind(call), times, out, response, replies()));
+  }
+
+  private CallGuard guard() {
+    return new CallGuard(Caller.current(), views);
   }
 
   private ReplyMemory replies() {

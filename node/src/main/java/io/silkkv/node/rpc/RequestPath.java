@@ -1,7 +1,9 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.v1.ErrorDetail;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,15 @@ final class RequestPath {
       call.fail(Failures.deadlineAlreadyPassed());
     } else {
       dispatch(call);
+    }
+  }
+
+  /** Handles the call, or fails it with the refusal if there is one. */
+  void handleUnless(@Nullable ErrorDetail refusal, PendingCall call) {
+    if (refusal == null) {
+      handle(call);
+    } else {
+      call.fail(refusal);
     }
   }
 

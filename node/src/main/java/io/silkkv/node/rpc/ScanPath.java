@@ -331,7 +331,7 @@ final class ScanPath {
 
     @Override
     @Nullable PageRead begin() {
-      Pinned pin = views.pin(site.replica(), shard, call.owner());
+      Pinned pin = views.pin(site.replica(), shard, call.owner(), call.header().getUser());
       if (pin == null) {
         call.fail(
             Failures.overloaded(

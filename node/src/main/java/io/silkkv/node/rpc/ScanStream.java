@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.silkkv.node.admission.Account;
 import io.silkkv.router.KvErrors;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.PinnedView;
 import io.silkkv.v1.ReleaseViewRequest;
 import io.silkkv.v1.ScanPage;
@@ -37,6 +38,7 @@ final class ScanStream {
   private final int requestBytes;
   private final ReplyMemory replies;
   private final CallCounters counters;
+  private final CallGuard guard;
 
   /** What to read next; null while a page is being read, and at the end. */
   @GuardedBy("this")
@@ -55,7 +57,9 @@ final class ScanStream {
       ScanRequest request,
       ServerCallStreamObserver<ScanPage> out,
       ReplyMemory replies,
-      CallCounters counters) {
+      CallCounters counters,
+      CallGuard guard) {
+    this.guard = guard;
     this.replies = replies;
     this.path = path;
     this.times = times;
@@ -92,7 +96,10 @@ final class ScanStream {
       request = next;
       next = null;
     }
-    path.handle(new Page(request));
+    // Each page is checked, so that a revocation ends the scan.
+    StreamCall call = StreamCall.newBuilder().setScan(request).build();
+    ErrorDetail refusal = guard.refusal(call);
+    path.handleUnless(refusal, new Page(request, guard.bind(call)));
   }
 
   private void cancel() {
@@ -155,9 +162,10 @@ final class ScanStream {
   private final class Release extends PendingCall {
     Release(PinnedView kept) {
       super(
-          StreamCall.newBuilder()
-              .setReleaseView(ReleaseViewRequest.newBuilder().setView(kept))
-              .build(),
+          guard.bind(
+              StreamCall.newBuilder()
+                  .setReleaseView(ReleaseViewRequest.newBuilder().setView(kept))
+                  .build()),
           times.now().getAsLong(),
           times.now().getAsLong() + RELEASE_NANOS);
     }
@@ -173,12 +181,8 @@ final class ScanStream {
   private final class Page extends PendingCall {
     private final ScanRequest request;
 
-    Page(ScanRequest request) {
-      super(
-          StreamCall.newBuilder().setScan(request).build(),
-          replies.account(),
-          times.now().getAsLong(),
-          times.deadline().getAsLong());
+    Page(ScanRequest request, StreamCall bound) {
+      super(bound, replies.account(), times.now().getAsLong(), times.deadline().getAsLong());
       this.request = request;
     }
 

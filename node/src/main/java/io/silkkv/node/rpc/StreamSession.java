@@ -3,7 +3,6 @@ package io.silkkv.node.rpc;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admission.InboundCall;
-import io.silkkv.node.view.PinnedViews;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.Applied;
@@ -35,7 +34,7 @@ final class StreamSession
 
   private final RequestPath path;
   private final CallClock clock;
-  private final PinnedViews views;
+  private final CallGuard guard;
   private final ServerCallStreamObserver<StreamResponse> out;
   private final Outbox<ReplyMemory.Reserved> outbox;
   private final ReplyMemory memory;
@@ -61,14 +60,14 @@ final class StreamSession
   StreamSession(
       RequestPath path,
       CallClock clock,
-      PinnedViews views,
+      CallGuard guard,
       RequestPathOptions options,
       ServerCallStreamObserver<StreamResponse> out,
       ReplyMemory memory,
       InboundCall inbound) {
     this.path = path;
     this.clock = clock;
-    this.views = views;
+    this.guard = guard;
     this.out = out;
     this.memory = memory;
     this.inbound = inbound;
@@ -103,7 +102,9 @@ final class StreamSession
     try {
       long now = clock.nanoTime().getAsLong();
       for (int i = 0; i < message.getCallsCount() && !inbound.isEvicted(); i++) {
-        accept(new Call(message.getCalls(i), now), refusal);
+        StreamCall call = message.getCalls(i);
+        ErrorDetail why = refusal == null ? guard.refusal(call) : refusal;
+        accept(new Call(guard.bind(call), now), why);
       }
     } finally {
       outbox.letGo(held);
@@ -187,7 +188,7 @@ final class StreamSession
   @Override
   public void onCompleted() {
     halfClosed = true;
-    views.releaseAllOf(this);
+    guard.views().releaseAllOf(this);
     completeIfDone();
   }
 
@@ -204,7 +205,7 @@ final class StreamSession
 
   private void end() {
     ended = true;
-    views.releaseAllOf(this);
+    guard.views().releaseAllOf(this);
     // Replies that come later find nobody; the sender drops them.
     outbox.wake();
   }

@@ -47,6 +47,7 @@ public final class PinnedViews implements AutoCloseable {
     private final Shard shard;
     private final ReadView view;
     private final @Nullable Object owner;
+    private final String user;
     private final long loggedBefore;
     private long expiresAt;
 
@@ -62,12 +63,14 @@ public final class PinnedViews implements AutoCloseable {
         Shard shard,
         ReadView view,
         @Nullable Object owner,
+        String user,
         long loggedBefore) {
       this.id = id;
       this.replica = replica;
       this.shard = shard;
       this.view = view;
       this.owner = owner;
+      this.user = user;
       this.loggedBefore = loggedBefore;
     }
 
@@ -109,9 +112,10 @@ public final class PinnedViews implements AutoCloseable {
    * #end}.
    *
    * @param owner the connection whose end also ends the view; null for none
+   * @param user who alone may use it; empty for an anonymous caller
    * @return null when too many are open
    */
-  public @Nullable Pinned pin(Replica replica, Shard shard, @Nullable Object owner) {
+  public @Nullable Pinned pin(Replica replica, Shard shard, @Nullable Object owner, String user) {
     // Counted before the view opens: what is written in between is counted, too.
     long logged = replica.loggedBytes();
     ReadView view = replica.engine().view();
@@ -121,7 +125,7 @@ public final class PinnedViews implements AutoCloseable {
         while (id == 0 || views.containsKey(id)) {
           id = ids.nextLong();
         }
-        Pinned made = new Pinned(id, replica, shard, view, owner, logged);
+        Pinned made = new Pinned(id, replica, shard, view, owner, user, logged);
         views.put(id, made);
         pinned.increment();
         return made;
@@ -144,6 +148,12 @@ public final class PinnedViews implements AutoCloseable {
     }
     found.readers++;
     return found;
+  }
+
+  /** Whether the view is here and another user pinned it. */
+  public synchronized boolean belongsToAnother(long id, String user) {
+    Pinned found = views.get(id);
+    return found != null && !found.user.equals(user);
   }
 
   /** A page is read; the view stays for the next one. */

@@ -33,7 +33,7 @@ class PinnedViewsTest {
       new PinnedViews(new ViewOptions(LEASE, 3, 1_000), () -> now, new SplittableRandom(7));
 
   private Pinned pin() {
-    return views.pin(replica, shard, null);
+    return views.pin(replica, shard, null, "");
   }
 
   private long kept() {
@@ -113,7 +113,7 @@ class PinnedViewsTest {
     long oldest = kept();
     fake.loggedBytes = 400;
     long younger = kept();
-    Pinned elsewhere = views.pin(other.on("n1"), map.meta(), null);
+    Pinned elsewhere = views.pin(other.on("n1"), map.meta(), null, "");
     views.giveBack(elsewhere);
     other.loggedBytes = 300;
     fake.loggedBytes = 700;
@@ -134,7 +134,7 @@ class PinnedViewsTest {
   @Test
   void theEndOfAConnectionEndsItsViewsOnly() {
     Object connection = new Object();
-    Pinned mine = views.pin(replica, shard, connection);
+    Pinned mine = views.pin(replica, shard, connection, "");
     views.giveBack(mine);
     long theirs = kept();
 

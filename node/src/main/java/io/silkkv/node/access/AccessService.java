@@ -1,0 +1,267 @@
+package io.silkkv.node.access;
+
+import io.grpc.Context;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.node.shard.Replica;
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.router.Feature;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.tls.TlsMode;
+import io.silkkv.v1.AccessGrpc;
+import io.silkkv.v1.AccessRules;
+import io.silkkv.v1.AccessToken;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ChangeRulesRequest;
+import io.silkkv.v1.ChangeRulesResponse;
+import io.silkkv.v1.CreateTokenRequest;
+import io.silkkv.v1.CreateTokenResponse;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GetRulesRequest;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.RefreshRulesRequest;
+import io.silkkv.v1.RefreshRulesResponse;
+import io.silkkv.v1.WhoAmIRequest;
+import io.silkkv.v1.WhoAmIResponse;
+import java.security.SecureRandom;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+
+/** {@code silkkv.v1.Access}. Changes wait for other nodes, one by one on their own thread. */
+final class AccessService extends AccessGrpc.AccessImplBase implements AutoCloseable {
+  private static final int WAITING_CHANGES = 256;
+
+  private final MetaShard meta;
+  private final PolicyCache cache;
+
+  private final AccessControl.Options options;
+  private final InstantSource clock;
+  private final ExecutorService changes =
+      new DaemonThreads("silkkv-access-change").withQueue(WAITING_CHANGES);
+
+  AccessService(
+      MetaShard meta, PolicyCache cache, AccessControl.Options options, InstantSource clock) {
+    this.meta = meta;
+    this.cache = cache;
+
+    this.options = options;
+    this.clock = clock;
+  }
+
+  @Override
+  public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> out) {
+    Caller caller = Objects.requireNonNull(Caller.current());
+    WhoAmIResponse.Builder answer =
+        WhoAmIResponse.newBuilder().setEnabled(cache.policy().enforced()).setNode(caller.isNode());
+    User user = caller.user();
+    if (user != null) {
+      answer.setUser(user.name()).addAllRoles(user.roles()).addAllGrants(user.grants());
+    }
+    out.onNext(answer.build());
+    out.onCompleted();
+  }
+
+  @Override
+  public void getRules(GetRulesRequest request, StreamObserver<AccessRules> out) {
+    answer(
+        out,
+        cache
+            .refresh()
+            .thenApply(policy -> policy.rules().toBuilder().setEnabled(policy.enforced()).build()));
+  }
+
+  @Override
+  public void refreshRules(RefreshRulesRequest request, StreamObserver<RefreshRulesResponse> out) {
+    RefreshRulesResponse response =
+        RefreshRulesResponse.newBuilder()
+            .setTlsRequired(options.tls() == TlsMode.REQUIRE)
+            .setEnforcedBySetting(options.enforce())
+            .build();
+    if (request.hasNewer()) {
+      changes.execute(() -> meta.storeIfNewer(request.getNewer()));
+    }
+    answer(out, cache.refresh().thenApply(policy -> response));
+  }
+
+  @Override
+  public void changeRules(ChangeRulesRequest request, StreamObserver<ChangeRulesResponse> out) {
+    Caller caller = Objects.requireNonNull(Caller.current());
+    UnaryOperator<AccessRules> change =
+        rules -> {
+          if (request.hasSetEnabled()) {
+            checkSwitch(request.getSetEnabled(), caller);
+          }
+          return RuleChanges.apply(rules, request, caller.name());
+        };
+    answer(
+        out,
+        queue(change)
+            .thenApply(
+                unreached ->
+                    ChangeRulesResponse.newBuilder().addAllUnreachedNodeIds(unreached).build()));
+  }
+
+  @Override
+  public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenResponse> out) {
+    String text = Token.generate(new SecureRandom());
+    Token token = Token.of(text);
+    long now = clock.millis();
+    long ttl = TimeUnit.SECONDS.toMillis(Integer.toUnsignedLong(request.getTtlSeconds()));
+    AccessToken stored =
+        AccessToken.newBuilder()
+            .setUser(request.getUser())
+            .setSha256(token.sha256())
+            .setCreatedUnixMillis(now)
+            .setExpiresUnixMillis(ttl == 0 ? 0 : now + ttl)
+            .build();
+    CreateTokenResponse response =
+        CreateTokenResponse.newBuilder().setId(token.id()).setToken(text).build();
+    answer(
+        out,
+        queue(rules -> RuleChanges.addToken(rules, token.id(), stored))
+            .thenApply(unreached -> response));
+  }
+
+  private void checkSwitch(boolean on, Caller caller) {
+    refreshAll()
+        .forEach(
+            (node, answer) -> {
+              if (on && answer.isEmpty()) {
+                throw notNow(
+                    "node " + node + " does not answer, and all nodes must be up for this");
+              }
+              if (on && !answer.orElseThrow().getTlsRequired()) {
+                throw new IllegalArgumentException(
+                    "node "
+                        + node
+                        + " accepts plaintext, so anybody could pose as a node; set tls.mode to require on all nodes first");
+              }
+              if (!on && answer.filter(RefreshRulesResponse::getEnforcedBySetting).isPresent()) {
+                throw new IllegalArgumentException(
+                    "node "
+                        + node
+                        + " has the setting access.enforce; remove it from all nodes first");
+              }
+            });
+    User user = caller.user();
+    if (on && !caller.isNode() && (user == null || user.lacks(Right.ADMIN) != null)) {
+      throw new IllegalArgumentException(
+          "this would lock you out; call with the certificate or token of an admin, such as root");
+    }
+  }
+
+  /** Completes with the nodes that did not confirm the change. */
+  private CompletableFuture<List<String>> queue(UnaryOperator<AccessRules> change) {
+    Caller caller = Objects.requireNonNull(Caller.current());
+    Context call = Context.current();
+    try {
+      return CompletableFuture.supplyAsync(
+          () -> {
+            if (call.isCancelled()) {
+              throw Status.CANCELLED.asRuntimeException();
+            }
+            store(change, caller);
+            return refreshAll().entrySet().stream()
+                .filter(node -> node.getValue().isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+          },
+          changes);
+    } catch (RejectedExecutionException e) {
+      return CompletableFuture.failedFuture(
+          KvErrors.toStatus(
+              KvErrors.overloaded(WAITING_CHANGES + " changes of users and roles wait; retry")));
+    }
+  }
+
+  private void store(UnaryOperator<AccessRules> change, Caller caller) {
+    Replica leader = meta.leading();
+    if (leader == null) {
+      throw KvErrors.toStatus(KvErrors.notLeader(ShardMap.META_SHARD_ID, meta.leaderNode()));
+    }
+    if (!meta.maps().map().allows(Feature.ACCESS_CONTROL)) {
+      throw notNow(
+          "users and roles need feature level "
+              + Feature.ACCESS_CONTROL.level()
+              + "; the cluster reaches it once all its nodes are upgraded and up");
+    }
+    AccessRules rules = MetaShard.await(cache.refresh()).rules();
+    // An earlier change in the queue may have removed the caller.
+    ErrorDetail refusal = caller.refusal(Right.ADMIN);
+    if (refusal != null) {
+      throw KvErrors.toStatus(refusal);
+    }
+    if (!MetaShard.compareAndSet(leader, rules.getVersion(), change.apply(rules))) {
+      throw notNow("another change of users and roles came first; retry");
+    }
+  }
+
+  /** Makes all nodes read the rules. By node id; empty for one that did not. */
+  private Map<String, Optional<RefreshRulesResponse>> refreshAll() {
+    Map<String, Optional<RefreshRulesResponse>> answers = new TreeMap<>();
+    meta.tellAll(RefreshRulesRequest.getDefaultInstance())
+        .forEach(
+            (node, answer) -> {
+              try {
+                answers.put(node, Optional.of(MetaShard.await(answer)));
+              } catch (CompletionException e) {
+                answers.put(node, Optional.empty());
+              }
+            });
+    return answers;
+  }
+
+  private static StatusRuntimeException notNow(String why) {
+    return KvErrors.toStatus(KvErrors.retryLater(Reason.UNAVAILABLE, 250, why));
+  }
+
+  private static <R> void answer(StreamObserver<R> out, CompletableFuture<R> work) {
+    // With a handler, what is sent to a client that went away is dropped instead of thrown.
+    ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
+    var unused =
+        work.whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                out.onNext(response);
+                out.onCompleted();
+              } else {
+                out.onError(explain(failure));
+              }
+            });
+  }
+
+  private static StatusRuntimeException explain(Throwable failure) {
+    if (failure instanceof CompletionException && failure.getCause() != null) {
+      return explain(failure.getCause());
+    }
+    if (failure instanceof StatusRuntimeException typed) {
+      return typed;
+    }
+    if (failure instanceof ProposalException refusal && !refusal.maybeApplied()) {
+      return notNow("the meta shard takes no change now: " + refusal.getMessage());
+    }
+    return KvErrors.toStatus(
+        failure instanceof IllegalArgumentException
+            ? KvErrors.refused(Reason.INVALID_ARGUMENT, String.valueOf(failure.getMessage()))
+            : KvErrors.detail(
+                Reason.UNAVAILABLE, Applied.MAYBE, "the meta shard did not answer: " + failure));
+  }
+
+  @Override
+  public void close() {
+    changes.shutdownNow();
+  }
+}

@@ -1,0 +1,226 @@
+package io.silkkv.node.access;
+
+import com.google.protobuf.ByteString;
+import io.grpc.Context;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.tls.Peer;
+import io.silkkv.v1.AccessToken;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import java.net.SocketAddress;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who makes one gRPC call or HTTP request. Each check uses the current policy, so a revocation
+ * reaches open streams. Refusals are audited. Thread-safe.
+ */
+public final class Caller {
+  static final Context.Key<Caller> CURRENT = Context.key("silkkv-caller");
+
+  private static final int SESSION_BYTES = 16;
+  private static final ErrorDetail NOT_READ_YET =
+      KvErrors.retryLater(
+          Reason.UNAVAILABLE,
+          100,
+          "this node has not read users and roles from the meta shard since its start");
+
+  /** What the callers of a node share. */
+  record Checks(Supplier<Policy> policy, AuditLog audit, InstantSource clock) {}
+
+  /**
+   * What the credentials mean under one policy.
+   *
+   * @param name empty when they name nobody
+   * @param user null when they are not valid
+   * @param expiresMillis 0 for never
+   */
+  private record Identity(Policy policy, String name, @Nullable User user, long expiresMillis) {}
+
+  private final Checks checks;
+  private final String call;
+  private final Peer peer;
+  private final @Nullable Token token;
+  private final @Nullable SocketAddress remote;
+
+  /** A cache; a race costs one more look-up. */
+  private volatile @Nullable Identity known;
+
+  Caller(
+      Checks checks,
+      String call,
+      Peer peer,
+      @Nullable String authorization,
+      @Nullable SocketAddress remote) {
+    this.checks = checks;
+    this.call = call;
+    this.peer = peer;
+    this.token = authorization == null ? null : Token.ofHeader(authorization);
+    this.remote = remote;
+  }
+
+  /** Of the gRPC call that this thread serves; null in a server without access control. */
+  public static @Nullable Caller current() {
+    return CURRENT.get();
+  }
+
+  /**
+   * The user that the credentials name, whether or not the rules are enforced: sessions must
+   * survive that change. Empty for a node and for an anonymous caller.
+   */
+  public String name() {
+    return identity().name();
+  }
+
+  /** The id that a user's session has in the log. No other user can choose one that leads to it. */
+  public static ByteString sessionId(String user, ByteString clientId) {
+    // A malformed id is left for the request's own checks.
+    return clientId.size() == SESSION_BYTES
+        ? ByteString.copyFrom(
+            Sha256.of(clientId.concat(ByteString.copyFromUtf8(user))), 0, SESSION_BYTES)
+        : clientId;
+  }
+
+  boolean isNode() {
+    return token == null && peer instanceof Peer.Node;
+  }
+
+  /** Null when the credentials are not a user's. */
+  @Nullable User user() {
+    return validUser(identity());
+  }
+
+  /** Why it may not make its call; null when it may. */
+  @Nullable ErrorDetail refusal(Right right) {
+    if (right == Right.PUBLIC || isNode()) {
+      return null;
+    }
+    Identity identity = identity();
+    Policy policy = identity.policy();
+    if (right == Right.NODE) {
+      // While plaintext is accepted, a node may come without its certificate.
+      return peer instanceof Peer.Plaintext && !policy.rules().getEnabled()
+          ? null
+          : deny("permission denied: only nodes may make this call");
+    }
+    User user = validUser(identity);
+    boolean allowed = !policy.enforced() || (user != null && user.lacks(right) == null);
+    if (!policy.confirmed() && (!allowed || right == Right.ADMIN)) {
+      return NOT_READ_YET;
+    }
+    if (allowed) {
+      return null;
+    }
+    return user == null ? unauthenticated(identity) : lacking(user, user.lacks(right));
+  }
+
+  /** Why it may not make a call of {@code Kv}; null when it may. */
+  public @Nullable ErrorDetail refusal(StreamCall request, RequestHeader header) {
+    if (isNode()) {
+      return null;
+    }
+    if (header.getHops() != 0
+        || !header.getUser().isEmpty()
+        || header.getShardId() == ShardMap.META_SHARD_ID
+        || request.hasReadIndex()) {
+      return refusal(Right.NODE);
+    }
+    Identity identity = identity();
+    if (!identity.policy().confirmed()) {
+      return NOT_READ_YET;
+    }
+    if (!identity.policy().enforced()) {
+      return null;
+    }
+    User user = validUser(identity);
+    return user == null ? unauthenticated(identity) : lacking(user, user.lacks(request));
+  }
+
+  /** Refuses with PERMISSION_DENIED. */
+  public ErrorDetail deny(String why) {
+    return refuse(Reason.PERMISSION_DENIED, why);
+  }
+
+  private @Nullable ErrorDetail lacking(User user, @Nullable String right) {
+    return right == null
+        ? null
+        : deny("permission denied: user " + user.name() + " needs " + right);
+  }
+
+  private ErrorDetail unauthenticated(Identity identity) {
+    return refuse(Reason.UNAUTHENTICATED, problem(identity));
+  }
+
+  private String problem(Identity identity) {
+    if (peer instanceof Peer.Plaintext) {
+      return "access control is on, so this node needs tls.mode require and its clients need TLS";
+    }
+    if (token == null) {
+      return peer instanceof Peer.Client
+          ? "the certificate names user "
+              + AuditLog.brief(identity.name())
+              + ", who does not exist; see 'silkkv user add'"
+          : "access control is on: send a client certificate or a token";
+    }
+    if (token.id().isEmpty()) {
+      return "the token is malformed; use the line that 'silkkv token create' prints";
+    }
+    return "token "
+        + token.id()
+        + (identity.user() == null
+            ? " is unknown or revoked"
+            : " expired at " + Instant.ofEpochMilli(identity.expiresMillis()));
+  }
+
+  private ErrorDetail refuse(Reason reason, String why) {
+    ErrorDetail refusal = KvErrors.refused(reason, why);
+    checks.audit().refused(origin(), refusal);
+    return refusal;
+  }
+
+  AuditLog.Origin origin() {
+    String via = "none";
+    if (token != null) {
+      via = "token " + token.id();
+    } else if (peer instanceof Peer.Node node) {
+      via = "node " + node.name();
+    } else if (peer instanceof Peer.Client) {
+      via = "certificate";
+    }
+    return new AuditLog.Origin(name(), via, String.valueOf(remote).replaceFirst(".*/", ""), call);
+  }
+
+  private @Nullable User validUser(Identity identity) {
+    long expires = identity.expiresMillis();
+    return expires != 0 && checks.clock().millis() >= expires ? null : identity.user();
+  }
+
+  private Identity identity() {
+    Policy policy = checks.policy().get();
+    Identity identity = known;
+    if (identity == null || identity.policy() != policy) {
+      identity = identify(policy, identity == null ? "" : identity.name());
+      known = identity;
+    }
+    return identity;
+  }
+
+  /** The name outlasts a revocation, which may come between a call's check and its binding. */
+  private Identity identify(Policy policy, String nameSoFar) {
+    if (token != null) {
+      AccessToken stored = policy.rules().getTokensMap().get(token.id());
+      if (stored != null && token.matches(stored) && !(peer instanceof Peer.Plaintext)) {
+        return new Identity(
+            policy, stored.getUser(), policy.user(stored.getUser()), stored.getExpiresUnixMillis());
+      }
+    } else if (peer instanceof Peer.Client client) {
+      return new Identity(policy, client.name(), policy.user(client.name()), 0);
+    }
+    return new Identity(policy, nameSoFar, null, 0);
+  }
+}

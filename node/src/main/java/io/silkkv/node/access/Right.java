@@ -1,0 +1,64 @@
+package io.silkkv.node.access;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What a gRPC method or an HTTP route needs of its caller. */
+enum Right {
+  PUBLIC,
+  /** Any user. The keys of a call are checked besides. */
+  USER,
+  MONITOR,
+  ADMIN,
+  NODE;
+
+  private static final Map<String, Right> NEEDED = new HashMap<>();
+
+  /** A backup or an ingest makes thousands of these. Its other calls tell the audit log of it. */
+  private static final Set<String> ROUTINE = new HashSet<>();
+
+  static {
+    need(PUBLIC, "", "", "livez", "readyz");
+    need(MONITOR, "", "status", "events", "metrics");
+    need(PUBLIC, "grpc.health.v1.Health", "Check", "Watch");
+    need(PUBLIC, "grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");
+    need(USER, "silkkv.v1.Kv", "Get", "BatchGet", "Write", "Scan", "Stream");
+    need(USER, "silkkv.v1.Admin", "GetShardMap");
+    need(MONITOR, "silkkv.v1.Admin", "GetNodeStatus", "GetEvents", "RefreshShardMap");
+    need(ADMIN, "silkkv.v1.Admin", "TransferLeadership", "ChangeReplicas", "CancelChange");
+    need(ADMIN, "silkkv.v1.Admin", "SplitShard", "MergeShards", "HandOverShard");
+    need(ADMIN, "silkkv.v1.Admin", "SetDraining", "ForgetNode", "ChangeEngineOptions", "Flush");
+    need(NODE, "silkkv.v1.Admin", "JoinCluster");
+    need(USER, "silkkv.v1.Access", "WhoAmI");
+    need(ADMIN, "silkkv.v1.Access", "GetRules", "ChangeRules", "CreateToken");
+    need(NODE, "silkkv.v1.Access", "RefreshRules");
+    need(ADMIN, "silkkv.v1.Backup", "Hold", "Export");
+    routine("silkkv.v1.Backup", "Mark", "Pin", "Release", "Digest", "Read", "Renew", "Drop");
+    need(ADMIN, "silkkv.v1.Ingest", "Commit");
+    routine("silkkv.v1.Ingest", "GetLimits", "Upload", "Discard");
+    need(NODE, "silkkv.v1.Transfer", "GetRoster", "ReadFile");
+    need(NODE, "silkkv.v1.Transfer", "OpenCheckpoint", "ReleaseCheckpoint");
+  }
+
+  private static void need(Right right, String service, String... methods) {
+    Stream.of(methods).forEach(method -> NEEDED.put(service + "/" + method, right));
+  }
+
+  private static void routine(String service, String... methods) {
+    need(ADMIN, service, methods);
+    Stream.of(methods).forEach(method -> ROUTINE.add(service + "/" + method));
+  }
+
+  /** Of a full method name or a route. What is not listed is closed to all users. */
+  static Right of(String call) {
+    return NEEDED.getOrDefault(call, NODE);
+  }
+
+  /** Whether it is in the audit log even when it is allowed. */
+  static boolean isAudited(String call) {
+    return of(call) == ADMIN && !ROUTINE.contains(call);
+  }
+}

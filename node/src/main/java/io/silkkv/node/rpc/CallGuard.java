@@ -1,0 +1,76 @@
+package io.silkkv.node.rpc;
+
+import io.silkkv.node.access.Caller;
+import io.silkkv.node.view.PinnedViews;
+import io.silkkv.v1.CloseSession;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.Session;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.WriteRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the calls that arrive from one caller, and binds their sessions and views to its user.
+ * What a node forwards was checked and bound where it arrived. Thread-safe.
+ *
+ * @param caller null in a server without access control
+ */
+record CallGuard(@Nullable Caller caller, PinnedViews views) {
+  /** Why a call, as it arrived, is not served; null when it is. */
+  @Nullable ErrorDetail refusal(StreamCall call) {
+    if (caller == null) {
+      return null;
+    }
+    RequestHeader header = PendingCall.header(call);
+    ErrorDetail refusal = caller.refusal(call, header);
+    long view =
+        (call.hasScan() ? call.getScan().getView() : call.getReleaseView().getView()).getId();
+    if (refusal != null || view == 0) {
+      return refusal;
+    }
+    String user = caller.name().isEmpty() ? header.getUser() : caller.name();
+    return views.belongsToAnother(view, user)
+        ? caller.deny("permission denied: the view does not belong to user " + user)
+        : null;
+  }
+
+  /** The call as it is served or forwarded. After {@link #refusal}, which settles who calls. */
+  StreamCall bind(StreamCall call) {
+    String user = caller == null ? "" : caller.name();
+    if (user.isEmpty()) {
+      return call;
+    }
+    return switch (call.getCallCase()) {
+      case WRITE -> call.toBuilder().setWrite(bind(call.getWrite(), user)).build();
+      case SCAN ->
+          call.toBuilder()
+              .setScan(call.getScan().toBuilder().setHeader(header(call, user)))
+              .build();
+      case RELEASE_VIEW ->
+          call.toBuilder()
+              .setReleaseView(call.getReleaseView().toBuilder().setHeader(header(call, user)))
+              .build();
+      case GET, BATCH_GET, READ_INDEX, CALL_NOT_SET -> call;
+    };
+  }
+
+  private static WriteRequest.Builder bind(WriteRequest write, String user) {
+    WriteRequest.Builder bound = write.toBuilder();
+    if (write.hasSession()) {
+      Session session = write.getSession();
+      bound.setSession(
+          session.toBuilder().setClientId(Caller.sessionId(user, session.getClientId())));
+    }
+    if (write.hasCloseSession()) {
+      CloseSession close = write.getCloseSession();
+      bound.setCloseSession(
+          close.toBuilder().setClientId(Caller.sessionId(user, close.getClientId())));
+    }
+    return bound;
+  }
+
+  private static RequestHeader.Builder header(StreamCall call, String user) {
+    return PendingCall.header(call).toBuilder().setUser(user);
+  }
+}

@@ -1,0 +1,88 @@
+package io.silkkv.node.access;
+
+import static io.silkkv.node.access.Protos.change;
+import static io.silkkv.node.access.Protos.rules;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.silkkv.v1.AccessRules;
+import io.silkkv.v1.AccessToken;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RuleChangesTest {
+  private static final String ROLE = "add_role: 'r'";
+  private static final String GRANT =
+      "grant_prefix {role: 'r' grant {prefix: 'a/' read: true write: true}}";
+  private static final String USER = "add_user {user: 'ann' roles: 'r'}";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          add_user {user: 'ann'}                                   | exists already
+          add_user {user: 'a b'}                                   | no valid name
+          add_user {user: 'bob' roles: 'x'}                        | no role 'x'
+          add_role: 'admin'                                        | built in
+          remove_role: 'monitor'                                   | built in
+          remove_user: 'bob'                                       | no user 'bob'
+          remove_user: 'root'                                      | from itself
+          revoke_roles {user: 'root' roles: 'admin'}               | from itself
+          revoke_roles {user: 'ann' roles: 'admin'}                | has no role
+          revoke_prefix {role: 'r' grant {prefix: 'a' read: true}} | no such grant
+          grant_prefix {role: 'r'}                                 | read, write or both
+          revoke_token: 'silkkv_0123456789ab_cdef'                 | id 'silkkv_0123456789ab_...'
+          merge {tokens {key: 'x' value {user: 'ann'}}}            | malformed
+          """)
+  void refuses(String wrong, String why) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> rules(ROLE, GRANT, USER, wrong))
+        .withMessageContaining(why);
+  }
+
+  @Test
+  void keepsTheLastAdmin() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> RuleChanges.apply(Policy.INITIAL, change("remove_user: 'root'"), ""))
+        .withMessageContaining("no admin would be left");
+  }
+
+  @Test
+  void revokesOneRightOfTwo() {
+    User ann =
+        User.of(
+            rules(ROLE, GRANT, USER, "revoke_prefix {role: 'r' grant {prefix: 'a/' write: true}}"),
+            "ann");
+    assertThat(ann.writable().isEmpty()).isTrue();
+    assertThat(ann.readable().isEmpty()).isFalse();
+  }
+
+  @Test
+  void aReusedNameInheritsNothing() {
+    assertThat(User.of(rules(ROLE, USER, "remove_role: 'r'", ROLE, GRANT), "ann").grants())
+        .isEmpty();
+    AccessToken token =
+        AccessToken.newBuilder().setUser("ann").setSha256(Token.of("").sha256()).build();
+    AccessRules with = RuleChanges.addToken(rules(ROLE, USER), "0123456789ab", token);
+    assertThat(RuleChanges.apply(with, change("remove_user: 'ann'"), "root").getTokensMap())
+        .isEmpty();
+  }
+
+  @Test
+  void aMergeKeepsItsCallerAnAdminAndTheSwitchOn() {
+    AccessRules merged =
+        rules("set_enabled: true", "merge {users {key: 'root' value {roles: 'monitor'}}}");
+    assertThat(User.of(merged, "root").roles()).containsExactly("admin", "monitor");
+    assertThat(merged.getEnabled()).isTrue();
+  }
+
+  @Test
+  void boundsTheirSize() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> rules(ROLE, GRANT.replace("a/", "a".repeat(512 << 10))))
+        .withMessageContaining("512 KiB");
+  }
+}

@@ -132,3 +132,30 @@ groups:
         annotations:
           summary: "the collector of {{ $labels.instance }} stopped it for {{ $value | humanizeDuration }}"
           runbook: docs/runbooks.md#longpauses
+      - alert: CertificateExpiring
+        expr: silkkv_tls_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "tls.{{ $labels.file }} of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          runbook: docs/runbooks.md#certificateexpiring
+      - alert: CertificateReloadFailing
+        expr: silkkv_tls_reload_failing == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has broken TLS files and would not start again"
+          runbook: docs/runbooks.md#certificatereloadfailing
+      - alert: AccessRulesStale
+        expr: silkkv_access_rules_age_seconds > 30 and silkkv_access_enforced == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "revocations have not reached {{ $labels.instance }} for {{ $value | humanizeDuration }}"
+          runbook: docs/runbooks.md#accessrulesstale
+      - alert: AuditLinesDropped
+        expr: increase(silkkv_audit_dropped_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} dropped lines of its audit log"
+          runbook: docs/runbooks.md#auditlinesdropped

@@ -154,10 +154,6 @@ final class Options {
     }
   }
 
-  static ReplicaServerOptions server(NodeConfig config, String peerId) {
-    return server(config, peerId, NodeTls.OFF);
-  }
-
   static ReplicaServerOptions server(NodeConfig config, String peerId, NodeTls tls) {
     RaftSettings defaults = RaftSettings.defaults();
     return new ReplicaServerOptions(

@@ -141,11 +141,6 @@ public final class AdminHttp implements AutoCloseable {
     return http;
   }
 
-  /** Without TLS. */
-  public static AdminHttp start(InetSocketAddress address, long openFiles) throws IOException {
-    return start(address, openFiles, NodeTls.OFF);
-  }
-
   private static HttpServer https(InetSocketAddress address, NodeTls tls) throws IOException {
     HttpsServer server = HttpsServer.create(address, THREADS);
     server.setHttpsConfigurator(

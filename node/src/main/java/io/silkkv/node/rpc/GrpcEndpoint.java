@@ -83,16 +83,6 @@ public final class GrpcEndpoint implements AutoCloseable {
     }
   }
 
-  /** Without TLS. */
-  public static GrpcEndpoint start(
-      InetSocketAddress address,
-      GrpcThreads threads,
-      List<BindableService> services,
-      Connections connections)
-      throws IOException {
-    return start(address, threads, services, connections, NodeTls.OFF);
-  }
-
   /** What it serves. */
   public List<ServerServiceDefinition> services() {
     return server.getServices();

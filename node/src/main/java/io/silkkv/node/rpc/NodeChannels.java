@@ -44,11 +44,6 @@ public final class NodeChannels implements AutoCloseable {
 
   private record Addressed(String address, ManagedChannel channel, AtomicLong lastAttempt) {}
 
-  /** Without TLS. */
-  public NodeChannels(ShardMapHolder maps, GrpcThreads threads, LongSupplier nanoTime) {
-    this(maps, threads, NodeTls.OFF, nanoTime);
-  }
-
   public NodeChannels(
       ShardMapHolder maps, GrpcThreads threads, NodeTls tls, LongSupplier nanoTime) {
     this.maps = maps;

@@ -36,8 +36,8 @@ node:
   # Relative to the working directory, which is /var/lib/silkkv under systemd.
   data-dir: data
 
-  # Needed for addresses that other machines reach. Connections are neither encrypted
-  # nor authenticated, so use a trusted network.
+  # Needed for addresses that other machines reach, unless TLS is set up (docs/tls.md).
+  # Anybody can then read and write, so use a trusted network.
   # allow-non-loopback: false
 
   # Writes are refused when less disk space is free.

@@ -123,6 +123,8 @@ final class ArchiveCommand implements Callable<Integer> {
     ProcessBuilder command = Launcher.ofThisProcess().command(List.of("kv"));
     command.command().addAll(List.of(arguments));
     command.environment().put("SILKKV_JAVA_OPTS", javaOptions);
+    // The user's credentials are for another cluster.
+    command.environment().keySet().removeAll(CredentialOptions.VARIABLES);
     Process process = command.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.waitFor() != 0) {

@@ -4,13 +4,20 @@ import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.router.tls.CredentialFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /** Options of every command that talks to a running cluster. */
@@ -32,6 +39,33 @@ final class Cluster {
       description = "How long a call may take with all its attempts (default: 5, load: 60).")
   private double deadlineSeconds;
 
+  @Mixin private CredentialOptions credentialOptions = new CredentialOptions();
+
+  /** Resolved once, because the token may come from a pipe. Guarded by this. */
+  private @Nullable Credentials credentials;
+
+  /** Guarded by this. */
+  private Map<String, String> environment = Map.of();
+
+  /** Hands the environment to these options wherever a command has them. */
+  static void supply(CommandSpec command, Map<String, String> environment) {
+    for (CommandSpec mixin : command.mixins().values()) {
+      if (mixin.userObject() instanceof Cluster cluster) {
+        synchronized (cluster) {
+          cluster.environment = environment;
+        }
+      }
+      supply(mixin, environment);
+    }
+  }
+
+  private synchronized Credentials credentials() {
+    if (credentials == null) {
+      credentials = credentialOptions.resolve(environment);
+    }
+    return credentials;
+  }
+
   List<String> endpoints() {
     return endpoints.isEmpty() ? ClusterWish.defaultEndpoints() : List.copyOf(endpoints);
   }
@@ -50,7 +84,13 @@ final class Cluster {
   /** A client; the caller closes it. */
   KvClient connect(int defaultSeconds) {
     try {
-      return KvClient.builder().endpoints(endpoints()).deadline(deadline(defaultSeconds)).build();
+      return credentials()
+          .clientBuilder()
+          .endpoints(endpoints())
+          .deadline(deadline(defaultSeconds))
+          .build();
+    } catch (CredentialFileException e) {
+      throw e;
     } catch (IllegalArgumentException e) {
       throw new OpsException(ExitCode.BAD_INPUT, "--endpoint: " + e.getMessage(), e);
     }
@@ -62,7 +102,7 @@ final class Cluster {
   }
 
   AdminClient admin(Duration deadline) {
-    return new AdminClient(endpoints(), deadline);
+    return new AdminClient(endpoints(), deadline, credentials());
   }
 
   /** How a command ends after a failed call. */
@@ -77,7 +117,10 @@ final class Cluster {
       }
     }
     String doubt = failure.maybeApplied() ? "the write may have been applied, but " : "";
-    return new OpsException(ExitCode.UNAVAILABLE, doubt + why, failure);
+    return new OpsException(
+        failure instanceof KvException.AccessDenied ? ExitCode.DENIED : ExitCode.UNAVAILABLE,
+        doubt + why,
+        failure);
   }
 
   /**
@@ -86,6 +129,9 @@ final class Cluster {
    */
   String diagnose(KvException failure) {
     String why = failure.getMessage();
+    if (failure instanceof KvException.AccessDenied) {
+      return why + (failure.reason() == ErrorReason.UNAUTHENTICATED ? Refusals.HINT : "");
+    }
     if (failure instanceof KvException.DeadlineExceeded) {
       try (AdminClient admin = admin(PROBE_DEADLINE)) {
         var unused = admin.map();

@@ -2,8 +2,10 @@ package io.silkkv.ops;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
@@ -14,6 +16,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -64,8 +67,15 @@ final class EventsCommand implements Callable<Integer> {
         try {
           admin.events(node.address()).forEach(event -> all.add(new At(node.nodeId(), event)));
         } catch (StatusRuntimeException e) {
-          code = ExitCode.UNAVAILABLE;
-          console.err().println("silkkv: node " + node.nodeId() + ": " + e.getStatus());
+          Optional<OpsException> refusal = Refusals.of(e);
+          code = refusal.isPresent() ? ExitCode.DENIED : ExitCode.UNAVAILABLE;
+          console
+              .err()
+              .println(
+                  "silkkv: node "
+                      + node.nodeId()
+                      + ": "
+                      + refusal.map(Throwable::getMessage).orElse(e.getStatus().toString()));
         }
       }
       all.removeIf(at -> shardId != 0 && !concerns(at.event(), map, shardId));

@@ -1,6 +1,8 @@
 package io.silkkv.ops;
 
+import io.grpc.StatusRuntimeException;
 import io.silkkv.client.KvException;
+import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.CommandSet;
 import io.silkkv.ops.base.Console;
@@ -9,10 +11,12 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.engine.EngineCommand;
 import io.silkkv.router.SuppressForbidden;
+import io.silkkv.router.tls.CredentialFileException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ServiceLoader;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -78,6 +82,7 @@ public final class OpsMain {
             .addSubcommand(new DrainCommand(console))
             .addSubcommand(new LoadCommand(console))
             .addSubcommand(new DigestCommand(console))
+            .addSubcommand(new CertsCommand(console, Clock.systemUTC()))
             .addSubcommand(new DemoCommand(console))
             .addSubcommand(EngineCommand.commandLine(console))
             .addSubcommand(VolumeCommand.commandLine(console))
@@ -93,14 +98,29 @@ public final class OpsMain {
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     takeBytesAsTyped(commands);
+    commands.setExecutionStrategy(
+        parsed -> {
+          KvCommand.refuseHelpAsValue(parsed);
+          for (CommandLine command : parsed.asCommandLineList()) {
+            Cluster.supply(command.getCommandSpec(), console.environment());
+          }
+          return new CommandLine.RunLast().execute(parsed);
+        });
     commands.setExecutionExceptionHandler(
-        (failure, command, parsed) ->
-            report(
-                console,
-                failure instanceof KvException refused
-                    ? Cluster.explain(refused, command)
-                    : failure));
+        (failure, command, parsed) -> report(console, explain(failure, command)));
     return commands;
+  }
+
+  private static Exception explain(Exception failure, CommandLine command) {
+    if (failure instanceof KvException call) {
+      return Cluster.explain(call, command);
+    }
+    if (failure instanceof StatusRuntimeException call) {
+      return AdminClient.explain(call);
+    }
+    return failure instanceof CredentialFileException
+        ? new OpsException(ExitCode.BAD_INPUT, String.valueOf(failure.getMessage()), failure)
+        : failure;
   }
 
   private static void takeBytesAsTyped(CommandLine commands) {
@@ -109,11 +129,6 @@ public final class OpsMain {
     commands.registerConverter(Path.class, UserFiles::path);
     // Split keys are strings in which \xNN is a byte.
     commands.registerConverter(String.class, ByteText::printable);
-    commands.setExecutionStrategy(
-        parsed -> {
-          KvCommand.refuseHelpAsValue(parsed);
-          return new CommandLine.RunLast().execute(parsed);
-        });
     IParameterExceptionHandler usual = commands.getParameterExceptionHandler();
     commands.setParameterExceptionHandler(
         (failure, args) -> {

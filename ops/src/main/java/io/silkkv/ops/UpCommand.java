@@ -71,6 +71,12 @@ final class UpCommand implements Callable<Integer> {
   private @Nullable Integer basePort;
 
   @Option(
+      names = "--tls",
+      description =
+          "Require TLS and enforce access control, from now on. Makes certificates in DIR/certs.")
+  private boolean tls;
+
+  @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
       description = "A node setting for this run, see docs/configuration.md; may be repeated.")
@@ -87,7 +93,8 @@ final class UpCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     ClusterWish.checkSettings(settings);
     Path root = dir == null ? Path.of(System.getProperty("user.home"), ".silkkv") : dir;
-    ClusterWish wish = new ClusterWish(nodes, basePort, shards, splitAt, groups, UUID::randomUUID);
+    ClusterWish wish =
+        new ClusterWish(nodes, basePort, shards, splitAt, groups, UUID::randomUUID, tls);
     long started = console.nanoClock().getAsLong();
     try (LocalCluster cluster =
         LocalCluster.open(root, wish, Launcher.ofThisProcess(), console.nanoClock())) {
@@ -98,12 +105,13 @@ final class UpCommand implements Callable<Integer> {
           .print(
               String.format(
                   Locale.ROOT,
-                  "%s cluster in %s: %d nodes, %d %s%n",
+                  "%s cluster in %s: %d nodes, %d %s%s%n",
                   cluster.founded() ? "Starting the" : "Creating a",
                   cluster.directory().root(),
                   cluster.spec().nodes(),
                   cluster.spec().shards(),
-                  cluster.spec().shards() == 1 ? "shard" : "shards"));
+                  cluster.spec().shards() == 1 ? "shard" : "shards",
+                  cluster.spec().tls() ? ", TLS and access control" : ""));
       try {
         cluster.start(settings, START_LIMIT);
       } catch (OpsException e) {
@@ -128,9 +136,10 @@ final class UpCommand implements Callable<Integer> {
           .print(
               String.format(
                   Locale.ROOT,
-                  "  %s  %s  http://%s  pid %d%s%n",
+                  "  %s  %s  %s://%s  pid %d%s%n",
                   node.id(),
                   cluster.spec().address(node.id()),
+                  cluster.spec().tls() ? "https" : "http",
                   cluster.spec().httpAddress(node.id()),
                   node.pid(),
                   node.isForgotten() ? "  (taken out of the cluster)" : ""));
@@ -153,11 +162,22 @@ final class UpCommand implements Callable<Integer> {
             ? ""
             : " --endpoint " + String.join(",", cluster.spec().endpoints());
     console.err().println("Next, in another terminal:");
+    if (cluster.spec().tls()) {
+      cluster
+          .credentials()
+          .fileVariables()
+          .forEach(
+              (name, file) -> console.err().println("  export " + name + "=" + shellWord(file)));
+    }
     console.err().println("  " + launcher + " kv put city/paris 48.85,2.35" + endpoint);
     console.err().println("  " + launcher + " kv get city/paris" + endpoint);
     console.err().println("  " + launcher + " kv scan --prefix city/" + endpoint);
     console.err().println("  " + launcher + " status" + endpoint);
     console.err().println("Ctrl-C stops the cluster; the data stays.");
+  }
+
+  private static String shellWord(String text) {
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /** The launcher as a user in this directory would type it. */

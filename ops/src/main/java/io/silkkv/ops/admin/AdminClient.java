@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
@@ -20,6 +21,7 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SoloGroups;
+import io.silkkv.router.tls.ClientTls;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.CancelChangeRequest;
@@ -95,16 +97,23 @@ public final class AdminClient implements AutoCloseable {
 
   private final List<String> endpoints;
   private final Duration deadline;
+  private final ChannelCredentials credentials;
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
   /** Version of the map with the last change that this client asked for. */
   private final AtomicLong decided = new AtomicLong();
 
+  /** Without TLS. */
+  public AdminClient(List<String> endpoints, Duration deadline) {
+    this(endpoints, deadline, Credentials.PLAINTEXT);
+  }
+
   /**
    * @param endpoints host:port of nodes; the first that answers is asked for the shard map
    * @param deadline of each call
    */
-  public AdminClient(List<String> endpoints, Duration deadline) {
+  public AdminClient(List<String> endpoints, Duration deadline, Credentials credentials) {
+    this.credentials = credentials.forChannels();
     this.endpoints = List.copyOf(endpoints);
     this.deadline = deadline;
   }
@@ -117,14 +126,18 @@ public final class AdminClient implements AutoCloseable {
    */
   public ClusterMap map() {
     List<String> failures = new ArrayList<>();
+    List<StatusRuntimeException> causes = new ArrayList<>();
     for (String endpoint : endpoints) {
       try {
         return survey(endpoint, shardMap(endpoint));
       } catch (StatusRuntimeException e) {
+        causes.add(e);
         String why = text(e);
         failures.add(why.equals("not reachable") ? endpoint : endpoint + " (" + why + ")");
       }
     }
+    // Only now: one node with bad files must not hide the others.
+    causes.forEach(Refusals::check);
     throw new OpsException(
         ExitCode.UNAVAILABLE,
         "no node answers at "
@@ -185,12 +198,17 @@ public final class AdminClient implements AutoCloseable {
   /** Asks every node of the map; nodes that do not answer are part of the result. */
   public Map<NodeInfo, StatusOrFailure> statuses(ShardMap map) {
     Map<NodeInfo, StatusOrFailure> statuses = new LinkedHashMap<>();
+    List<StatusRuntimeException> causes = new ArrayList<>();
     for (NodeInfo node : map.nodes()) {
       try {
         statuses.put(node, new StatusOrFailure(status(address(node)), ""));
       } catch (StatusRuntimeException e) {
         statuses.put(node, new StatusOrFailure(null, text(e)));
+        causes.add(e);
       }
+    }
+    if (causes.size() == statuses.size()) {
+      causes.forEach(Refusals::check);
     }
     return statuses;
   }
@@ -215,6 +233,9 @@ public final class AdminClient implements AutoCloseable {
     try {
       return stub(endpoint).getNodeStatus(GROUPS_ONLY).getPeerId();
     } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+        throw explain(e);
+      }
       return "";
     }
   }
@@ -482,8 +503,7 @@ public final class AdminClient implements AutoCloseable {
     return channels.computeIfAbsent(
         address,
         target ->
-            NettyChannelBuilder.forTarget("dns:///" + target)
-                .usePlaintext()
+            NettyChannelBuilder.forTarget("dns:///" + target, credentials)
                 .maxInboundMessageSize(Limits.MESSAGE_BYTES)
                 // The JVM's https.proxyHost is for the web, not for a cluster.
                 .proxyDetector(unused -> null)
@@ -492,6 +512,10 @@ public final class AdminClient implements AutoCloseable {
 
   /** Short words for the usual cases, because a table or a list has little room. */
   private static String text(StatusRuntimeException e) {
+    String refusal = ClientTls.refusal(e);
+    if (refusal != null) {
+      return refusal;
+    }
     Status status = e.getStatus();
     Throwable cause = status.getCause();
     return switch (status.getCode()) {

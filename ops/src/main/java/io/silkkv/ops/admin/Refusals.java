@@ -4,10 +4,14 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.tls.ClientTls;
 import java.util.Optional;
 
 /** Failed calls that only other credentials can mend. Retrying them would hide the reason. */
 public final class Refusals {
+  /** Follows a reason that is about TLS or about who the user is. */
+  public static final String HINT = " (see --cacert, --cert, --key and --token-file)";
+
   private Refusals() {}
 
   /**
@@ -22,13 +26,15 @@ public final class Refusals {
     }
   }
 
-  static Optional<OpsException> of(StatusRuntimeException failure) {
+  /** Empty for any other failure. */
+  public static Optional<OpsException> of(StatusRuntimeException failure) {
     Status status = failure.getStatus();
-    return switch (status.getCode()) {
-      case UNAUTHENTICATED, PERMISSION_DENIED ->
-          Optional.of(
-              new OpsException(ExitCode.DENIED, String.valueOf(status.getDescription()), failure));
-      default -> Optional.empty();
-    };
+    Optional<String> reason =
+        switch (status.getCode()) {
+          case PERMISSION_DENIED -> Optional.of(String.valueOf(status.getDescription()));
+          case UNAUTHENTICATED -> Optional.of(status.getDescription() + HINT);
+          default -> Optional.ofNullable(ClientTls.refusal(failure)).map(why -> why + HINT);
+        };
+    return reason.map(why -> new OpsException(ExitCode.DENIED, why, failure));
   }
 }

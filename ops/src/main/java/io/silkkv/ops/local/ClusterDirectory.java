@@ -2,6 +2,9 @@ package io.silkkv.ops.local;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.certs.CertificateDirectory;
+import io.silkkv.ops.certs.Holder;
+import io.silkkv.ops.certs.Subject;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -10,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.time.Clock;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -28,6 +32,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  * dir/
  *   LOCK               held while a process drives the cluster
  *   cluster.yaml       what the cluster is, and whether it was founded
+ *   certs/             with TLS: a {@link CertificateDirectory}
  *   n1/node.yaml       configuration of the node, written anew at every start
  *   n1/node.pid        process id of the last start
  *   n1/data/           the node's data directory
@@ -39,6 +44,9 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  */
 public final class ClusterDirectory implements AutoCloseable {
   private static final int FORMAT = 1;
+
+  /** Has {@code tls: true}. A release without TLS must refuse the file, not start open nodes. */
+  private static final int TLS_FORMAT = 2;
 
   private final Path root;
   private @Nullable FileChannel lockChannel;
@@ -99,9 +107,16 @@ public final class ClusterDirectory implements AutoCloseable {
       if (!(yaml instanceof Map<?, ?> map)) {
         throw new IllegalArgumentException("it holds no map");
       }
-      if (!Integer.valueOf(FORMAT).equals(map.get("format"))) {
+      if (!(map.get("format") instanceof Integer format
+          && format >= FORMAT
+          && format <= TLS_FORMAT)) {
         throw new IllegalArgumentException(
-            "its format is " + map.get("format") + ", this release knows " + FORMAT);
+            "its format is "
+                + map.get("format")
+                + ", this release knows "
+                + FORMAT
+                + " and "
+                + TLS_FORMAT);
       }
       ClusterSpec spec =
           new ClusterSpec(
@@ -110,7 +125,8 @@ public final class ClusterDirectory implements AutoCloseable {
               number(map, "base-port"),
               number(map, "shards"),
               texts(map.get("split-at")),
-              map.containsKey("groups") ? number(map, "groups") : 0);
+              map.containsKey("groups") ? number(map, "groups") : 0,
+              Boolean.TRUE.equals(map.get("tls")));
       return Optional.of(new Stored(spec, Boolean.TRUE.equals(map.get("founded"))));
     } catch (IllegalArgumentException | YamlEngineException e) {
       throw new OpsException(
@@ -150,15 +166,17 @@ public final class ClusterDirectory implements AutoCloseable {
         shards: %d
         split-at: %s
         groups: %d
+        tls: %b
         founded: %b
         """,
-            FORMAT,
+            spec.tls() ? TLS_FORMAT : FORMAT,
             quote(spec.clusterId().toString()),
             spec.nodes(),
             spec.basePort(),
             spec.shards(),
             quoteAll(spec.splitAt()),
             spec.groups(),
+            spec.tls(),
             stored.founded()));
   }
 
@@ -181,8 +199,8 @@ public final class ClusterDirectory implements AutoCloseable {
     replace(
         configFile(nodeId),
         String.format(
-            Locale.ROOT,
-            """
+                Locale.ROOT,
+                """
         # Written by 'silkkv up' at every start; change settings with --set.
         cluster:
           id: %s
@@ -194,15 +212,40 @@ public final class ClusterDirectory implements AutoCloseable {
           id: %s
           data-dir: %s
         """,
-            quote(spec.clusterId().toString()),
-            bootstrap,
-            spec.shards(),
-            quoteAll(spec.splitAt()),
-            // Left out when not asked for: nodes of an older release refuse the setting.
-            spec.groups() == 0 ? "" : "  groups: " + spec.groups() + "\n",
-            members,
-            nodeId,
-            quote(dataDirectory(nodeId).toString())));
+                quote(spec.clusterId().toString()),
+                bootstrap,
+                spec.shards(),
+                quoteAll(spec.splitAt()),
+                // Left out when not asked for: nodes of an older release refuse the setting.
+                spec.groups() == 0 ? "" : "  groups: " + spec.groups() + "\n",
+                members,
+                nodeId,
+                quote(dataDirectory(nodeId).toString()))
+            + (spec.tls() ? securitySettings(nodeId) : ""));
+  }
+
+  private String securitySettings(String nodeId) {
+    CertificateDirectory certificates = certificates();
+    Subject node = Subject.node(nodeId, List.of());
+    return String.format(
+        Locale.ROOT,
+        """
+        tls:
+          cert: %s
+          key: %s
+          ca: %s
+          client-ca: %s
+        access:
+          enforce: true
+        """,
+        quote(certificates.certificate(node).toString()),
+        quote(certificates.key(node).toString()),
+        quote(certificates.ca(Holder.NODE).toString()),
+        quote(certificates.ca(Holder.CLIENT).toString()));
+  }
+
+  public CertificateDirectory certificates() {
+    return new CertificateDirectory(root.resolve("certs"), Clock.systemUTC());
   }
 
   private static String quote(String text) {

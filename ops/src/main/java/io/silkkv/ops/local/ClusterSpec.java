@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * What a local cluster is. All but the number of groups is fixed when it is created.
+ * What a local cluster is. All but the number of groups and TLS is fixed when it is created.
  *
  * @param clusterId identity of the cluster
  * @param nodes number of node processes, 1 to 9
@@ -14,9 +14,16 @@ import java.util.UUID;
  * @param shards data shards at creation
  * @param splitAt keys at which the shards are cut, one less than shards; empty means evenly
  * @param groups Raft groups for the data shards; 0 leaves that to the nodes
+ * @param tls whether nodes require TLS and enforce access control
  */
 public record ClusterSpec(
-    UUID clusterId, int nodes, int basePort, int shards, List<String> splitAt, int groups) {
+    UUID clusterId,
+    int nodes,
+    int basePort,
+    int shards,
+    List<String> splitAt,
+    int groups,
+    boolean tls) {
   private static final int NODES_MAX = 9;
   private static final int SHARDS_MAX = 1000;
   private static final int PORTS_PER_NODE = 10;
@@ -70,8 +77,8 @@ public record ClusterSpec(
     }
   }
 
-  ClusterSpec withGroups(int wanted) {
-    return new ClusterSpec(clusterId, nodes, basePort, shards, splitAt, wanted);
+  ClusterSpec with(int newGroups, boolean newTls) {
+    return new ClusterSpec(clusterId, nodes, basePort, shards, splitAt, newGroups, newTls);
   }
 
   /** The ids of the nodes: n1, n2, ... */

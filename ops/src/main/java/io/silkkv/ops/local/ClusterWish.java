@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  * What a user asked for. A field that is null was not asked for: a new cluster takes the default,
  * an existing one stays as it is. A field that was asked for must agree with an existing cluster.
  *
- * @param groups the one field that changes an existing cluster
+ * @param groups changes an existing cluster
+ * @param tls secures an existing cluster too; false leaves it as it is
  * @param clusterId makes the identity of a new cluster
  */
 public record ClusterWish(
@@ -22,12 +23,24 @@ public record ClusterWish(
     @Nullable Integer shards,
     @Nullable List<String> splitAt,
     @Nullable Integer groups,
-    Supplier<UUID> clusterId) {
+    Supplier<UUID> clusterId,
+    boolean tls) {
   /** Nodes of a new cluster. */
   public static final int DEFAULT_NODES = 3;
 
   /** First port of a new cluster. */
   public static final int DEFAULT_BASE_PORT = 7400;
+
+  /** Does not ask for TLS. */
+  public ClusterWish(
+      @Nullable Integer nodes,
+      @Nullable Integer basePort,
+      @Nullable Integer shards,
+      @Nullable List<String> splitAt,
+      @Nullable Integer groups,
+      Supplier<UUID> clusterId) {
+    this(nodes, basePort, shards, splitAt, groups, clusterId, false);
+  }
 
   /** Does not ask for a number of groups. */
   public ClusterWish(
@@ -42,6 +55,11 @@ public record ClusterWish(
   /** Asks for a cluster of this shape, wherever it is. */
   public static ClusterWish exactly(int nodes, int basePort, int shards) {
     return new ClusterWish(nodes, basePort, shards, null, UUID::randomUUID);
+  }
+
+  /** Also asks for TLS and access control. */
+  public ClusterWish withTls() {
+    return new ClusterWish(nodes, basePort, shards, splitAt, groups, clusterId, true);
   }
 
   /** Client addresses of a cluster that was created without any wish. */
@@ -75,7 +93,7 @@ public record ClusterWish(
               + String.join(", ", differences)
               + ". Leave the option out to go on with it, or name another --dir for a new cluster");
     }
-    return groups == null ? spec : spec.withGroups(groups);
+    return spec.with(groups == null ? spec.groups() : groups, tls || spec.tls());
   }
 
   private static void compare(
@@ -93,7 +111,8 @@ public record ClusterWish(
         basePort == null ? DEFAULT_BASE_PORT : basePort,
         shards == null ? splits.size() + 1 : shards,
         splits,
-        groups == null ? 0 : groups);
+        groups == null ? 0 : groups,
+        tls);
   }
 
   /** What belongs to the cluster and not to one run has options of its own. */

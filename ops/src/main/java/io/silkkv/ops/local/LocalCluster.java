@@ -1,8 +1,11 @@
 package io.silkkv.ops.local;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.certs.CertificateDirectory;
+import io.silkkv.ops.certs.Subject;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -63,6 +66,12 @@ public final class LocalCluster implements AutoCloseable {
     boolean opened = false;
     try {
       ClusterDirectory.Stored stored = wanted.resolve(directory);
+      if (stored.spec().tls()) {
+        directory
+            .certificates()
+            .provide(
+                stored.spec().nodeIds().stream().map(id -> Subject.node(id, List.of())).toList());
+      }
       directory.write(stored);
       LocalCluster cluster = new LocalCluster(directory, stored, launcher, nanoClock);
       opened = true;
@@ -80,6 +89,13 @@ public final class LocalCluster implements AutoCloseable {
 
   public ClusterDirectory directory() {
     return directory;
+  }
+
+  /** Those of the cluster's administrator. */
+  public Credentials credentials() {
+    return spec.tls()
+        ? directory.certificates().credentials(CertificateDirectory.ROOT)
+        : Credentials.PLAINTEXT;
   }
 
   /** Whether all nodes have been ready once. */

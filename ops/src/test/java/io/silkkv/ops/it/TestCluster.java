@@ -1,13 +1,12 @@
 package io.silkkv.ops.it;
 
-import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.load.RecordDigest;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
@@ -25,10 +24,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -49,15 +46,19 @@ final class TestCluster implements AutoCloseable {
   private final List<String> settings;
   private final AdminClient admin;
   private final KvClient client;
-  private final Map<String, ManagedChannel> channels = new HashMap<>();
+
+  /** Apart from admin's, which back off after polls of a node that was down. */
+  private final AdminClient rawChannels;
 
   private TestCluster(LocalCluster cluster, List<String> settings) {
     this.cluster = cluster;
     this.settings = settings;
     this.embedded = new EmbeddedNodes(cluster, settings);
-    this.admin = new AdminClient(cluster.spec().endpoints(), ADMIN_DEADLINE);
+    this.admin = new AdminClient(cluster.spec().endpoints(), ADMIN_DEADLINE, credentials());
+    this.rawChannels = new AdminClient(List.of(), ADMIN_DEADLINE, credentials());
     this.client =
-        KvClient.builder()
+        credentials()
+            .clientBuilder()
             .endpoints(cluster.spec().endpoints())
             .deadline(Duration.ofSeconds(60))
             .build();
@@ -132,6 +133,10 @@ final class TestCluster implements AutoCloseable {
     return cluster;
   }
 
+  Credentials credentials() {
+    return cluster.credentials();
+  }
+
   AdminClient admin() {
     return admin;
   }
@@ -176,14 +181,7 @@ final class TestCluster implements AutoCloseable {
 
   /** Direct calls to one node, without the client's routing and retries. */
   KvGrpc.KvBlockingStub raw(String id, Duration deadline) {
-    ManagedChannel channel =
-        channels.computeIfAbsent(
-            id,
-            key ->
-                NettyChannelBuilder.forTarget("dns:///" + cluster.spec().address(key))
-                    .usePlaintext()
-                    .build());
-    return KvGrpc.newBlockingStub(channel)
+    return KvGrpc.newBlockingStub(rawChannels.channel(cluster.spec().address(id)))
         .withDeadlineAfter(deadline.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -252,7 +250,7 @@ final class TestCluster implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    channels.values().forEach(ManagedChannel::shutdownNow);
+    rawChannels.close();
     client.close();
     admin.close();
     cluster.close();

@@ -197,13 +197,22 @@ class LocalClusterTest {
   }
 
   @Test
+  void aClusterThatWasSecuredStaysSo() throws IOException {
+    assertThat(configWithGroups(null)).doesNotContain("tls", "access");
+    assertThat(dir.resolve("cluster/cluster.yaml")).content().contains("format: 1");
+    open(wish(1, null, null).withTls(), good()).close();
+    assertThat(configWithGroups(null)).contains("certs/node.n1.crt", "enforce: true");
+    assertThat(dir.resolve("cluster/cluster.yaml")).content().contains("format: 2");
+  }
+
+  @Test
   void anUnreadableClusterFileIsNamed() throws Exception {
     Path root = Files.createDirectories(dir.resolve("cluster"));
-    Files.writeString(root.resolve("cluster.yaml"), "format: 2\n");
+    Files.writeString(root.resolve("cluster.yaml"), "format: 3\n");
     assertThatThrownBy(() -> open(wish(3, null, null), good()))
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("cannot use " + root.resolve("cluster.yaml"))
-        .hasMessageContaining("its format is 2, this release knows 1");
+        .hasMessageContaining("its format is 3, this release knows 1");
   }
 
   @Test

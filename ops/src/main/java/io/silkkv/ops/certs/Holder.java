@@ -1,0 +1,23 @@
+package io.silkkv.ops.certs;
+
+/** Who a certificate is for. Each has its own CA, so that no client can pass for a node. */
+public enum Holder {
+  NODE("node", "ca"),
+  CLIENT("client", "client-ca");
+
+  private final String word;
+  private final String caName;
+
+  Holder(String word, String caName) {
+    this.word = word;
+    this.caName = caName;
+  }
+
+  String word() {
+    return word;
+  }
+
+  String caName() {
+    return caName;
+  }
+}

@@ -1,0 +1,37 @@
+package io.silkkv.ops.base;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+
+class ConfirmationTest {
+  private static void answer(String input, String... arguments) {
+    PrintStream out = new PrintStream(new ByteArrayOutputStream(), true, StandardCharsets.UTF_8);
+    Console console =
+        new Console(
+            new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+            out,
+            out,
+            new Console.Terminals(false, false, false),
+            () -> 0,
+            Map.of());
+    CommandLine.populateCommand(new Confirmation(), arguments).ask(console, "Delete?");
+  }
+
+  @Test
+  void onlyYesGoesOn() {
+    answer("y\n");
+    answer("YES\r\n");
+    answer("", "--yes");
+    for (String input : List.of("", "\n", "n\n", "yesterday\n")) {
+      assertThatThrownBy(() -> answer(input)).hasMessageContaining("nothing was changed");
+    }
+  }
+}

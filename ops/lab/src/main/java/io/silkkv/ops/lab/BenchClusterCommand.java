@@ -57,7 +57,8 @@ final class BenchClusterCommand implements Callable<Integer> {
       description =
           "Out of silkkv, silkkv-unseparated (requests.separation=false), silkkv-any-replica (reads"
               + " that any replica answers), silkkv-stale (reads up to a second old, not beside"
-              + " puts), silkkv-snapshot (scans of one state), those of --variant, etcd, rheakv (default ${DEFAULT-VALUE}).")
+              + " puts), silkkv-snapshot (scans of one state), silkkv-tls (mutual TLS and access control),"
+              + " those of --variant, etcd, rheakv (default ${DEFAULT-VALUE}).")
   private List<String> systems = List.of();
 
   @Option(

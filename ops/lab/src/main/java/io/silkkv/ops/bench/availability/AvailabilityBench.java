@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.availability;
 
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -60,7 +61,12 @@ public final class AvailabilityBench {
       try (AdminClient admin = new AdminClient(endpoints, ADMIN_LIMIT);
           SilkTarget target =
               new SilkTarget(
-                  endpoints, SilkTarget.Use.DEFAULTS, CALL_LIMIT, inFlight, console.nanoClock());
+                  endpoints,
+                  Credentials.PLAINTEXT,
+                  SilkTarget.Use.DEFAULTS,
+                  CALL_LIMIT,
+                  inFlight,
+                  console.nanoClock());
           WriteLoad load =
               new WriteLoad(
                   target,

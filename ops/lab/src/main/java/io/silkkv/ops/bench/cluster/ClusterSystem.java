@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.ops.admin.Credentials;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,11 @@ interface ClusterSystem extends AutoCloseable {
 
   /** host:port for clients, of all members. */
   List<String> endpoints();
+
+  /** What clients need. */
+  default Credentials credentials() {
+    return Credentials.PLAINTEXT;
+  }
 
   /** Process id of the member that runs now. */
   long pid(int member);

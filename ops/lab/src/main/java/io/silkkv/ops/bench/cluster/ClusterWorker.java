@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -107,7 +108,12 @@ public final class ClusterWorker {
       throws InterruptedException {
     if (SilkVariants.isSilkKv(system)) {
       return new SilkTarget(
-          endpoints, SilkVariants.use(system), CALL_LIMIT, load.inFlight(), console.nanoClock());
+          endpoints,
+          Credentials.filesOf(console.environment()),
+          SilkVariants.use(system),
+          CALL_LIMIT,
+          load.inFlight(),
+          console.nanoClock());
     }
     return switch (system) {
       case "etcd" -> new EtcdTarget(endpoints, CALL_LIMIT, console.nanoClock());

@@ -1,5 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.ops.admin.Credentials;
+import io.silkkv.router.tls.ClientTls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -7,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -23,7 +26,16 @@ final class NodeIo {
   private static final Pattern LINE =
       Pattern.compile("silkkv_io_bytes_total\\{class=\"([a-z0-9_]+)\".*\\} ([0-9.Ee+]+)");
 
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final HttpClient http;
+  private final String scheme;
+
+  NodeIo(Credentials credentials) {
+    Optional<ClientTls> tls = credentials.tls();
+    HttpClient.Builder builder = HttpClient.newBuilder();
+    tls.map(ClientTls::sslContext).ifPresent(builder::sslContext);
+    this.http = builder.build();
+    this.scheme = tls.isPresent() ? "https://" : "http://";
+  }
 
   /**
    * Bytes since the start of the nodes, by class of traffic, of all nodes that answer.
@@ -41,7 +53,7 @@ final class NodeIo {
   /** Empty for a node that was killed or paused: the others' bytes are what there is then. */
   private String metrics(String address) throws InterruptedException {
     HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + address + PATH)).timeout(LIMIT).build();
+        HttpRequest.newBuilder(URI.create(scheme + address + PATH)).timeout(LIMIT).build();
     try {
       return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     } catch (IOException e) {

@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
@@ -24,7 +25,7 @@ final class SilkSystem implements ClusterSystem {
 
   private final LocalCluster cluster;
   private final List<String> nodeIds;
-  private final NodeIo io = new NodeIo();
+  private final NodeIo io;
   private final String name;
   private final List<String> settings;
 
@@ -46,7 +47,10 @@ final class SilkSystem implements ClusterSystem {
     this.settings = List.copyOf(settings);
     ClusterWish wish =
         new ClusterWish(MEMBERS, basePort, splitAt.size() + 1, splitAt, UUID::randomUUID);
-    this.cluster = LocalCluster.open(root, wish, launcher, nanoClock);
+    this.cluster =
+        LocalCluster.open(
+            root, SilkVariants.isSecure(name) ? wish.withTls() : wish, launcher, nanoClock);
+    this.io = new NodeIo(cluster.credentials());
     this.nodeIds = cluster.spec().nodeIds();
   }
 
@@ -65,7 +69,7 @@ final class SilkSystem implements ClusterSystem {
 
   /** Group after group to the next member: so each leads its share, as a busy cluster's do. */
   private void spreadLeaders() {
-    try (AdminClient admin = new AdminClient(endpoints(), LEADER_LIMIT)) {
+    try (AdminClient admin = new AdminClient(endpoints(), LEADER_LIMIT, credentials())) {
       ClusterMap map = admin.map();
       Set<UUID> groups = new HashSet<>();
       for (Shard shard : map.shards().shards()) {
@@ -81,6 +85,11 @@ final class SilkSystem implements ClusterSystem {
   @Override
   public List<String> endpoints() {
     return cluster.spec().endpoints();
+  }
+
+  @Override
+  public Credentials credentials() {
+    return cluster.credentials();
   }
 
   @Override
@@ -109,6 +118,7 @@ final class SilkSystem implements ClusterSystem {
             ? "defaults (docs/configuration.md)"
             : "defaults (docs/configuration.md) but " + String.join("; ", settings));
     facts.put("log_fsync", "true");
+    facts.put("tls", cluster.spec().tls() ? "mutual, with access control" : "off");
     return facts;
   }
 

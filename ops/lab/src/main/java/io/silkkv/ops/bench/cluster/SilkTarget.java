@@ -9,6 +9,7 @@ import io.silkkv.client.ReadMode;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.load.EntrySink;
@@ -53,10 +54,16 @@ public final class SilkTarget implements ClusterTarget {
    * @param nanoClock a clock that never goes back, in nanoseconds
    */
   public SilkTarget(
-      List<String> endpoints, Use use, Duration deadline, int inFlight, LongSupplier nanoClock) {
+      List<String> endpoints,
+      Credentials credentials,
+      Use use,
+      Duration deadline,
+      int inFlight,
+      LongSupplier nanoClock) {
     this.use = use;
     KvClientBuilder builder =
-        KvClient.builder()
+        credentials
+            .clientBuilder()
             .endpoints(endpoints)
             .deadline(deadline)
             .maxInFlightCalls(Math.max(2048, inFlight));
@@ -65,7 +72,7 @@ public final class SilkTarget implements ClusterTarget {
     }
     this.client = builder.build().reading(use.reads());
     this.async = client.async();
-    this.admin = new AdminClient(endpoints, Duration.ofSeconds(1));
+    this.admin = new AdminClient(endpoints, Duration.ofSeconds(1), credentials);
     this.deadline = deadline;
     this.nanoClock = nanoClock;
     this.scans = new ScanThreads(inFlight);

@@ -4,10 +4,10 @@ import io.silkkv.client.ReadMode;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * SilkKV under several names, each with other settings of its nodes, so that they can be measured
@@ -22,6 +22,7 @@ public final class SilkVariants {
   private static final String ANY_REPLICA = PREFIX + "any-replica";
   private static final String STALE = PREFIX + "stale";
   private static final String SNAPSHOT = PREFIX + "snapshot";
+  private static final String TLS = PREFIX + "tls";
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
   /** Settings of all nodes by the name of the system. */
@@ -36,7 +37,7 @@ public final class SilkVariants {
    * requests, nor that of large writes in the client, {@code silkkv-any-replica} with reads that
    * any replica answers, {@code silkkv-stale} with reads that may be a second old (beside puts they
    * would fail the check of what they return), {@code silkkv-snapshot} with scans that show one
-   * state, and what the user adds.
+   * state, {@code silkkv-tls} as {@code up --tls} starts it, and what the user adds.
    *
    * @param texts {@code NAME:key=value} each; several of a name add up
    */
@@ -47,6 +48,7 @@ public final class SilkVariants {
     all.put(ANY_REPLICA, List.of());
     all.put(STALE, List.of());
     all.put(SNAPSHOT, List.of());
+    all.put(TLS, List.of());
     for (String text : texts) {
       int colon = text.indexOf(':');
       if (colon < 1 || text.indexOf('=') < colon + 2) {
@@ -57,9 +59,10 @@ public final class SilkVariants {
                 + "', but must be NAME:key=value with a setting of docs/configuration.md, e.g."
                 + " deep:raft.pipeline-entries=8; --systems then takes silkkv-deep");
       }
-      List<String> settings =
-          all.computeIfAbsent(PREFIX + text.substring(0, colon), unused -> new ArrayList<>());
-      settings.add(text.substring(colon + 1));
+      all.merge(
+          PREFIX + text.substring(0, colon),
+          List.of(text.substring(colon + 1)),
+          (earlier, more) -> Stream.concat(earlier.stream(), more.stream()).toList());
     }
     return new SilkVariants(all);
   }
@@ -67,6 +70,11 @@ public final class SilkVariants {
   /** Whether a system's name is one of SilkKV. */
   static boolean isSilkKv(String system) {
     return system.equals(DEFAULTS) || system.startsWith(PREFIX);
+  }
+
+  /** Whether a system has TLS and access control. */
+  static boolean isSecure(String system) {
+    return system.equals(TLS);
   }
 
   /** What is asked of the client of a system. */

@@ -51,7 +51,9 @@ final class WorkerProcess implements AutoCloseable {
             "--large-share=" + load.large().share(),
             "--scan-share=" + load.large().scans(),
             "--large-burst=" + load.large().burst());
-    this.process = launcher.command(command).redirectError(log.toFile()).start();
+    ProcessBuilder worker = launcher.command(command);
+    worker.environment().putAll(system.credentials().fileVariables());
+    this.process = worker.redirectError(log.toFile()).start();
     this.answers = process.inputReader(StandardCharsets.UTF_8);
     this.commands = process.outputWriter(StandardCharsets.UTF_8);
   }

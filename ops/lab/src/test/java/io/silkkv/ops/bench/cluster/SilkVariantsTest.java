@@ -24,6 +24,7 @@ class SilkVariantsTest {
             "silkkv-any-replica",
             "silkkv-stale",
             "silkkv-snapshot",
+            "silkkv-tls",
             "silkkv-w0",
             "silkkv-deep");
     assertThat(SilkVariants.use("silkkv-w0")).isEqualTo(SilkTarget.Use.DEFAULTS);
@@ -34,6 +35,11 @@ class SilkVariantsTest {
     assertThat(variants.settings("silkkv-w0"))
         .containsExactly("io.policy=silk:budget=200MB/s,replication-weight=0");
     assertThat(variants.settings("silkkv-deep")).hasSize(2);
+  }
+
+  @Test
+  void aBuiltInVariantTakesMoreSettings() {
+    assertThat(SilkVariants.of(List.of("tls:a=1")).settings("silkkv-tls")).containsExactly("a=1");
   }
 
   @Test
@@ -50,6 +56,6 @@ class SilkVariantsTest {
     SilkVariants variants = SilkVariants.of(List.of());
     ClusterBench.checkSystems(List.of("silkkv", "silkkv-unseparated", "etcd"), variants);
     assertThatThrownBy(() -> ClusterBench.checkSystems(List.of("silkkv-deep"), variants))
-        .hasMessageContaining("silkkv-snapshot, etcd, rheakv");
+        .hasMessageContaining("silkkv-tls, etcd, rheakv");
   }
 }

@@ -4,7 +4,7 @@
 #   docker build -f ops/docker/Dockerfile .
 #                                 builds the distribution in a container: needs an engine only
 #
-# BASE_IMAGE needs bash and a Java runtime, 17 or newer; 25 has the shortest pauses.
+# BASE_IMAGE needs bash, openssl and a Java runtime, 17 or newer; 25 has the shortest pauses.
 ARG BASE_IMAGE=eclipse-temurin:25-jre
 ARG BUILD_IMAGE=maven:3-eclipse-temurin-25
 
@@ -31,8 +31,8 @@ COPY --from=build /src/ops/target/dist/lab /opt/silkkv/lab
 # without it too. Before the settings below, which are not for the node that makes it.
 RUN /opt/silkkv/bin/silkkv archive || true
 # What is right in every container: a directory in the volume, because the root of a file system may
-# have lost+found in it, and all addresses. Listening everywhere still needs node.allow-non-loopback=true
-# in the configuration, because connections are neither encrypted nor authenticated.
+# have lost+found in it, and all addresses. Listening everywhere still needs TLS, or
+# node.allow-non-loopback=true in the configuration.
 ENV SILKKV_NODE_DATA_DIR=/var/lib/silkkv/data \
   SILKKV_NODE_LISTEN_HOST=0.0.0.0
 USER 7400:7400

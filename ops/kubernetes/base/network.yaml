@@ -1,4 +1,4 @@
-# Connections are neither encrypted nor authenticated, so this is what protects the data: Raft among
+# Without the overlay ../tls, this is all that protects the data: Raft among
 # the nodes only, clients from namespaces that carry the label silkkv.io/client=true, and scrapes.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

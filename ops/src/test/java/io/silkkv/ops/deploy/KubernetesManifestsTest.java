@@ -173,13 +173,7 @@ class KubernetesManifestsTest {
   @Test
   void everyPodStartsWithTheConfiguration() throws IOException {
     JsonObject pods = manifest("StatefulSet", "silkkv");
-    Path file =
-        Files.writeString(
-            dir.resolve("node.yaml"),
-            at(manifest("ConfigMap", "silkkv"), "data")
-                .getAsJsonObject()
-                .get("node.yaml")
-                .getAsString());
+    Path file = configFile();
     int replicas = at(pods, "spec.replicas").getAsInt();
     for (int i = 0; i < replicas; i++) {
       NodeConfig config = load(file, "silkkv-" + i, environment(pods));
@@ -203,6 +197,45 @@ class KubernetesManifestsTest {
         .isEqualTo(text(pods, "spec.template.spec.containers.0.name"));
     assertThat(environment(patched)).containsExactly(Map.entry("SILKKV_CLUSTER_BOOTSTRAP", "true"));
     assertThat(environment(pods)).containsEntry("SILKKV_CLUSTER_BOOTSTRAP", "false");
+  }
+
+  @Test
+  void theTlsOverlaySecuresThePodsWithTheSecretsThatItOrders() throws IOException {
+    JsonObject patch = YamlFiles.one(DIRECTORY.resolveSibling("tls/statefulset.yaml"));
+    NodeConfig config = load(configFile(), "silkkv-0", environment(patch));
+    assertThat(config.get(Setting.ACCESS_ENFORCE)).isTrue();
+
+    JsonElement node = certificateAt(patch, config.get(Setting.TLS_CERT).orElseThrow());
+    assertThat(strings(node, "dnsNames"))
+        .contains(config.self().address().host().replace("silkkv-0", "*"), "silkkv.silkkv.svc");
+    assertThat(strings(node, "usages")).contains("server auth", "client auth");
+    assertThat(certificateAt(patch, config.get(Setting.TLS_CA).orElseThrow())).isEqualTo(node);
+    JsonElement root = certificateAt(patch, config.get(Setting.TLS_CLIENT_CA).orElseThrow());
+    assertThat(text(root, "commonName")).isEqualTo("root");
+    assertThat(at(root, "issuerRef")).isNotEqualTo(at(node, "issuerRef"));
+  }
+
+  /** The spec of the Certificate whose Secret holds a file of the pod. */
+  private static JsonElement certificateAt(JsonObject pods, Path file) throws IOException {
+    JsonElement pod = at(pods, "spec.template.spec");
+    JsonElement mount =
+        find(stream(pod, "containers.0.volumeMounts"), "mountPath", file.getParent().toString());
+    JsonElement volume = find(stream(pod, "volumes"), "name", text(mount, "name"));
+    return find(
+        YamlFiles.all(DIRECTORY.resolveSibling("tls/certificates.yaml")).stream()
+            .filter(manifest -> text(manifest, "kind").equals("Certificate"))
+            .map(manifest -> at(manifest, "spec")),
+        "secretName",
+        text(volume, "secret.secretName"));
+  }
+
+  private static JsonElement find(Stream<JsonElement> all, String path, String value) {
+    return all.filter(one -> text(one, path).equals(value)).findFirst().orElseThrow();
+  }
+
+  private Path configFile() throws IOException {
+    JsonObject data = at(manifest("ConfigMap", "silkkv"), "data").getAsJsonObject();
+    return Files.writeString(dir.resolve("node.yaml"), data.get("node.yaml").getAsString());
   }
 
   /** The container's variables that have a value of their own. */

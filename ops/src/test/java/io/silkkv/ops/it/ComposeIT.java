@@ -11,8 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The example of compose, as the manual tells it. It publishes the ports of compose.yaml. */
 @Tag("containers")
@@ -48,7 +49,7 @@ class ComposeIT {
 
   @AfterEach
   void removeContainers() throws Exception {
-    String unused = run("cd compose && docker compose down -v");
+    String unused = run("cd compose && docker compose -f compose.yaml -f compose.tls.yaml down -v");
   }
 
   /** Runs in a terminal, as a user does: some commands look for one. */
@@ -67,18 +68,12 @@ class ComposeIT {
     return output;
   }
 
-  /** Commands of the manual's first console block, and what it says that they print. */
-  private static List<String> consoleBlock() throws IOException {
-    String readme = Files.readString(Path.of("../docs/containers.md"));
-    int start = readme.indexOf("```console\n") + "```console\n".length();
-    return readme.substring(start, readme.indexOf("```", start)).lines().toList();
-  }
-
-  @Test
-  void theExampleOfTheReadmeWorksAsWritten() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"Compose", "Compose with TLS"})
+  void theExampleOfTheReadmeWorksAsWritten(String heading) throws Exception {
     List<String> commands = new ArrayList<>();
     List<String> printed = new ArrayList<>();
-    for (String line : consoleBlock()) {
+    for (String line : Manual.example("containers.md", heading).lines().toList()) {
       if (line.startsWith("$ ")) {
         commands.add(line.substring(2).replace("cd ops/", "cd "));
       } else {

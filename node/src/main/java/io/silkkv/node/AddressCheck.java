@@ -26,14 +26,6 @@ import java.util.Set;
 final class AddressCheck {
   private AddressCheck() {}
 
-  static void run(NodeConfig config, FileSystem files, String peerId, ShardMap map)
-      throws IOException {
-    check(
-        config,
-        map,
-        StoredAddresses.of(files, config.get(Setting.NODE_DATA_DIR).resolve("raft"), peerId));
-  }
-
   /**
    * @throws StartException when the node is not where its cluster expects it
    */
@@ -51,17 +43,12 @@ final class AddressCheck {
       // After a move, Raft's own files keep the old address.
       expected = Set.of(known.raftAddress());
     }
-    check(config, map, expected);
-  }
 
-  private static void check(NodeConfig config, ShardMap map, Set<String> expected)
-      throws SocketException {
     for (String stored : expected) {
       if (!reaches(stored, config)) {
         throw moved(config, stored, "its Raft groups expect it there");
       }
     }
-    NodeInfo known = map.findNode(config.self().id());
     List<NodeInfo> others = map.nodes().stream().filter(node -> !node.equals(known)).toList();
     if (others.isEmpty() || others.stream().anyMatch(other -> isConfigured(other, config))) {
       return;

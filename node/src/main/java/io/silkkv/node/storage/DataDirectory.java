@@ -112,7 +112,7 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(FileSystem fileSystem, Path root, Owner owner, Claim claim)
       throws IOException {
     fileSystem.createDirectories(root);
-    FileChannel lockChannel = lock(root);
+    FileChannel lockChannel = lock(root, "stop that node, or give this one its own node.data-dir");
     boolean opened = false;
     try {
       Identity identity = checkOwner(fileSystem, root, owner, claim);
@@ -138,7 +138,7 @@ public final class DataDirectory implements AutoCloseable {
           DataDirectoryException.Kind.FOREIGN,
           root + " is no data directory: it has no file " + IDENTITY_FILE);
     }
-    FileChannel lockChannel = lock(root);
+    FileChannel lockChannel = lock(root, "stop that node first");
     boolean opened = false;
     try {
       DataDirectory directory =
@@ -152,7 +152,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static FileChannel lock(Path root) throws IOException {
+  private static FileChannel lock(Path root, String remedy) throws IOException {
     FileChannel channel =
         FileChannel.open(
             root.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -170,10 +170,7 @@ public final class DataDirectory implements AutoCloseable {
     if (lock == null) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.LOCKED,
-          "data directory "
-              + root
-              + " is in use by another process; stop that node, or give this one its own"
-              + " node.data-dir");
+          "data directory " + root + " is in use by another process; " + remedy);
     }
     return channel;
   }

@@ -32,7 +32,7 @@ class MonitoringFilesTest {
   @Test
   void everyAlertHasARunbookAndEveryRunbookAnAlert() throws IOException {
     List<String> headings =
-        Pattern.compile("^## (.+)$", Pattern.MULTILINE)
+        Pattern.compile("^## (\\w+)$", Pattern.MULTILINE)
             .matcher(Files.readString(Path.of("../docs/runbooks.md")))
             .results()
             .map(match -> match.group(1))

@@ -5,6 +5,7 @@ import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.log.LogDirectory;
+import io.silkkv.raftsm.recover.RecoveryFiles;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.io.IOException;
 import java.util.List;
@@ -33,6 +34,8 @@ public final class StartingGroups {
   }
 
   public void prepareAll() throws IOException {
+    // What a killed survey left would keep deleted tables on the disk.
+    new RecoveryFiles(files, options.dataDirectory()).discardScratch();
     for (UUID group : onDisk()) {
       ReplicaFiles own = ReplicaFiles.of(files, options, group);
       LogDirectory log = log(group);

@@ -37,6 +37,10 @@ record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
               + own.roster().directories()
               + ": the shards cannot be used without it. Put a copy back");
     }
+    Set<String> voters = check.voters().isEmpty() ? givenVoters : check.voters();
+    if (accepted && own.ban().isAlone(voters)) {
+      stores.giveUpTables(check.lastIndex());
+    }
     // Only shards that began empty have all their data in the log.
     if (!lost.isEmpty()
         && first == 0
@@ -45,7 +49,7 @@ record StartingShards(FileSystem files, ReplicaFiles own, Path log) {
         && lost.stream().allMatch(seat -> seat.since() < 0)) {
       return start.fromTheBeginning();
     }
-    Set<String> voters = check.voters().isEmpty() ? givenVoters : check.voters();
+
     if (accepted && start.stored()) {
       start.acceptLoss(first > index + 1 ? index : check.lastIndex(), own.ban().isAlone(voters));
     } else if (!lost.isEmpty() && own.ban().isAlone(voters)) {

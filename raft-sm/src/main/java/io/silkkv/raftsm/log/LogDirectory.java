@@ -7,6 +7,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
 import java.util.regex.Pattern;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.protocol.RaftPeer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,6 +51,21 @@ public final class LogDirectory {
   /** Makes a blank directory that of an empty log. {@link Votes} puts the vote back. */
   public void format() throws IOException {
     RaftMeta.write(files, group, Vote.NONE);
+  }
+
+  /** Makes it the empty log of a group with one voter, whose shards have all entries up to one. */
+  public void formatAlone(String peerId, String raftAddress, LogEnd flushed) throws IOException {
+    RaftMeta.write(files, group, new Vote(flushed.term(), ""));
+    RaftPeerProto self =
+        RaftPeer.newBuilder().setId(peerId).setAddress(raftAddress).build().getRaftPeerProto();
+    StoredMembers.write(
+        files,
+        log,
+        LogEntryProto.newBuilder()
+            .setTerm(flushed.term())
+            .setIndex(flushed.index())
+            .setConfigurationEntry(RaftConfigurationProto.newBuilder().addPeers(self))
+            .build());
   }
 
   /** Whether Ratis would take the group for a new one. */

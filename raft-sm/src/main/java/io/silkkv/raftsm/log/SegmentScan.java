@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
@@ -45,6 +46,7 @@ final class SegmentScan {
 
   private final Segment segment;
   private final FileWindow window;
+  private final Consumer<ByteBuffer> sound;
   private long last;
   private long term;
   private long at;
@@ -73,9 +75,12 @@ final class SegmentScan {
       long bytes,
       List<LogEntryProto> configurations) {}
 
-  private record Entry(long index, long term, long end, @Nullable LogEntryProto configuration) {}
+  private record Entry(
+      long index, long term, long end, ByteBuffer body, @Nullable LogEntryProto configuration) {}
 
-  private SegmentScan(Segment segment, FileWindow window, long termBefore) {
+  private SegmentScan(
+      Segment segment, FileWindow window, long termBefore, Consumer<ByteBuffer> sound) {
+    this.sound = sound;
     this.segment = segment;
     this.window = window;
     this.last = segment.first() - 1;
@@ -90,9 +95,22 @@ final class SegmentScan {
    */
   static Found of(FileSystem files, Path directory, Segment segment, long termBefore)
       throws IOException {
+    return of(files, directory, segment, termBefore, body -> {});
+  }
+
+  /**
+   * @param sound gets the {@code LogEntryProto} of each sound entry; valid during the call
+   */
+  static Found of(
+      FileSystem files,
+      Path directory,
+      Segment segment,
+      long termBefore,
+      Consumer<ByteBuffer> sound)
+      throws IOException {
     try (ReadableFile file = files.open(directory.resolve(segment.name()))) {
       FileWindow window = new FileWindow(file);
-      SegmentScan scan = new SegmentScan(segment, window, termBefore);
+      SegmentScan scan = new SegmentScan(segment, window, termBefore, sound);
       try {
         return scan.read();
       } catch (IOException unreadable) {
@@ -174,6 +192,7 @@ final class SegmentScan {
       last = entry.index();
       term = entry.term();
       at = entry.end();
+      sound.accept(entry.body());
       if (entry.configuration() != null) {
         configurations.add(entry.configuration());
       }
@@ -280,11 +299,9 @@ final class SegmentScan {
           in.skipField(tag);
         }
       }
-      LogEntryProto whole =
-          configuration
-              ? LogEntryProto.parser().parseFrom(ByteBuffer.wrap(bytes, begin, length).slice())
-              : null;
-      return new Entry(index, term, end, whole);
+      ByteBuffer body = ByteBuffer.wrap(bytes, begin, length);
+      LogEntryProto whole = configuration ? LogEntryProto.parser().parseFrom(body.slice()) : null;
+      return new Entry(index, term, end, body, whole);
     } catch (IOException noEntry) {
       return null;
     }

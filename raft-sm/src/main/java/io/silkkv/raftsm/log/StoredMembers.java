@@ -197,8 +197,7 @@ public final class StoredMembers {
     }
   }
 
-  private static void write(FileSystem files, Path directory, LogEntryProto entry)
-      throws IOException {
+  static void write(FileSystem files, Path directory, LogEntryProto entry) throws IOException {
     Path draft = directory.resolve(NAME + ".new");
     if (files.exists(draft)) {
       files.delete(draft);

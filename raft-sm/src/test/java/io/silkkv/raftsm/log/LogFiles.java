@@ -102,7 +102,7 @@ public final class LogFiles {
         .build();
   }
 
-  private static byte[] framed(LogEntryProto entry) throws IOException {
+  public static byte[] framed(LogEntryProto entry) throws IOException {
     ByteArrayOutputStream framed = new ByteArrayOutputStream();
     CodedOutputStream coded = CodedOutputStream.newInstance(framed);
     coded.writeUInt32NoTag(entry.getSerializedSize());

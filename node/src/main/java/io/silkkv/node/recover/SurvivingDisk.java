@@ -1,0 +1,106 @@
+package io.silkkv.node.recover;
+
+import io.silkkv.engine.EngineResources;
+import io.silkkv.node.shard.MapBootstrap;
+import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.Identity;
+import io.silkkv.raftsm.recover.RecoveryFiles;
+import io.silkkv.raftsm.recover.Salvage;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Survivor;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One locked data directory in a recovery. It is surveyed, staged, marked, replaced and unmarked.
+ * Up to the mark its replicas are unchanged; from there on it can only go forward. Not thread-safe.
+ */
+final class SurvivingDisk implements AutoCloseable {
+  private final DataDirectory directory;
+  private final RecoveryFiles files;
+  private final Salvage salvage;
+  private @Nullable Survivor surveyed;
+
+  SurvivingDisk(Path root, EngineResources resources) throws IOException {
+    directory = DataDirectory.openStopped(resources.files(), root);
+    files = new RecoveryFiles(resources.files(), root);
+    salvage = new Salvage(files, resources, MapBootstrap.MAP_KEY);
+  }
+
+  DataDirectory directory() {
+    return directory;
+  }
+
+  /** The reports of an interrupted recovery; empty when there is none. */
+  List<Survivor> mark() throws IOException {
+    byte[] stored = directory.readRecovery();
+    return stored == null
+        ? List.of()
+        : Reports.decode(directory.root().resolve("RECOVERY"), stored);
+  }
+
+  Survivor survey(Consumer<String> progress) throws IOException {
+    if (surveyed == null) {
+      progress.accept("Reading the logs and tables in " + directory.root() + " ...");
+      ShardMap stored = directory.shardMap();
+      if (stored != null) {
+        Planner.checkLevel(stored);
+      }
+      Identity self = directory.identity();
+      Survivor.Builder found = salvage.survey(stored);
+      if (found.hasMap()) {
+        found.setMap(directory.readMoves().shownIn(ShardMap.fromProto(found.getMap())).toProto());
+      }
+      surveyed =
+          found
+              .setClusterId(self.clusterId().toString())
+              .setNodeId(self.nodeId())
+              .setPeerId(self.peerId())
+              .build();
+    }
+    return surveyed;
+  }
+
+  /** Whether its old replicas are gone. */
+  boolean isPeerOf(RecoveryPlan plan) {
+    return plan.after().nodes().stream()
+        .anyMatch(node -> node.peerId().equals(directory.identity().peerId()));
+  }
+
+  boolean hasBegun(RecoveryPlan plan) throws IOException {
+    return isPeerOf(plan) || !mark().isEmpty();
+  }
+
+  void stage(RecoveryPlan plan) throws IOException {
+    for (Shard shard : plan.after().all()) {
+      if (shard.replicaOn(directory.identity().nodeId()) != null) {
+        Source source = plan.sources().get(shard.shardId());
+        salvage.stage(plan.after(), shard, source == null ? null : source.copy(), plan.sequence());
+      }
+    }
+  }
+
+  /** May be repeated while it is marked. The identity tells old replicas from new ones. */
+  void replace(RecoveryPlan plan) throws IOException {
+    NodeInfo self = plan.after().node(directory.identity().nodeId());
+    if (!isPeerOf(plan)) {
+      directory.becomePeer(self.peerId(), files.setAside(plan.after().recoveries()));
+    }
+    files.install(plan.after(), self);
+    directory.writeShardMap(plan.after().toProto().toByteArray());
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (directory) {
+      if (directory.readRecovery() == null) {
+        files.discardScratch();
+      }
+    }
+  }
+}

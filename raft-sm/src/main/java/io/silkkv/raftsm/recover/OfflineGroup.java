@@ -1,0 +1,196 @@
+package io.silkkv.raftsm.recover;
+
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.group.GroupListener;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.LogTail;
+import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.log.LogCheck;
+import io.silkkv.raftsm.log.Segment;
+import io.silkkv.raftsm.log.StoredLog;
+import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.v1.ShardCopy;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Applies a group's whole log to the scratch copy. A replica does not know how much of its log was
+ * committed, and the leader may have acknowledged all of it. Not thread-safe.
+ */
+final class OfflineGroup implements GroupListener, LogTail {
+  private final long number;
+  private final StoredLog log;
+  private final long firstIndex;
+  private final boolean damaged;
+  private final GroupState state;
+
+  /** New shards of a solo group: their own groups may not exist yet. */
+  private final Set<Long> splitOff = new HashSet<>();
+
+  private long writtenMillis;
+
+  OfflineGroup(RecoveryFiles disk, UUID id, ShardStores.Claims stores) throws IOException {
+    Path directory = disk.log(id).path();
+    number = id.getLeastSignificantBits();
+    log = new StoredLog(disk.files(), directory);
+    firstIndex = Segment.firstIndex(disk.files(), directory);
+    StartingRoster start = StartingRoster.read(disk.scratchRoster(id), stores);
+    long flushed = start.roster().index();
+    LogCheck check = LogCheck.of(disk.files(), directory, flushed);
+    damaged =
+        check.state() == LogCheck.State.DAMAGED
+            || firstIndex > flushed + 1
+            || disk.log(id).isBlank();
+    if (!start.lostShards().isEmpty()
+        && firstIndex == 0
+        && check.state() != LogCheck.State.FLUSHED
+        && check.lastIndex() >= flushed) {
+      start = start.fromTheBeginning();
+    }
+    stores.giveUpTables(Long.MAX_VALUE);
+    state =
+        new GroupState(
+            start,
+            start.roster().index(),
+            this,
+            this,
+            new GroupState.Setup(Long.MAX_VALUE, Runnable::run, snapshot -> {}, () -> 0));
+  }
+
+  void applyAll(KnownRanges ranges) throws IOException {
+    for (long index = firstIndex; index <= state.roster().index() + 1; index++) {
+      Entry entry = read(index);
+      if (entry == null) {
+        continue;
+      }
+      if (index > state.roster().index()) {
+        Position at = new Position(entry.term(), index);
+        if (isOverruled(at)) {
+          break;
+        }
+        var unused = state.apply(entry.content(), at, 0, true);
+      }
+      ranges.learn(entry.content());
+      if (entry.content() instanceof LogEntry.Commands commands) {
+        writtenMillis = commands.leaderMillis();
+      }
+    }
+    log.forget();
+  }
+
+  /** Whether a checkpoint of a later leader arrived before this entry was cut off. */
+  private boolean isOverruled(Position entry) {
+    for (Seat seat : state.roster().seats()) {
+      LogPosition has = state.stores().get(seat.shardId()).applied();
+      if (!seat.released()
+          && has.index() < entry.index() + seat.offset().index()
+          && has.term() > entry.term() + seat.offset().term()) {
+        return true;
+      }
+    }
+    return entry.term() < state.roster().position().term();
+  }
+
+  /** Offers stores the steps for which another group had to come first. */
+  void catchUp() {
+    state.tick(() -> false);
+    log.forget();
+  }
+
+  /** Notes how far a copy reaches, if it has all of this log. */
+  void vouchFor(ShardCopy.Builder copy) {
+    Seat seat = state.roster().served(copy.getShardId());
+    Position end = state.roster().position();
+    if (seat != null && end.index() >= 0 && seat.last().index() == copy.getClock().getIndex()) {
+      copy.setClock(
+          position(end.term() + seat.offset().term(), end.index() + seat.offset().index()));
+    } else if (!splitOff.contains(copy.getShardId())) {
+      return;
+    }
+    copy.setGroup(number)
+        .setLogEnd(position(end.term(), end.index()))
+        .setWrittenMillis(writtenMillis)
+        .setFlawed(state.stores().tablesGivenUp() > 0);
+  }
+
+  static ShardCopy.Position position(long term, long index) {
+    return ShardCopy.Position.newBuilder().setTerm(term).setIndex(index).build();
+  }
+
+  /** What this replica had and cannot give. */
+  List<String> warnings() {
+    List<String> warnings = new ArrayList<>();
+    if (damaged) {
+      warnings.add(
+          "the log of group "
+              + number
+              + " is damaged or missing after entry "
+              + state.roster().index());
+    }
+    if (state.stores().tablesGivenUp() > 0) {
+      warnings.add(
+          "group "
+              + number
+              + " lacks "
+              + state.stores().tablesGivenUp()
+              + " ingested tables; repeat the last ingest or restore");
+    }
+    state.roster().seats().stream()
+        .filter(seat -> !state.isUpToDate(seat))
+        .map(Seat::shardId)
+        .sorted()
+        .forEach(
+            shardId ->
+                warnings.add(
+                    "files of shard " + shardId + " are damaged, missing or older than the log"));
+    return warnings;
+  }
+
+  private @Nullable Entry read(long index) throws IOException {
+    LogEntryProto entry = log.entry(index);
+    if (entry == null) {
+      return null;
+    }
+    return new Entry(
+        entry.getTerm(),
+        entry.hasStateMachineLogEntry()
+            ? EntryCodec.decode(number, entry.getStateMachineLogEntry().getLogData().toByteArray())
+            : new LogEntry.Blank());
+  }
+
+  @Override
+  public Entry entry(long index) throws IOException {
+    Entry entry = read(index);
+    if (entry == null) {
+      throw new IOException("entry " + index + " of group " + number + " cannot be read");
+    }
+    return entry;
+  }
+
+  @Override
+  public void changed(String how) {}
+
+  @Override
+  public void split(long shardId, long newShardId) {
+    if (!state.roster().founded()) {
+      splitOff.add(newShardId);
+    }
+  }
+
+  @Override
+  public void failed(String what, Throwable cause) {
+    throw new UncheckedIOException(new IOException(what + ": " + cause.getMessage(), cause));
+  }
+}

@@ -10,6 +10,8 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.engine.EngineCommand;
+import io.silkkv.ops.recover.ReaddressCommand;
+import io.silkkv.ops.recover.RecoverCommand;
 import io.silkkv.router.SuppressForbidden;
 import io.silkkv.router.tls.CredentialFileException;
 import java.io.PrintStream;
@@ -82,6 +84,8 @@ public final class OpsMain {
             .addSubcommand(new DrainCommand(console))
             .addSubcommand(new LoadCommand(console))
             .addSubcommand(new DigestCommand(console))
+            .addSubcommand(new RecoverCommand(console))
+            .addSubcommand(new ReaddressCommand(console))
             .addSubcommand(new CertsCommand(console, Clock.systemUTC()))
             .addSubcommand(new UserCommand(console))
             .addSubcommand(new RoleCommand(console))

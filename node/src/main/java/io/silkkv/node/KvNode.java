@@ -12,6 +12,8 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.node.access.AccessControl;
+import io.silkkv.node.access.MetaShard;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
@@ -87,6 +89,7 @@ public final class KvNode implements AutoCloseable {
   private final ReplicaServer server;
   private final NodeState state;
   private final NodeServices services;
+  private final AccessControl access;
   private final MemberTasks members;
   private final Departure departure;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -190,8 +193,8 @@ public final class KvNode implements AutoCloseable {
                 Options.rpc(config),
                 state,
                 nanoTime));
+    access = closers.add("access control", accessControl(replicas, maps, channels));
     NodeMetrics metrics = metrics(io, replicas, resources);
-    Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
     tlsWatch.bindTo(metrics.registry());
     listen(threads, http, metrics, events, bulkServices(maps, disk, nanoTime));
     departure = new Departure(self.id(), replicas, maps, nanoTime);
@@ -212,6 +215,20 @@ public final class KvNode implements AutoCloseable {
         events::recent,
         engine,
         config.capacity().processors());
+  }
+
+  private AccessControl accessControl(
+      ReplicaDirectory replicas, ShardMapHolder maps, NodeChannels channels) throws IOException {
+    AccessControl control =
+        new AccessControl(
+            new AccessControl.Options(config.get(Setting.ACCESS_ENFORCE), tls.mode()),
+            directory,
+            new MetaShard(
+                services::readMeta, replicas, maps, node -> channels.channel(node, Link.SHORT)),
+            InstantSource.system());
+    tls.onRefusal(control::refused);
+    state.require("users and roles", "known", control::problem);
+    return control;
   }
 
   private DataDirectory openDirectory(FileSystem files) throws IOException {
@@ -260,6 +277,8 @@ public final class KvNode implements AutoCloseable {
     Meters.add(metrics, io, server);
     Meters.add(metrics, server);
     Meters.add(metrics, services);
+    Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
+    access.bindTo(metrics.registry());
     return metrics;
   }
 
@@ -315,6 +334,8 @@ public final class KvNode implements AutoCloseable {
     NodeConfig.Member listen = config.listen();
     List<BindableService> all = new ArrayList<>(services.services());
     all.addAll(bulk);
+    all.add(access.service());
+    http.guard(access::check);
     Connections connections = new Connections(Options.clients(config));
     new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(
@@ -324,8 +345,9 @@ public final class KvNode implements AutoCloseable {
             closers.add(
                 "gRPC",
                 GrpcEndpoint.start(
-                    listen.address().toSocketAddress(), threads, all, connections, tls)));
+                    listen.address().toSocketAddress(), threads, all, connections, tls, access)));
     services.start();
+    access.start();
     closers.add(
         "HTTP pages",
         http.show(
@@ -400,7 +422,7 @@ public final class KvNode implements AutoCloseable {
             services.mapWriter(),
             peers,
             services::refreshMap);
-    state.require(joiner::problem);
+    state.require("member", "known to the cluster", joiner::problem);
     Predicate<Shard> hasRoom = shard -> room.noRoom(shard).isEmpty();
     return new MemberTasks(
         keeper,

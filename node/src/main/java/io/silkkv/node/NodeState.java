@@ -13,6 +13,7 @@ import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.router.Shard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
 /**
@@ -25,7 +26,7 @@ final class NodeState implements NodeHealth {
   private final CatchUp catchUp;
   private final ReplicaDirectory replicas;
   private final DiskRoom room;
-  private volatile Supplier<String> notMember = () -> "";
+  private final List<Supplier<Health.Check>> required = new CopyOnWriteArrayList<>();
   private volatile boolean stopping;
 
   NodeState(
@@ -41,9 +42,13 @@ final class NodeState implements NodeHealth {
     this.room = room;
   }
 
-  /** One more condition of readiness: why this node is no member, or empty when it is one. */
-  void require(Supplier<String> problem) {
-    notMember = problem;
+  /** One more condition of readiness: it holds while {@code problem} is empty. */
+  void require(String name, String whenMet, Supplier<String> problem) {
+    required.add(
+        () -> {
+          String why = problem.get();
+          return new Health.Check(name, why.isEmpty(), why.isEmpty() ? whenMet : why);
+        });
   }
 
   /** The node stops: nothing new may come here. */
@@ -54,9 +59,7 @@ final class NodeState implements NodeHealth {
   Health health() {
     List<Health.Check> checks = new ArrayList<>();
     checks.add(new Health.Check("process", !stopping, stopping ? "stops" : "runs"));
-    String problem = notMember.get();
-    boolean member = problem.isEmpty();
-    checks.add(new Health.Check("member", member, member ? "known to the cluster" : problem));
+    required.forEach(check -> checks.add(check.get()));
     checks.add(
         new Health.Check(
             "shard map",

@@ -273,7 +273,8 @@ final class LoadCommand implements Callable<Integer> {
         done.loaded() == 0
             ? ""
             : " (loaded up to line " + done.lines() + "; run the same command again for the rest)";
-    return new OpsException(ExitCode.UNAVAILABLE, cluster.diagnose(failure) + rest, failure);
+    int code = failure instanceof KvException.AccessDenied ? ExitCode.DENIED : ExitCode.UNAVAILABLE;
+    return new OpsException(code, cluster.diagnose(failure) + rest, failure);
   }
 
   private void reportSkipped(LoadLine.Unreadable bad) {

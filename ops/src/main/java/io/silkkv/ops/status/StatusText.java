@@ -53,7 +53,13 @@ public final class StatusText {
         brief ? map.all().stream().filter(this::needsAttention).toList() : map.all();
     List<Shard> shown = brief ? wanted.stream().limit(MOST_SHARDS).toList() : wanted;
     String notes =
-        Stream.of(groupChanges(), shardChanges(shown), outdated(), lacking(), damage(shown))
+        Stream.of(
+                regrowth(),
+                groupChanges(),
+                shardChanges(shown),
+                outdated(),
+                lacking(),
+                damage(shown))
             .flatMap(List::stream)
             .map(line -> line + "\n")
             .collect(Collectors.joining());
@@ -70,6 +76,12 @@ public final class StatusText {
         || (shard.changing() && map.shardsOf(shard.groupNumber()).size() == 1)
         || status.replicas(shard).values().stream()
             .anyMatch(replica -> !replica.getRepair().getDamage().isEmpty());
+  }
+
+  private List<String> regrowth() {
+    return map.regrowTo() == 0
+        ? List.of()
+        : List.of("recovered: groups grow back to " + map.regrowTo() + " replicas as nodes join");
   }
 
   private String head() {

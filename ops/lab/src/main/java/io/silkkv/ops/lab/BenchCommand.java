@@ -26,6 +26,7 @@ final class BenchCommand implements Runnable {
         .addSubcommand(BenchSpeedCommand.commandLine(console))
         .addSubcommand(new BenchSpaceCommand(console))
         .addSubcommand(new BenchClusterCommand(console))
+        .addSubcommand(new BenchBulkCommand(console))
         .addSubcommand(new BenchAvailabilityCommand(console))
         .addSubcommand(new BenchCompareCommand(console));
   }

@@ -173,6 +173,7 @@ class SharedGroupsTest {
   void anIngestIsAppliedOnceAndItsStagedFilesGo() throws Exception {
     found(200, ALL, 200);
     write(200, "a", "x");
+    awaitKeys(200, "a", "x");
     TestTable table = TestTable.of(1, "v", "b", "c");
     assertThat(ingest(200, table.ingest())).isInstanceOf(CommandResult.ConditionFailed.class);
     for (String node : ALL) {

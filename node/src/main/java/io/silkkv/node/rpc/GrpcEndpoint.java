@@ -6,7 +6,6 @@ import io.grpc.Server;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.silkkv.node.admission.Connections;
 import io.silkkv.node.tls.ClientPortTls;
@@ -81,11 +80,6 @@ public final class GrpcEndpoint implements AutoCloseable {
       otherCalls.shutdown();
       throw e;
     }
-  }
-
-  /** What it serves. */
-  public List<ServerServiceDefinition> services() {
-    return server.getServices();
   }
 
   /** The port that it listens on. */

@@ -113,7 +113,8 @@ public final class ImageReader {
     String name = FileNames.table(table.number());
     Path path = scratch.resolve(name);
     image.fetch(name, path);
-    return SSTableReader.open(files.open(path), name, cache.newId(), cache, WHY);
+    return SSTableReader.open(
+        files.open(path), name, cache.newId(), cache, WHY, table.largestSequence());
   }
 
   private void dropBefore(Slice key, Map<TableMetadata, SSTableReader> open) throws IOException {

@@ -8,10 +8,10 @@ import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.ingest.Scratch;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashMap;
@@ -46,9 +46,8 @@ public final class BackupReader {
    */
   public void read(ByteString start, ByteString end, ImageReader.Sink sink)
       throws IOException, InterruptedException {
-    Path directory = Files.createTempDirectory(scratch, "silkkv-restore");
-    try {
-      ImageReader reader = new ImageReader(directory);
+    try (Scratch downloads = new Scratch(scratch)) {
+      ImageReader reader = new ImageReader(downloads.directory());
       for (Backup.Shard shard : backup.shards()) {
         Slice from = Collections.max(List.of(slice(start), slice(shard.start())));
         Slice to = Collections.min(List.of(bound(end), bound(shard.end())));
@@ -58,8 +57,6 @@ public final class BackupReader {
       }
     } catch (CorruptionException e) {
       throw new OpsException(ExitCode.DAMAGED, "backup " + backup.id() + ": " + e.getMessage(), e);
-    } finally {
-      Files.delete(directory);
     }
   }
 

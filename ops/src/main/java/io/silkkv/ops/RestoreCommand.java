@@ -1,0 +1,211 @@
+package io.silkkv.ops;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.client.KvClient;
+import io.silkkv.ops.access.AccessClient;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.Confirmation;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.Ingester;
+import io.silkkv.ops.load.Progress;
+import io.silkkv.ops.restore.BackupReader;
+import io.silkkv.ops.restore.Restore;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.KeyText;
+import io.silkkv.router.Limits;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Brings a backup, or one range of it, into a cluster. */
+@Command(
+    name = "restore",
+    description = "Restores a backup into an empty cluster, or one prefix into a live cluster.",
+    mixinStandardHelpOptions = true)
+final class RestoreCommand implements Callable<Integer> {
+  private static final int DEADLINE_SECONDS = 60;
+  private static final long MAX_BUMP = 1L << 48;
+
+  private final Console console;
+
+  @Mixin private Destination destination = new Destination();
+  @Mixin private Cluster cluster = new Cluster();
+  @Mixin private Confirmation confirmation = new Confirmation();
+
+  @Option(names = "--backup", paramLabel = "ID", description = "Which one (default: the newest).")
+  private @Nullable String id;
+
+  @Option(
+      names = "--prefix",
+      paramLabel = "TEXT",
+      description = "Replace only the keys that start so. Asks first.")
+  private @Nullable DataArgument prefix;
+
+  @Option(names = "--hex", description = "The prefix is hex digits.")
+  private boolean hex;
+
+  @Option(names = "--overwrite", description = "Replace all keys of a live cluster. Asks first.")
+  private boolean overwrite;
+
+  @Option(
+      names = "--bump-versions",
+      paramLabel = "N",
+      description =
+          "Versions go on this far above the largest in DEST. Must exceed the writes to any shard"
+              + " since the last backup (default: 2^32).")
+  private long bump = 1L << 32;
+
+  RestoreCommand(Console console) {
+    this.console = console;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    checkOptions();
+    ByteString start = prefix == null ? ByteString.EMPTY : ByteString.copyFrom(prefix.bytes(hex));
+    Path scratch = destination.scratch(console);
+    try (Catalog catalog = destination.open(console);
+        AdminClient admin = cluster.admin(DEADLINE_SECONDS)) {
+      List<Catalog.Summary> all = catalog.list().backups();
+      Backup backup = choose(catalog, all);
+      // Clients have also seen the versions of later backups.
+      long seen =
+          all.stream().mapToLong(Catalog.Summary::sequence).reduce(backup.sequence(), Math::max);
+      BackupReader reader = new BackupReader(catalog, backup, scratch);
+      Restore restore =
+          new Restore(
+              backup,
+              reader,
+              admin,
+              Ingester.Options.DEFAULT
+                  .withFloor(seen + bump)
+                  .withScratch(scratch)
+                  .withPatience(admin.deadline()));
+      restore.checkCanIngest();
+      console.err().println("backup " + backup.id() + " of cluster " + backup.clusterId());
+      Ingester.Totals totals;
+      if (prefix != null || overwrite) {
+        totals = intoLive(restore, reader, start);
+      } else {
+        catalog.checkComplete(backup);
+        totals = intoEmpty(restore, reader, backup, admin);
+      }
+      console
+          .out()
+          .println("restored " + totals.records() + " keys, " + ByteSize.rounded(totals.bytes()));
+      return ExitCode.OK;
+    } catch (IOException e) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE,
+          "temporary files in " + scratch + ": " + UserFiles.reason(e) + "; see --temp-dir",
+          e);
+    }
+  }
+
+  private void checkOptions() {
+    if (prefix != null && overwrite) {
+      throw new OpsException(ExitCode.BAD_INPUT, "give --prefix or --overwrite, not both");
+    }
+    if (prefix != null && prefix.typed().isEmpty()) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--prefix is empty; --overwrite replaces all keys");
+    }
+    if (prefix != null && prefix.bytes(hex).length > Limits.MAX_KEY_BYTES) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--prefix is longer than any key");
+    }
+    if (bump < 1 || bump > MAX_BUMP) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--bump-versions is " + bump + ", but must be from 1 to 2^48");
+    }
+  }
+
+  private Backup choose(Catalog catalog, List<Catalog.Summary> all) {
+    // The newest may be a scheduled backup of the new, empty cluster.
+    if (id == null && all.stream().map(Catalog.Summary::clusterId).distinct().count() > 1) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          catalog
+              + " has backups of several clusters; see 'silkkv backup list', and give --backup ID");
+    }
+    return catalog.read(Collections.max(catalog.select(id == null ? List.of() : List.of(id))));
+  }
+
+  private Ingester.Totals intoEmpty(
+      Restore restore, BackupReader reader, Backup backup, AdminClient admin)
+      throws IOException, InterruptedException {
+    boolean empty;
+    try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+      empty = checking(reader, () -> restore.checkUnused(client));
+    }
+    // Before the keys, so that these are never open to everyone.
+    String access = new AccessClient(admin).restore(backup.access());
+    if (!access.isEmpty()) {
+      console.err().println(access);
+    }
+    return writing(
+        restore,
+        reader,
+        backup.bytes(),
+        () -> {
+          restore.split(console.nanoClock());
+          return empty ? restore.fill() : restore.replace(ByteString.EMPTY, ByteString.EMPTY);
+        });
+  }
+
+  private Ingester.Totals intoLive(Restore restore, BackupReader reader, ByteString start)
+      throws IOException, InterruptedException {
+    ByteString end = Objects.requireNonNullElse(KeyOrder.endOfPrefix(start), ByteString.EMPTY);
+    // Read twice, so that a damaged backup changes nothing.
+    long keys = checking(reader, () -> reader.count(start, end));
+    String which = start.isEmpty() ? "all keys" : "the keys that start with " + KeyText.show(start);
+    console
+        .err()
+        .println("this deletes " + which + ", and puts the backup's " + keys + " in their place");
+    confirmation.ask(console, "Continue?");
+    return writing(restore, reader, reader.fetched(), () -> restore.replace(start, end));
+  }
+
+  private interface Step<T> {
+    T run() throws IOException, InterruptedException;
+  }
+
+  private <T> T checking(BackupReader reader, Step<T> step)
+      throws IOException, InterruptedException {
+    ProgressLine line =
+        new ProgressLine(console, () -> "checked " + ByteSize.rounded(reader.fetched()));
+    try (line) {
+      return step.run();
+    }
+  }
+
+  private <T> T writing(Restore restore, BackupReader reader, long bytes, Step<T> step)
+      throws IOException, InterruptedException {
+    LongSupplier clock = console.nanoClock();
+    long before = reader.fetched();
+    Progress progress = new Progress(bytes, 0, clock.getAsLong());
+    ProgressLine line =
+        new ProgressLine(
+            console,
+            () -> progress.line(clock.getAsLong(), reader.fetched() - before, restore.keys()));
+    try (line) {
+      return step.run();
+    } catch (OpsException | IOException e) {
+      console.report("the restore is incomplete; run it again once this is fixed:");
+      throw e;
+    }
+  }
+}

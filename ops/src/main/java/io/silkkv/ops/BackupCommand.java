@@ -1,0 +1,126 @@
+package io.silkkv.ops;
+
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.take.BackupRun;
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Takes a backup. Its subcommands look after the backups that exist. */
+@Command(
+    name = "backup",
+    description = {
+      "Backs up all shards as of one moment, while writes go on.",
+      "Copies only the files that DEST lacks, so running it again resumes. Waits up to --deadline (default: 60) for shards that have no leader."
+    },
+    mixinStandardHelpOptions = true)
+final class BackupCommand implements Callable<Integer> {
+  private static final int PATIENCE_SECONDS = 60;
+  private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(5);
+  private static final long LOWEST_RATE = 64 << 10;
+
+  private final Console console;
+
+  @Mixin private Destination destination = new Destination();
+  @Mixin private Cluster cluster = new Cluster();
+
+  @Option(
+      names = "--rate",
+      paramLabel = "SIZE",
+      description = "Bytes per second to copy, at most (default: 64MiB).")
+  private String rate = "64MiB";
+
+  private BackupCommand(Console console) {
+    this.console = console;
+  }
+
+  static CommandLine commandLine(Console console) {
+    return CatalogCommands.addTo(new CommandLine(new BackupCommand(console)), console);
+  }
+
+  @Override
+  @SuppressWarnings("try") // The progress line draws itself.
+  public Integer call() throws InterruptedException {
+    var options = new BackupRun.Options(cluster.deadline(PATIENCE_SECONDS), bytesPerSecond());
+    Watch watch = new Watch();
+    BackupRun.Result result;
+    try (Catalog catalog = destination.open(console);
+        AdminClient admin = cluster.admin(ADMIN_DEADLINE);
+        ProgressLine line = new ProgressLine(console, () -> watch.line)) {
+      result =
+          new BackupRun(admin, options, console.nanoClock(), InstantSource.system(), watch)
+              .into(catalog);
+    }
+    Backup backup = result.backup();
+    int shards = backup.shards().size();
+    console
+        .out()
+        .println(
+            String.format(
+                Locale.ROOT,
+                "backup %s in %s: %d %s, %s; copied %s in %.1f s; writes waited at most %d ms",
+                backup.id(),
+                destination,
+                shards,
+                shards == 1 ? "shard" : "shards",
+                ByteSize.rounded(backup.bytes()),
+                ByteSize.rounded(result.copiedBytes()),
+                watch.seconds(),
+                result.held().toMillis() + 1));
+    return ExitCode.OK;
+  }
+
+  private long bytesPerSecond() {
+    long bytes = ByteSize.parseRate("--rate", rate);
+    if (bytes < LOWEST_RATE) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--rate is " + rate + ", but must be at least 64KiB");
+    }
+    return bytes;
+  }
+
+  private final class Watch implements BackupRun.Watcher {
+    private static final String CUTTING = "waiting for a consistent cut";
+
+    private final long began = console.nanoClock().getAsLong();
+
+    /** Written by the command's thread. */
+    private volatile String line = CUTTING;
+
+    @Override
+    public void note(String text) {
+      line = CUTTING;
+      LoadWatch.clearLine(console);
+      console.report(text);
+    }
+
+    @Override
+    public void progress(long doneBytes, long totalBytes) {
+      line =
+          totalBytes == 0
+              ? "flushing the shards"
+              : String.format(
+                  Locale.ROOT,
+                  "%3d %%  %s of %s after %.0f s",
+                  100 * doneBytes / totalBytes,
+                  ByteSize.rounded(doneBytes),
+                  ByteSize.rounded(totalBytes),
+                  seconds());
+    }
+
+    double seconds() {
+      return (console.nanoClock().getAsLong() - began) / 1e9;
+    }
+  }
+}

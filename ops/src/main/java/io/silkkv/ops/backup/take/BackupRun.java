@@ -1,0 +1,100 @@
+package io.silkkv.ops.backup.take;
+
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.BackupWriter;
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.LongSupplier;
+
+/** Takes backups of a cluster. When a source fails, it cuts again and keeps what it has copied. */
+public final class BackupRun {
+  private static final int MAX_CUTS = 8;
+
+  private final AdminClient admin;
+  private final Options options;
+  private final LongSupplier nanoTime;
+  private final InstantSource clock;
+  private final Watcher watcher;
+
+  /**
+   * Limits of a backup.
+   *
+   * @param patience how long it tries for each cut
+   * @param bytesPerSecond copied from all nodes together, at most
+   */
+  public record Options(Duration patience, long bytesPerSecond) {}
+
+  /** Is told what happens, on the thread that takes the backup. */
+  public interface Watcher {
+    /** Why it takes longer. */
+    void note(String text);
+
+    /** Several times a second. The total is 0 until it is known; a new cut starts over. */
+    default void progress(long doneBytes, long totalBytes) {}
+  }
+
+  /**
+   * A finished backup.
+   *
+   * @param held how long its cut made writes wait, at most
+   */
+  public record Result(Backup backup, long copiedBytes, Duration held) {}
+
+  public BackupRun(
+      AdminClient admin,
+      Options options,
+      LongSupplier nanoTime,
+      InstantSource clock,
+      Watcher watcher) {
+    this.admin = admin;
+    this.options = options;
+    this.nanoTime = nanoTime;
+    this.clock = clock;
+    this.watcher = watcher;
+  }
+
+  /**
+   * Takes one backup.
+   *
+   * @throws OpsException when it fails; the next one reuses the files that were copied
+   */
+  public Result into(Catalog catalog) throws InterruptedException {
+    String clusterId = admin.map().shards().clusterId().toString();
+    try (BackupWriter writer = catalog.begin(watcher::note)) {
+      var sources = new Sources(catalog.latestOf(clusterId).map(Backup::shards).orElse(List.of()));
+      var cutter = new Cutter(admin, sources, nanoTime, clock, watcher::note);
+      var throttle = new Throttle(options.bytesPerSecond(), nanoTime);
+      long copied = 0;
+      for (int cuts = 1; ; cuts++) {
+        Cutter.Made made = cutter.cut(options.patience());
+        Copy copy = new Copy(made.cut(), sources, writer, throttle);
+        try (Cut cut = made.cut()) {
+          List<Backup.Shard> shards = copy.run(watcher);
+          int level = cut.map().featureLevel();
+          var backup =
+              new Backup(writer.id(), made.taken(), clusterId, level, shards, made.access());
+          writer.commit(backup);
+          return new Result(backup, copied + copy.copiedBytes(), made.held());
+        } catch (Setback e) {
+          if (cuts == MAX_CUTS) {
+            throw givenUp(e);
+          }
+          copied += copy.copiedBytes();
+          watcher.note(e.getMessage() + "; going on with a new cut");
+        }
+      }
+    }
+  }
+
+  private static OpsException givenUp(Setback last) {
+    String why = "no backup was taken: " + last.getMessage();
+    return last.kind() == Setback.Kind.DAMAGED
+        ? new OpsException(ExitCode.DAMAGED, why + "; 'silkkv status' shows the repair", last)
+        : new OpsException(ExitCode.UNAVAILABLE, why + "; run the command again to resume", last);
+  }
+}

@@ -1,0 +1,137 @@
+package io.silkkv.ops.backup.take;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.PinCutRequest;
+import io.silkkv.v1.PinCutResponse;
+import io.silkkv.v1.ReleaseWritesResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One attempt to pin all shards of a map, and then the pins. For one thread. */
+final class Cut implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Cut.class);
+
+  private final ShardMap map;
+  private final Sources sources;
+  private final Map<String, CutNode> nodes = new HashMap<>();
+  private final Map<CutNode, List<Long>> led = new LinkedHashMap<>();
+  private final Map<CutNode, List<Shard>> pinned = new LinkedHashMap<>();
+
+  Cut(AdminClient admin, ClusterMap cluster, Sources sources) {
+    this.map = cluster.shards();
+    this.sources = sources;
+    UUID id = UUID.randomUUID();
+    Function<String, CutNode> connect =
+        node -> new CutNode(node, admin.channel(map.node(node)), map.clusterId(), id);
+    for (Shard shard : map.shards()) {
+      String leaderId = cluster.leaders().get(shard.shardId());
+      if (leaderId == null) {
+        throw new Setback(Setback.Kind.CHANGED, "shard " + shard.shardId() + " has no leader");
+      }
+      CutNode leader = nodes.computeIfAbsent(leaderId, connect);
+      CutNode source = nodes.computeIfAbsent(sources.nodeOf(shard), connect);
+      led.computeIfAbsent(leader, node -> new ArrayList<>()).add(shard.shardId());
+      pinned.computeIfAbsent(source, node -> new ArrayList<>()).add(shard);
+    }
+  }
+
+  ShardMap map() {
+    return map;
+  }
+
+  /** The shards by the node that has their pin. */
+  Map<CutNode, List<Shard>> pinned() {
+    return pinned;
+  }
+
+  /**
+   * Runs the four rounds.
+   *
+   * @param lease how long writes may be held
+   * @param wait how long a replica may take to reach its mark
+   * @return whether writes were held throughout, which makes the pins consistent
+   * @throws Setback when a round fails
+   */
+  @CanIgnoreReturnValue
+  boolean make(Duration lease, Duration wait) throws InterruptedException {
+    List<CutNode.Call<ReleaseWritesResponse>> releases;
+    try {
+      awaitAll(
+          led.entrySet().stream().map(each -> each.getKey().hold(each.getValue(), lease)).toList());
+      Map<Long, Long> marks = new HashMap<>();
+      awaitAll(led.keySet().stream().map(CutNode::mark).toList())
+          .forEach(answer -> marks.putAll(answer.getIndexesMap()));
+      pin(marks, wait);
+    } finally {
+      releases = led.keySet().stream().map(CutNode::release).toList();
+    }
+    return awaitAll(releases).stream().noneMatch(ReleaseWritesResponse::getExpired);
+  }
+
+  private void pin(Map<Long, Long> marks, Duration wait) throws InterruptedException {
+    Map<CutNode, CutNode.Call<PinCutResponse>> calls = new HashMap<>();
+    pinned.forEach(
+        (node, shards) ->
+            calls.put(
+                node, node.pin(shards.stream().map(shard -> at(marks, shard)).toList(), wait)));
+    for (var call : calls.entrySet()) {
+      CutNode node = call.getKey();
+      List<Long> behind;
+      try {
+        behind = call.getValue().await().getBehindList();
+      } catch (Setback e) {
+        map.shards().forEach(shard -> sources.blame(shard.shardId(), node.id(), e.kind()));
+        throw e;
+      }
+      if (!behind.isEmpty()) {
+        behind.forEach(shardId -> sources.blame(shardId, node.id(), Setback.Kind.SLOW));
+        throw new Setback(Setback.Kind.SLOW, node.id() + " is behind in shard " + behind.get(0));
+      }
+    }
+  }
+
+  private static PinCutRequest.Shard at(Map<Long, Long> marks, Shard shard) {
+    return PinCutRequest.Shard.newBuilder()
+        .setShardId(shard.shardId())
+        .setIndex(Objects.requireNonNull(marks.get(shard.shardId())))
+        .setEnd(Objects.requireNonNullElse(shard.end(), ByteString.EMPTY))
+        .build();
+  }
+
+  @CanIgnoreReturnValue
+  private static <R> List<R> awaitAll(List<CutNode.Call<R>> calls) throws InterruptedException {
+    List<R> answers = new ArrayList<>();
+    for (CutNode.Call<R> call : calls) {
+      answers.add(call.await());
+    }
+    return answers;
+  }
+
+  @Override
+  public void close() {
+    for (var call : nodes.values().stream().map(CutNode::drop).toList()) {
+      try {
+        call.await();
+      } catch (Setback | OpsException e) {
+        LOG.debug("a node keeps a cut until its lease ends", e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

@@ -1,0 +1,114 @@
+package io.silkkv.ops.backup.take;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.ops.access.AccessClient;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Tries until a cut is consistent. For one thread. */
+final class Cutter {
+  private static final long FIRST_LEASE_MILLIS = 500;
+  private static final long LONGEST_LEASE_MILLIS = 4_000;
+
+  private final AdminClient admin;
+  private final Sources sources;
+  private final LongSupplier nanoTime;
+  private final InstantSource clock;
+  private final Consumer<String> notes;
+
+  /**
+   * A consistent cut, which the caller closes.
+   *
+   * @param access users and roles
+   * @param held how long writes waited, at most
+   */
+  record Made(Cut cut, ByteString access, Instant taken, Duration held) {}
+
+  Cutter(
+      AdminClient admin,
+      Sources sources,
+      LongSupplier nanoTime,
+      InstantSource clock,
+      Consumer<String> notes) {
+    this.admin = admin;
+    this.sources = sources;
+    this.nanoTime = nanoTime;
+    this.clock = clock;
+    this.notes = notes;
+  }
+
+  /** Throws an {@link OpsException} when there is no cut within the patience. */
+  Made cut(Duration patience) throws InterruptedException {
+    long began = nanoTime.getAsLong();
+    long leaseMillis = FIRST_LEASE_MILLIS;
+    Set<String> told = new HashSet<>();
+    while (true) {
+      try {
+        return attempt(Duration.ofMillis(leaseMillis));
+      } catch (Setback e) {
+        String why = String.valueOf(e.getMessage());
+        if (nanoTime.getAsLong() - began >= patience.toNanos()) {
+          throw new OpsException(
+              ExitCode.UNAVAILABLE,
+              "no backup was taken: " + why + "; every shard needs a leader, see 'silkkv status'",
+              e);
+        }
+        if (told.add(why)) {
+          notes.accept(why + "; trying again");
+        }
+        // Writers get at least as much time as the attempt may have taken from them.
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(leaseMillis));
+        if (Thread.interrupted()) {
+          throw new InterruptedException();
+        }
+        if (e.kind() == Setback.Kind.SLOW) {
+          leaseMillis = Math.min(2 * leaseMillis, LONGEST_LEASE_MILLIS);
+        }
+      }
+    }
+  }
+
+  private Made attempt(Duration lease) throws InterruptedException {
+    ClusterMap cluster = retriable(admin::map);
+    Duration wait = lease.dividedBy(2);
+    // Opens connections, loads classes and finds dead or lagging nodes while no write waits.
+    try (Cut rehearsal = new Cut(admin, cluster, sources)) {
+      rehearsal.make(Duration.ZERO, wait);
+    }
+    ByteString access = retriable(new AccessClient(admin)::export);
+    Cut cut = new Cut(admin, cluster, sources);
+    try {
+      Instant taken = clock.instant();
+      long began = nanoTime.getAsLong();
+      if (!cut.make(lease, wait)) {
+        throw new Setback(Setback.Kind.SLOW, "the cut took more than " + lease.toMillis() + " ms");
+      }
+      return new Made(cut, access, taken, Duration.ofNanos(nanoTime.getAsLong() - began));
+    } catch (RuntimeException | InterruptedException e) {
+      cut.close();
+      throw e;
+    }
+  }
+
+  private static <T> T retriable(Supplier<T> call) {
+    try {
+      return call.get();
+    } catch (OpsException e) {
+      throw e.exitCode() == ExitCode.UNAVAILABLE
+          ? new Setback(Setback.Kind.CHANGED, String.valueOf(e.getMessage()))
+          : e;
+    }
+  }
+}

@@ -4,6 +4,7 @@ import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.cluster.DockerCluster;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
@@ -173,6 +174,12 @@ final class ChaosCommand implements Callable<Integer> {
               + " Needs root, and xfs_io (Debian: xfsprogs).")
   private boolean disks;
 
+  @Option(
+      names = "--backups",
+      description =
+          "Takes backups throughout, checks each, and restores one. --groups then defaults to 3.")
+  private boolean backups;
+
   @Option(names = "--html", paramLabel = "FILE", description = "Writes a page.")
   private @Nullable Path html;
 
@@ -221,11 +228,15 @@ final class ChaosCommand implements Callable<Integer> {
     Path root = dir == null ? Files.createTempDirectory("silkkv-chaos-") : dir;
     long chosen = seed == null ? console.nanoClock().getAsLong() & Integer.MAX_VALUE : seed;
     ChaosResult result;
-    try (ChaosCluster cluster = open(root, chosen)) {
+    try (ChaosCluster cluster = open(root, chosen);
+        BackupCheck check =
+            backups
+                ? new BackupCheck(cluster, root, Launcher.ofThisProcess(), console.nanoClock())
+                : null) {
       ChaosPlan plan = plan(cluster, chosen);
       long started = console.nanoClock().getAsLong();
       ChaosRun run =
-          new ChaosRun(plan, cluster, console.nanoClock(), line -> progress(started, line));
+          new ChaosRun(plan, cluster, console.nanoClock(), line -> progress(started, line), check);
       Runtime.getRuntime()
           .addShutdownHook(new Thread(() -> endEarly(run, cluster, done), "chaos-end"));
       console
@@ -239,6 +250,9 @@ final class ChaosCommand implements Callable<Integer> {
                   root,
                   String.join(", ", plan.kinds().stream().map(Nemeses.Kind::name).toList())));
       result = run.run();
+      if (check != null) {
+        console.out().println(check.summary());
+      }
     }
     if (html != null) {
       ChaosPage.write(html, result, command(chosen));
@@ -321,6 +335,9 @@ final class ChaosCommand implements Callable<Integer> {
                 "raft.keep-log-millis=5s"));
     if (groups != null) {
       all.add("cluster.groups=" + groups);
+    } else if (backups) {
+      // A cut has to agree across logs, and a small machine would have only one.
+      all.add("cluster.groups=" + Math.min(3, shards));
     }
     all.addAll(settings);
     if (image != null) {

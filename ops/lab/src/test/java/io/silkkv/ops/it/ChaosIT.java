@@ -81,6 +81,17 @@ class ChaosIT {
   }
 
   @Test
+  void backupsUnderFaultsAreWholeAndConsistent() throws Exception {
+    String arguments =
+        "chaos --backups --minutes 1 --quiet 1 --rate 100 --order turns --nemesis kill,transfers,splits,merges,handovers --seed "
+            + seed;
+    System.out.println(arguments);
+
+    assertThat(Programs.output(TestCluster.launcher().command(List.of(arguments.split(" ")))))
+        .contains("1 restored", "OK: every promise held");
+  }
+
+  @Test
   void fiveProcessesKeepEveryPromiseUnderDelaysDamageAndChange(@TempDir Path dir) throws Exception {
     try (ProcessCluster cluster =
         ProcessCluster.open(

@@ -77,6 +77,8 @@ public record Ownership(ShardMap map) {
                 wanted.add(data.resolve("shards/" + shard + "/engine"));
               }
             });
+    wanted.add(data.resolve("shards/backups"));
+    wanted.add(data.resolve("shards/staged"));
     List<Path> found = new ArrayList<>(list(data.resolve("raft")));
     found.addAll(list(data.resolve("witness")));
     for (Path shard : list(data.resolve("shards"))) {

@@ -88,6 +88,8 @@ final class DataFaults {
     return LiveFiles.sizes(root).entrySet().stream()
         .filter(file -> file.getValue() > 0)
         .map(file -> file.getKey())
+        // A start removes these links, so the table behind one could not be mended.
+        .filter(file -> !file.startsWith(root.resolve("backups")))
         .filter(file -> isMeant.test(file.getFileName().toString()))
         .toList();
   }

@@ -1,6 +1,7 @@
 package io.silkkv.ops.chaos.run;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +27,8 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One run. The thread that calls {@link #run} is that of the nemeses, unless all strike at once.
@@ -39,6 +43,7 @@ public final class ChaosRun {
   private final ChaosCluster cluster;
   private final LongSupplier nanoClock;
   private final Consumer<String> progress;
+  private final Optional<BackupCheck> backups;
   private final CountDownLatch enough = new CountDownLatch(1);
 
   @GuardedBy("this")
@@ -50,6 +55,19 @@ public final class ChaosRun {
    */
   public ChaosRun(
       ChaosPlan plan, ChaosCluster cluster, LongSupplier nanoClock, Consumer<String> progress) {
+    this(plan, cluster, nanoClock, progress, null);
+  }
+
+  /**
+   * @param backups not started; the caller closes it. Null for a run without backups
+   */
+  public ChaosRun(
+      ChaosPlan plan,
+      ChaosCluster cluster,
+      LongSupplier nanoClock,
+      Consumer<String> progress,
+      @Nullable BackupCheck backups) {
+    this.backups = Optional.ofNullable(backups);
     this.plan = plan;
     this.cluster = cluster;
     this.nanoClock = nanoClock;
@@ -71,9 +89,11 @@ public final class ChaosRun {
         ResourceWatch watch =
             new ResourceWatch(crew, nanoClock, load.pulse().origin(), SAMPLE_PERIOD)) {
       load.start();
+      backups.ifPresent(BackupCheck::start);
       // Faults meet the first generation too, when it is in the middle of its work.
       pause(plan.load().generation().dividedBy(2));
       strike(crew, load);
+      backups.ifPresent(BackupCheck::endFaults);
       if (isOver(crew, load)) {
         return result(load, crew.incidents(), 0, watch.samples());
       }
@@ -82,6 +102,9 @@ public final class ChaosRun {
       crew.awaitAll();
       if (!crew.hasLostShard()) {
         load.finish();
+        if (backups.isPresent()) {
+          backups.get().finish();
+        }
       }
       if (isOver(crew, load)) {
         return result(load, crew.incidents(), 0, watch.samples());
@@ -144,7 +167,7 @@ public final class ChaosRun {
         load.pulse().origin(),
         strikes(),
         load.judge().judged(),
-        incidents,
+        Stream.concat(incidents.stream(), backupIncidents().stream()).toList(),
         replicas,
         load.pulse().seconds(),
         load.pulse().gaps(),
@@ -152,11 +175,17 @@ public final class ChaosRun {
         samples);
   }
 
+  private List<Incident> backupIncidents() {
+    return backups.map(BackupCheck::incidents).orElse(List.of());
+  }
+
   /** Whether all is known that the run is for. */
   private boolean isOver(Crew crew, ChaosLoad load) {
     return crew.hasLostShard()
         || (plan.goal() == ChaosPlan.Goal.FIRST_FINDING
-            && load.judge().judged().stream().anyMatch(judged -> !judged.findings().isEmpty()));
+            && (!backupIncidents().isEmpty()
+                || load.judge().judged().stream()
+                    .anyMatch(judged -> !judged.findings().isEmpty())));
   }
 
   private synchronized List<Strike> strikes() {

@@ -47,6 +47,9 @@ enum Bug {
       "replicas"),
   /** A group purges log that one of its shards has not flushed. */
   NEEDED_LOG_PURGED("kill-all", ChaosPlan.Order.RANDOM, 0, "lost shards"),
+  /** A backup pins its shards while writes go on. Delays widen the gap between two pins. */
+  CUT_WITHOUT_HOLD("delay", ChaosPlan.Order.RANDOM, 0, "backups"),
+
   /** What was deleted comes back when memory goes to a file. */
   TOMBSTONES_DROPPED("flushes", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans");
 
@@ -77,6 +80,9 @@ enum Bug {
 
   /** Unless the bug is in the purge, logs stay: a checkpoint would heal what a crash has left. */
   List<String> settings() {
+    if (this == CUT_WITHOUT_HOLD) {
+      return List.of("cluster.groups=2");
+    }
     return this == NEEDED_LOG_PURGED
         ? List.of("cluster.groups=1", "raft.unflushed-log-bytes=16KiB", "raft.keep-log-entries=1")
         : List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=100000");

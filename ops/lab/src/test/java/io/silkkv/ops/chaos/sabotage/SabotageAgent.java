@@ -82,6 +82,12 @@ public final class SabotageAgent {
         change(
             instrumentation, "io.silkkv.engine.flush.FlushJob", named("run"), LatePosition.class);
       }
+      case CUT_WITHOUT_HOLD ->
+          change(
+              instrumentation,
+              "io.silkkv.raftsm.propose.HoldingSink",
+              named("append"),
+              NotHeld.class);
       case TOMBSTONES_DROPPED ->
           change(
               instrumentation,
@@ -237,7 +243,10 @@ public final class SabotageAgent {
       Thread.sleep(HOLE_POLL_MILLIS);
     }
     return new PendingFlush(
-        flush.memtable(), new VersionEdit.Flushed(latest, right.attachment()), flush.done());
+        flush.memtable(),
+        flush.ingested(),
+        new VersionEdit.Flushed(latest, right.attachment()),
+        flush.done());
   }
 
   /**
@@ -252,6 +261,18 @@ public final class SabotageAgent {
         @Advice.Argument(value = 0, readOnly = false) PendingFlush flush)
         throws InterruptedException {
       flush = ahead(versions, flush);
+    }
+  }
+
+  /** Entries pass a hold. */
+  public static final class NotHeld {
+    private NotHeld() {}
+
+    // What is assigned goes to the field.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodEnter
+    static void enter(@Advice.FieldValue(value = "queueing", readOnly = false) boolean queueing) {
+      queueing = false;
     }
   }
 

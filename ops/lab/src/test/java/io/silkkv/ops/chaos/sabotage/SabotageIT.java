@@ -3,6 +3,7 @@ package io.silkkv.ops.chaos.sabotage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
 import io.silkkv.ops.chaos.nemesis.Strikes;
@@ -11,6 +12,7 @@ import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
 import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
@@ -35,16 +37,17 @@ class SabotageIT {
   void aKnownBugIsFound(Bug bug, @TempDir Path dir) throws Exception {
     long seed = Long.getLong("silkkv.seed", new Random().nextLong()) + bug.name().hashCode();
     System.out.println(bug + " seed " + seed);
+    Launcher launcher = SabotagedLauncher.of(dir, SabotageAgent.class, bug.name());
     try (ProcessCluster cluster =
-        ProcessCluster.open(
-            dir.resolve("cluster"),
-            ClusterWish.exactly(3, TestPorts.inARow(30), 2),
-            new ProcessCluster.Options(
-                bug.settings(),
-                0,
-                SabotagedLauncher.of(dir, SabotageAgent.class, bug.name()),
-                seed),
-            System::nanoTime)) {
+            ProcessCluster.open(
+                dir.resolve("cluster"),
+                ClusterWish.exactly(3, TestPorts.inARow(30), 2),
+                new ProcessCluster.Options(bug.settings(), 0, launcher, seed),
+                System::nanoTime);
+        BackupCheck backups =
+            bug.checks().contains(BackupCheck.NAME)
+                ? new BackupCheck(cluster, dir, launcher, System::nanoTime)
+                : null) {
       ChaosPlan plan =
           new ChaosPlan(
               Nemeses.named(bug.nemeses(), cluster),
@@ -54,7 +57,8 @@ class SabotageIT {
               LOAD,
               seed,
               ChaosPlan.Goal.FIRST_FINDING);
-      ChaosResult result = new ChaosRun(plan, cluster, System::nanoTime, System.out::println).run();
+      ChaosResult result =
+          new ChaosRun(plan, cluster, System::nanoTime, System.out::println, backups).run();
       assertThat(result.findings())
           .as(ChaosText.of(result))
           .anySatisfy(finding -> assertThat(finding.check()).isIn(bug.checks()));

@@ -86,6 +86,7 @@ public final class OpsMain {
             .addSubcommand(new DigestCommand(console))
             .addSubcommand(new RecoverCommand(console))
             .addSubcommand(new ReaddressCommand(console))
+            .addSubcommand(new RestoreCommand(console))
             .addSubcommand(new CertsCommand(console, Clock.systemUTC()))
             .addSubcommand(new UserCommand(console))
             .addSubcommand(new RoleCommand(console))

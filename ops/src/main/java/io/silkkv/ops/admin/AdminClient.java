@@ -408,7 +408,7 @@ public final class AdminClient implements AutoCloseable {
   /**
    * Calls a shard's leader, within {@link #deadline} unless the call has its own. The lead may
    * move, or the leader die, between the question who has it and the call. The leader may also not
-   * know of a new shard yet.
+   * know of a new shard yet, or ask for a retry.
    *
    * @throws OpsException with what is wrong
    */
@@ -424,11 +424,13 @@ public final class AdminClient implements AutoCloseable {
           return call.apply(withDeadline(channel(known.shards().node(leader))));
         }
       } catch (StatusRuntimeException e) {
-        Reason reason = KvErrors.fromStatus(e).getReason();
+        ErrorDetail detail = KvErrors.fromStatus(e);
+        Reason reason = detail.getReason();
         boolean passing =
             reason == Reason.NOT_LEADER
                 || reason == Reason.NO_LEADER
                 || reason == Reason.SHARD_NOT_FOUND
+                || (detail.getApplied() == Applied.NEVER && detail.getRetryAfterMillis() > 0)
                 || e.getCause() instanceof ConnectException;
         if (!passing || attempt == ATTEMPTS) {
           throw explain(e);

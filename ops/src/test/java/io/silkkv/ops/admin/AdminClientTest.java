@@ -7,20 +7,25 @@ import com.google.protobuf.ByteString;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.ShardLeader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -135,6 +140,28 @@ class AdminClientTest {
     try (AdminClient admin = new AdminClient(List.of(address(1), address(3)), DEADLINE)) {
       assertThat(admin.map().leaders()).isEqualTo(Map.of(FIRST, "n3"));
       assertThat(admin.leader(FIRST + 1)).isEmpty();
+    }
+  }
+
+  @Test
+  void aCallIsRepeatedWhenTheLeaderAsksForThatButNotWhenItRefuses() {
+    knows(1, Map.of(FIRST, "n1"));
+    Iterator<ErrorDetail> answers =
+        List.of(
+                KvErrors.retryLater(Reason.UNAVAILABLE, 1, "not yet"),
+                KvErrors.refused(Reason.PERMISSION_DENIED, "no admin"))
+            .iterator();
+    try (AdminClient admin = new AdminClient(List.of(address(1)), DEADLINE)) {
+      assertThatThrownBy(
+              () ->
+                  admin.atLeader(
+                      FIRST,
+                      leader -> {
+                        throw KvErrors.toStatus(answers.next());
+                      }))
+          .hasMessageContaining("no admin")
+          .isInstanceOfSatisfying(
+              OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.DENIED));
     }
   }
 

@@ -1,7 +1,6 @@
 package io.silkkv.node.ingest;
 
 import com.google.protobuf.ByteString;
-import io.grpc.StatusRuntimeException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.ingest.TableSummary;
@@ -61,7 +60,9 @@ record Commits(ReplicaServer server, ShardMapHolder maps, Function<Shard, String
     Slice guarded = replica.end();
     if (KeyOrder.compare(start, shard.start()) < 0
         || (exceeds(end, shard) && (guarded == null || exceeds(bytes(guarded), shard)))) {
-      throw stale("shard " + shard.shardId() + " does not own all of these keys");
+      throw KvErrors.toStatus(
+          KvErrors.refused(
+              Reason.STALE_EPOCH, "shard " + shard.shardId() + " does not own all of these keys"));
     }
   }
 
@@ -73,19 +74,12 @@ record Commits(ReplicaServer server, ShardMapHolder maps, Function<Shard, String
     return 2 * voters.stream().filter(holders::contains).count() > voters.size();
   }
 
-  private CommitTableResponse.Builder response(long shardId, CommandResult result) {
+  private static CommitTableResponse.Builder response(long shardId, CommandResult result) {
     if (result instanceof CommandResult.Applied applied) {
       return outcome(Outcome.APPLIED).setVersion(applied.version());
     } else if (result instanceof CommandResult.ConditionFailed) {
       return outcome(Outcome.NOT_STAGED);
     } else if (result instanceof CommandResult.Moved) {
-      ShardMap map = maps.map();
-      // A shard that has left its group answers so too, without a look at what it has applied.
-      if (map.byId(shardId) == null
-          || map.merge(shardId) != null
-          || map.handover(shardId) != null) {
-        throw stale("shard " + shardId + " is being merged or handed over");
-      }
       return outcome(Outcome.SPLIT);
     }
     throw KvErrors.toStatus(
@@ -97,10 +91,6 @@ record Commits(ReplicaServer server, ShardMapHolder maps, Function<Shard, String
 
   private static CommitTableResponse.Builder outcome(Outcome outcome) {
     return CommitTableResponse.newBuilder().setOutcome(outcome);
-  }
-
-  private static StatusRuntimeException stale(String message) {
-    return KvErrors.toStatus(KvErrors.refused(Reason.STALE_EPOCH, message));
   }
 
   private static ByteString bytes(Slice key) {

@@ -113,6 +113,7 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
         });
   }
 
+  @SuppressWarnings("NullAway") // It misses @Nullable on a nested type in another module.
   private static Ingest ingest(CommitTableRequest request) {
     CommitTableRequest.Range range = request.getClear();
     ByteString end = range.getEnd().isEmpty() ? Limits.BEHIND_ALL_KEYS : range.getEnd();

@@ -2,6 +2,7 @@ package io.silkkv.node.ingest;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.raftsm.shard.StagedTables;
 import io.silkkv.router.KvErrors;
@@ -37,12 +38,7 @@ final class Uploads implements AutoCloseable {
   private final StagedTables staged;
   private final Limits limits;
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "silkkv-ingest");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(new BulkThreads("silkkv-ingest"));
 
   /** A failed one stays until its sender is told, or its place is needed. */
   @GuardedBy("this")

@@ -1,0 +1,396 @@
+package io.silkkv.node.access;
+
+import static io.silkkv.node.access.SecureNodes.NOBODY;
+import static io.silkkv.node.access.SecureNodes.NODE;
+import static io.silkkv.node.access.SecureNodes.patiently;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
+import com.google.protobuf.Empty;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.StatusException;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.reflection.v1.ServerReflectionGrpc;
+import io.grpc.reflection.v1.ServerReflectionRequest;
+import io.grpc.reflection.v1.ServerReflectionResponse;
+import io.grpc.stub.BlockingClientCall;
+import io.grpc.stub.ClientCalls;
+import io.silkkv.node.admin.AdminHttp;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.tls.BearerToken;
+import io.silkkv.router.tls.NodeTls;
+import io.silkkv.v1.AccessGrpc;
+import io.silkkv.v1.CreateTokenRequest;
+import io.silkkv.v1.CreateTokenResponse;
+import io.silkkv.v1.GetRulesRequest;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.Mutation;
+import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.ScanPage;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.StreamRequest;
+import io.silkkv.v1.StreamResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Every call of two whole nodes, with and without its right. */
+class AccessControlTest {
+  /** Each may make all the calls of those before it. */
+  private static final List<String> CALLERS = List.of(NOBODY, "ann", "watcher", "root", NODE);
+
+  /** The first of the callers that is admitted, a service or - for HTTP, and its calls. */
+  private static final String CALLS =
+      """
+      nobody - / /livez /readyz
+      watcher - /status /events /metrics
+      nobody grpc.health.v1.Health/ Check Watch
+      nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
+      ann silkkv.v1.Kv/ Get BatchGet Write Scan Stream
+      ann silkkv.v1.Admin/ GetShardMap
+      watcher silkkv.v1.Admin/ GetNodeStatus GetEvents RefreshShardMap
+      root silkkv.v1.Admin/ TransferLeadership ChangeReplicas CancelChange SplitShard MergeShards
+      root silkkv.v1.Admin/ HandOverShard SetDraining ForgetNode ChangeEngineOptions Flush
+      node silkkv.v1.Admin/ JoinCluster
+      ann silkkv.v1.Access/ WhoAmI
+      root silkkv.v1.Access/ GetRules ChangeRules CreateToken
+      node silkkv.v1.Access/ RefreshRules
+      root silkkv.v1.Ingest/ GetLimits Upload Commit Discard
+      root silkkv.v1.Backup/ Hold Mark Pin Release Export Digest Read Renew Drop
+      node silkkv.v1.Transfer/ GetRoster OpenCheckpoint ReadFile ReleaseCheckpoint
+      """;
+
+  /**
+   * Who is admitted, who is denied, and the call. Bob may read r/ and rw/, and write w/ and rw/.
+   */
+  private static final String KV_CALLS =
+      """
+      bob guest get {key: 'r/1'}
+      ann bob get {key: 'w/1'}
+      bob guest batch_get {keys: ['r/1', 'rw/1']}
+      ann bob batch_get {keys: ['r/1', 'r0']}
+      bob guest scan {start: 'r/' end: 'r0' reverse: true}
+      ann bob scan {start: 'r/' end: 'rw0'}
+      ann bob scan {start: 'rw/'}
+      ann bob scan {end: 'r0' reverse: true}
+      bob ann write {mutations {put {key: 'w/1'}}}
+      root bob write {mutations {put {key: 'rw/1'}} mutations {put {key: 'r/1'}}}
+      bob ann write {mutations {delete {key: 'w/1'}}}
+      bob ann write {mutations {delete_range {start: 'w/' end: 'w0'}}}
+      root bob write {mutations {delete_range {start: 'w/' end: 'w1'}}}
+      bob ann write {mutations {put {key: 'rw/1'}} conditions {key: 'r/1' absent: true}}
+      root bob write {mutations {put {key: 'w/1'}} conditions {key: 'w/1' absent: true}}
+      bob ann write {close_session {client_id: 'closed-session-1'}}
+      node root get {header {shard_id: 1} key: 'access/rules'}
+      node root get {header {hops: 1} key: 'k'}
+      node root release_view {header {user: 'ann'} view {node_id: 'n0' id: 1}}
+      node root read_index {header {shard_id: 2}}
+      """;
+
+  private static SecureNodes nodes;
+
+  @BeforeAll
+  static void start(@TempDir Path dir) throws Exception {
+    nodes = new SecureNodes(dir, 2);
+    nodes.start("cluster.shards=1");
+    nodes.change(
+        """
+        merge {
+          roles {key: 'reader' value {grants {read: true}}}
+          roles {key: 'app' value {
+            grants {prefix: 'r/' read: true}
+            grants {prefix: 'w/' write: true}
+            grants {prefix: 'rw/' read: true write: true}}}
+          users {key: 'ann' value {roles: 'reader'}}
+          users {key: 'watcher' value {roles: ['reader', 'monitor']}}
+          users {key: 'bob' value {roles: 'app'}}
+          users {key: 'guest' value {}}}
+        """);
+    nodes.change("set_enabled: true");
+  }
+
+  @AfterAll
+  static void stop() {
+    nodes.close();
+  }
+
+  private static Status.Code expected(String call, String caller) {
+    for (String line : CALLS.lines().toList()) {
+      String[] words = line.split(" ", -1);
+      if (Stream.of(words)
+          .skip(2)
+          .anyMatch(word -> call.equals(words[1].replace("-", "") + word))) {
+        if (CALLERS.indexOf(caller) >= CALLERS.indexOf(words[0])) {
+          return Status.Code.OK;
+        }
+        return caller.equals(NOBODY) && !words[0].equals(NODE)
+            ? Status.Code.UNAUTHENTICATED
+            : Status.Code.PERMISSION_DENIED;
+      }
+    }
+    throw new AssertionError(call + " has no test: add it to CALLS, and its right to Right");
+  }
+
+  @Test
+  void everyMethodNeedsItsRight() throws Exception {
+    List<String> methods = registeredMethods();
+    assertThat(methods).contains("silkkv.v1.Kv/Get");
+    for (String method : methods) {
+      for (String caller : CALLERS) {
+        assertThat(admission(method, caller))
+            .as("%s by %s", method, caller)
+            .isEqualTo(expected(method, caller));
+      }
+    }
+  }
+
+  private static List<String> registeredMethods() throws Exception {
+    List<String> methods = new ArrayList<>();
+    for (var service : reflect("list_services: ''").getListServicesResponse().getServiceList()) {
+      FileDescriptorProto file =
+          FileDescriptorProto.parseFrom(
+              reflect("file_containing_symbol: '" + service.getName() + "'")
+                  .getFileDescriptorResponse()
+                  .getFileDescriptorProto(0));
+      file.getServiceList().stream()
+          .filter(each -> service.getName().endsWith("." + each.getName()))
+          .flatMap(each -> each.getMethodList().stream())
+          .forEach(method -> methods.add(service.getName() + "/" + method.getName()));
+    }
+    return methods;
+  }
+
+  private static ServerReflectionResponse reflect(String request) throws Exception {
+    var call =
+        ServerReflectionGrpc.newBlockingV2Stub(nodes.channel(NOBODY, 0)).serverReflectionInfo();
+    call.write(Protos.parse(request, ServerReflectionRequest.class));
+    call.halfClose();
+    return call.read();
+  }
+
+  /** OK when an empty request reaches the service, whatever that makes of it. */
+  private static Status.Code admission(String method, String caller) throws Exception {
+    var empty = ProtoUtils.marshaller(Empty.getDefaultInstance());
+    var call =
+        open(
+            nodes.channel(caller, 0),
+            MethodDescriptor.newBuilder(empty, empty)
+                .setFullMethodName(method)
+                .setType(MethodDescriptor.MethodType.UNKNOWN)
+                .build());
+    try {
+      call.write(Empty.getDefaultInstance());
+      call.halfClose();
+      var unused = call.read();
+      return Status.Code.OK;
+    } catch (StatusException e) {
+      return refusal(e.getStatus().getCode());
+    } finally {
+      call.cancel("done", null);
+    }
+  }
+
+  private static <Q, R> BlockingClientCall<Q, R> open(
+      Channel channel, MethodDescriptor<Q, R> method) {
+    return ClientCalls.blockingBidiStreamingCall(
+        channel,
+        method.toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build(),
+        CallOptions.DEFAULT);
+  }
+
+  private static Status.Code refusal(Status.Code code) {
+    return code == Status.Code.UNAUTHENTICATED || code == Status.Code.PERMISSION_DENIED
+        ? code
+        : Status.Code.OK;
+  }
+
+  @Test
+  void everyRouteNeedsItsRight() throws Exception {
+    Map<Integer, Status.Code> refusals =
+        Map.of(401, Status.Code.UNAUTHENTICATED, 403, Status.Code.PERMISSION_DENIED);
+    try (AdminHttp alike =
+        AdminHttp.start(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, NodeTls.OFF)) {
+      for (String caller : CALLERS) {
+        HttpClient http =
+            HttpClient.newBuilder()
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .sslContext(nodes.tls(caller).sslContext())
+                .build();
+        for (String route : alike.routes()) {
+          HttpRequest request =
+              HttpRequest.newBuilder(URI.create("https://" + nodes.address(0, 2) + route)).build();
+          int code = http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+          assertThat(refusals.getOrDefault(code, Status.Code.OK))
+              .as("%s by %s", route, caller)
+              .isEqualTo(expected(route, caller));
+        }
+      }
+    }
+  }
+
+  @Test
+  void everyKindOfKvCallNeedsItsKeys() {
+    for (var type : List.of(StreamCall.getDescriptor(), Mutation.getDescriptor())) {
+      type.getOneofs()
+          .get(0)
+          .getFields()
+          .forEach(kind -> assertThat(KV_CALLS).containsPattern("\\b" + kind.getName() + " \\{"));
+    }
+    for (String line : KV_CALLS.lines().toList()) {
+      String[] words = line.split(" ", 3);
+      StreamCall call = Protos.call(words[2]);
+      // One of the two nodes forwards.
+      for (int node : List.of(0, 1)) {
+        assertThatCode(() -> streamed(words[0], node, call)).as(line).doesNotThrowAnyException();
+        assertThatThrownBy(() -> streamed(words[1], node, call), line)
+            .hasMessageStartingWith("PERMISSION_DENIED");
+      }
+      patiently(() -> alone(words[0], call));
+      assertThatThrownBy(() -> alone(words[1], call), line)
+          .hasMessageStartingWith("PERMISSION_DENIED");
+    }
+  }
+
+  private static Object alone(String caller, StreamCall call) {
+    KvGrpc.KvBlockingStub kv = KvGrpc.newBlockingStub(nodes.channel(caller, 0));
+    return switch (call.getCallCase()) {
+      case GET -> kv.get(call.getGet());
+      case BATCH_GET -> kv.batchGet(call.getBatchGet());
+      case WRITE -> kv.write(call.getWrite());
+      case SCAN -> kv.scan(call.getScan()).next();
+      case READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> streamed(caller, 0, call);
+    };
+  }
+
+  /** The stream stays open, and so do its views. */
+  private static StreamReply streamed(String caller, int node, StreamCall call) {
+    return ask(open(nodes.channel(caller, node), KvGrpc.getStreamMethod()), call);
+  }
+
+  private static StreamReply ask(
+      BlockingClientCall<StreamRequest, StreamResponse> stream, StreamCall call) {
+    return patiently(
+        () -> {
+          stream.write(StreamRequest.newBuilder().addCalls(call).build());
+          StreamReply reply = stream.read().getReplies(0);
+          if (reply.hasError()) {
+            throw KvErrors.toStatus(reply.getError());
+          }
+          return reply;
+        });
+  }
+
+  @Test
+  void aSessionIsItsUsersOnEveryNodeAndAcrossTheSwitch() {
+    String id = "client_id: 'shared-session-1'";
+    StreamCall write =
+        Protos.call("write {session {" + id + " sequence: 1} mutations {put {key: 'rw/s'}}}");
+    nodes.change("set_enabled: false");
+    long version = streamed("bob", 0, write).getWrite().getVersion();
+    nodes.change("set_enabled: true");
+
+    assertThat(streamed("root", 0, write).getWrite().getVersion()).isGreaterThan(version);
+    streamed("root", 1, Protos.call("write {close_session {" + id + "}}"));
+    assertThatThrownBy(() -> streamed("root", 0, write)).hasMessageContaining("forgotten");
+    assertThat(streamed("bob", 1, write).getWrite().getVersion()).isEqualTo(version);
+  }
+
+  @Test
+  void aViewIsItsUsersOnEveryNode() {
+    for (int i = 0; i < 4; i++) {
+      streamed("root", 0, Protos.call("write {mutations {put {key: 'r/v" + i + "'}}}"));
+    }
+    String range = "start: 'r/v' end: 'r/w' page_bytes: 1";
+    StreamCall first = Protos.call("scan {" + range + " pin: true}");
+    for (int node : List.of(0, 1)) {
+      PinnedView view = streamed("bob", 1 - node, first).getScan().getView();
+      StreamCall page = Protos.call("scan {" + range + " view {" + view + "}}");
+      StreamCall release = Protos.call("release_view {view {" + view + "}}");
+      for (StreamCall call : List.of(page, release)) {
+        assertThatThrownBy(() -> streamed("ann", node, call))
+            .hasMessageContaining("does not belong to user ann");
+        streamed("bob", node, call);
+      }
+      assertThatThrownBy(() -> streamed("bob", node, page)).hasMessageContaining("is gone");
+      assertThat(patiently(() -> pages(node, first))).flatMap(ScanPage::getEntriesList).hasSize(4);
+    }
+  }
+
+  private static List<ScanPage> pages(int node, StreamCall scan) {
+    List<ScanPage> pages = new ArrayList<>();
+    KvGrpc.newBlockingStub(nodes.channel("bob", node))
+        .scan(scan.getScan())
+        .forEachRemaining(pages::add);
+    return pages;
+  }
+
+  @Test
+  void aRevocationReachesAnOpenStreamAndNoFileHasTheToken() throws IOException {
+    CreateTokenResponse token =
+        nodes.access(
+            stub -> stub.createToken(CreateTokenRequest.newBuilder().setUser("ann").build()));
+    nodes.awaitRules();
+    var stream =
+        KvGrpc.newBlockingV2Stub(nodes.channel(NOBODY, 1))
+            .withCallCredentials(BearerToken.of(token.getToken()))
+            .stream();
+    StreamCall get = Protos.call("get {key: 'k'}");
+    ask(stream, get);
+
+    assertThatThrownBy(() -> nodes.change("revoke_token: '" + token.getToken() + "'"))
+        .hasMessageContaining("no token has the id");
+    nodes.change("revoke_token: '" + token.getId() + "'");
+
+    assertThatThrownBy(() -> ask(stream, get)).hasMessageContaining("unknown or revoked");
+    await()
+        .forever()
+        .until(
+            () -> stored("audit/refused.log").contains("\"ann\",\"via\":\"token " + token.getId()));
+    await()
+        .forever()
+        .until(() -> stored("audit/admin.log").contains("\"revoke_token\":\"" + token.getId()));
+    assertThat(stored("audit/admin.log") + stored("audit/refused.log") + stored("ACCESS"))
+        .doesNotContain(token.getToken().substring(20));
+  }
+
+  private static String stored(String name) throws IOException {
+    StringBuilder both = new StringBuilder();
+    for (Path file : List.of(nodes.data(0).resolve(name), nodes.data(1).resolve(name))) {
+      both.append(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+    }
+    return both.toString();
+  }
+
+  @Test
+  void anAdminCallThatIsHeldOpenEndsWithItsUser() throws Exception {
+    nodes.change("add_user {user: 'leaver' roles: 'admin'}");
+    var call = open(nodes.channel("leaver", 0), AccessGrpc.getGetRulesMethod());
+    call.write(GetRulesRequest.getDefaultInstance());
+    nodes.change("remove_user: 'leaver'");
+    call.halfClose();
+    assertThatThrownBy(call::read).hasMessageContaining("user leaver, who does not exist");
+  }
+}

@@ -1,0 +1,167 @@
+package io.silkkv.node.access;
+
+import io.grpc.Channel;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.node.KvNode;
+import io.silkkv.node.config.Capacity;
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.router.tls.ClientTls;
+import io.silkkv.router.tls.TestAuthority;
+import io.silkkv.v1.AccessGrpc;
+import io.silkkv.v1.RefreshRulesRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.awaitility.Awaitility;
+
+/** Whole nodes in this JVM that require TLS, numbered from 0. */
+final class SecureNodes implements AutoCloseable {
+  /** A caller with a node's certificate. */
+  static final String NODE = "node";
+
+  /** A caller without a certificate. */
+  static final String NOBODY = "nobody";
+
+  private final Path dir;
+  private final int count;
+  private final int port;
+  private final TestAuthority nodeCa;
+  private final TestAuthority clientCa;
+  private final List<KvNode> running = new ArrayList<>();
+  private final Map<String, ClientTls> callers = new HashMap<>();
+  private final Map<String, ManagedChannel> channels = new HashMap<>();
+
+  SecureNodes(Path dir, int count) throws IOException {
+    this.dir = dir;
+    this.count = count;
+    this.port = TestPorts.inARow(3 * count);
+    this.nodeCa = TestAuthority.create(dir, "nodes");
+    this.clientCa = TestAuthority.create(dir, "clients");
+  }
+
+  void start(String... settings) throws Exception {
+    TestAuthority.Issued own = nodeCa.issue("nodes");
+    StringBuilder yaml =
+        new StringBuilder(
+            """
+            engine: {memtable-budget-bytes: 8MiB, block-cache-bytes: 1MiB}
+            io: {policy: none}
+            tls: {cert: "%s", key: "%s", ca: "%s", client-ca: "%s", client-auth: optional}
+            cluster:
+              id: 6f1c2a4e-0000-4000-8000-000000000003
+              bootstrap: true
+              nodes:
+            """
+                .formatted(own.cert(), own.key(), nodeCa.file(), clientCa.file()));
+    for (int i = 0; i < count; i++) {
+      yaml.append(
+          "  - {id: n%s, address: '%s', raft-address: '%s', http-address: '%s'}\n"
+              .formatted(i, address(i, 0), address(i, 1), address(i, 2)));
+    }
+    Path file = Files.writeString(dir.resolve("node.yaml"), yaml);
+    for (int i = 0; i < count; i++) {
+      List<String> all = new ArrayList<>(List.of(settings));
+      all.addAll(List.of("node.id=n" + i, "node.data-dir=" + data(i)));
+      running.add(
+          KvNode.start(
+              NodeConfigLoader.load(file, Map.of(), all, Capacity.SMALL),
+              new FaultHandler(code -> {}),
+              System::nanoTime));
+    }
+    for (KvNode node : running) {
+      node.ready().get();
+    }
+  }
+
+  /** Port 0 is for gRPC, 1 for Raft, 2 for HTTP. */
+  String address(int node, int whichPort) {
+    return "127.0.0.1:" + (port + 3 * node + whichPort);
+  }
+
+  Path data(int node) {
+    return dir.resolve("n" + node);
+  }
+
+  ClientTls tls(String caller) {
+    return callers.computeIfAbsent(
+        caller,
+        name ->
+            nodeCa.clientTls(
+                name.equals(NOBODY) ? null : (name.equals(NODE) ? nodeCa : clientCa).issue(name)));
+  }
+
+  Channel channel(String caller, int node) {
+    return channels.computeIfAbsent(
+        caller + node,
+        unused ->
+            NettyChannelBuilder.forTarget(address(node, 0), tls(caller).credentials())
+                .proxyDetector(target -> null)
+                .build());
+  }
+
+  /** As root, at the node that leads the meta shard. */
+  <R> R access(Function<AccessGrpc.AccessBlockingStub, R> call) {
+    AtomicInteger turn = new AtomicInteger();
+    return patiently(
+        () ->
+            call.apply(
+                AccessGrpc.newBlockingStub(channel("root", turn.getAndIncrement() % count))));
+  }
+
+  /** Returns when all nodes enforce it. */
+  void change(String text) {
+    access(stub -> stub.changeRules(Protos.change(text)));
+    awaitRules();
+  }
+
+  /** On a slow machine, a change gives up waiting for a node. */
+  void awaitRules() {
+    for (int i = 0; i < count; i++) {
+      var stub = AccessGrpc.newBlockingStub(channel(NODE, i));
+      patiently(() -> stub.refreshRules(RefreshRulesRequest.getDefaultInstance()));
+    }
+  }
+
+  /** Repeats a call through elections. */
+  static <R> R patiently(Callable<R> call) {
+    Set<Status.Code> passing = Set.of(Status.Code.UNAVAILABLE, Status.Code.DEADLINE_EXCEEDED);
+    return Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .pollInSameThread()
+        .dontCatchUncaughtExceptions()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(5))
+        .ignoreExceptionsMatching(e -> passing.contains(Status.fromThrowable(e).getCode()))
+        .until(call, result -> true);
+  }
+
+  @Override
+  public void close() {
+    stop();
+  }
+
+  /** They may be started again. */
+  void stop() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+    channels.clear();
+    running.stream()
+        .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
+        .toList()
+        .forEach(CompletableFuture::join);
+    running.clear();
+  }
+}

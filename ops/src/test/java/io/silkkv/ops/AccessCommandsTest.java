@@ -1,0 +1,148 @@
+package io.silkkv.ops;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.node.KvNode;
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.ops.access.AccessClient;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.base.Console;
+import io.silkkv.router.tls.TestAuthority;
+import io.silkkv.v1.AccessRules;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The commands user, role, token and auth against one node in this JVM. */
+class AccessCommandsTest {
+  @TempDir private Path dir;
+  private String endpoint = "";
+  private List<String> credentials = List.of();
+
+  private KvNode start(String... settings) throws Exception {
+    int port = TestPorts.inARow(3);
+    endpoint = "127.0.0.1:" + port;
+    String config =
+        """
+        cluster:
+          id: 6f1c2a4e-0000-4000-8000-000000000004
+          bootstrap: true
+          nodes:
+            - {id: n1, address: "%s", raft-address: "127.0.0.1:%d", http-address: "127.0.0.1:%d"}
+        node: {id: n1, data-dir: "%s"}
+        engine: {memtable-bytes: 8MiB, memtable-budget-bytes: 32MiB, block-cache-bytes: 8MiB}
+        io: {policy: none}
+        """
+            .formatted(endpoint, port + 1, port + 2, dir.resolve("data"));
+    Path file = Files.writeString(dir.resolve("node.yaml"), config);
+    KvNode node =
+        KvNode.start(
+            NodeConfigLoader.load(file, Map.of(), List.of(settings), 256L << 20),
+            new FaultHandler(exitCode -> {}),
+            System::nanoTime);
+    node.ready().get();
+    return node;
+  }
+
+  private String run(int exitCode, String command, String... more) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    PrintStream out = new PrintStream(text, true, UTF_8);
+    List<String> words =
+        new ArrayList<>(
+            List.of((command + " --deadline 60 --endpoint " + endpoint).split(" ", -1)));
+    words.addAll(credentials);
+    words.addAll(List.of(more));
+    int actual =
+        OpsMain.run(new Console(out, out, false, () -> 0, Map.of()), words.toArray(String[]::new));
+    if (text.toString(UTF_8).contains("need feature level")) {
+      // A new cluster raises its level after it is ready.
+      return run(exitCode, command, more);
+    }
+    assertThat(actual).as("%s: %s", command, text.toString(UTF_8)).isEqualTo(exitCode);
+    return text.toString(UTF_8);
+  }
+
+  @Test
+  void aTokenHasTheRightsOfItsUserUntilItIsRevoked() throws Exception {
+    TestAuthority nodes = TestAuthority.create(dir, "nodes");
+    TestAuthority.Issued own = nodes.issue("n1");
+    String ca = "--cacert=" + nodes.file();
+    List<String> root = List.of(ca, "--token-file=" + dir.resolve("root"));
+    List<String> shop = List.of(ca, "--token-file=" + dir.resolve("shop"));
+    KvNode node =
+        start(
+            "tls.cert=" + own.cert(),
+            "tls.key=" + own.key(),
+            "tls.ca=" + nodes.file(),
+            "tls.client-auth=optional");
+    try (node) {
+      credentials = List.of(ca);
+      assertThat(run(2, "auth enable")).contains("lock you out");
+      run(0, "token create root", "--out=" + dir.resolve("root"));
+      credentials = root;
+      run(0, "auth enable");
+      run(0, "role add orders");
+      run(0, "role grant orders readwrite orders/");
+      run(0, "user add shop --role orders");
+      run(0, "token create shop --ttl 90d", "--out=" + dir.resolve("shop"));
+      assertThat(Files.getPosixFilePermissions(dir.resolve("shop")))
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+
+      credentials = shop;
+      assertThat(run(0, "auth status")).contains("shop", "readwrite on \"orders/\"");
+      run(0, "kv put orders/1 paid");
+      assertThat(run(0, "kv scan --prefix orders/")).contains("paid");
+      assertThat(run(77, "kv get other")).contains("user shop needs read on key \"other\"");
+      assertThat(run(77, "user grant shop admin")).contains("needs the role admin");
+
+      credentials = root;
+      String[] token = Files.readString(dir.resolve("shop")).strip().split("_", -1);
+      assertThat(run(0, "token list")).contains(token[1]).doesNotContain(token[2]);
+      run(0, "token revoke " + token[1]);
+      credentials = shop;
+      assertThat(run(77, "kv get orders/1")).contains("revoked");
+    }
+  }
+
+  @Test
+  void aRestoreWithoutTlsWarnsThatTheDataIsOpen() throws Exception {
+    KvNode node = start();
+    try (node;
+        AdminClient admin = new AdminClient(List.of(endpoint), Duration.ofMinutes(1))) {
+      AccessClient access = new AccessClient(admin);
+      assertThat(access.restore(access.export())).isEmpty();
+      run(0, "user add ann --role monitor");
+      ByteString export =
+          AccessRules.parseFrom(access.export()).toBuilder()
+              .setEnabled(true)
+              .build()
+              .toByteString();
+      run(0, "user remove ann");
+
+      assertThat(access.restore(export)).contains("WARNING", "n1 accepts plaintext");
+      assertThat(run(0, "user list")).containsPattern("ann +monitor");
+    }
+  }
+
+  @Test
+  void wrongInputNeedsNoCluster() throws IOException {
+    endpoint = "127.0.0.1:" + TestPorts.inARow(1);
+    assertThat(run(2, "role grant r all a/")).contains("read, write or readwrite");
+    assertThat(run(2, "role grant r read", "")).contains("--all-keys");
+    assertThat(run(2, "token create u --ttl 90")).contains("with a unit");
+    assertThat(run(2, "token create u", "--out=" + dir)).contains("exists");
+  }
+}

@@ -69,7 +69,8 @@ final class Reloading<T> {
       if (bytes.length > FILE_BYTES) {
         throw new CredentialFileException(file, "larger than 1 MiB; check the path");
       }
-      return new String(bytes, StandardCharsets.ISO_8859_1);
+      // Some editors begin a file with a byte order mark.
+      return new String(bytes, StandardCharsets.UTF_8).replaceFirst("^\\x{FEFF}", "");
     } catch (NoSuchFileException e) {
       throw new CredentialFileException(file, "no such file");
     } catch (AccessDeniedException e) {

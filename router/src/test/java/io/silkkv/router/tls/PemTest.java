@@ -79,6 +79,11 @@ class PemTest {
   }
 
   @Test
+  void aTokenFileMayHaveAByteOrderMark() throws IOException {
+    assertThat(BearerToken.inFile(file("\uFEFFabc\r\n")).authorization()).isEqualTo("Bearer abc");
+  }
+
+  @Test
   void aDamagedKeyGivesATypedError() throws IOException {
     Random random = new Random(1);
     for (int length = 0; length < 200; length++) {

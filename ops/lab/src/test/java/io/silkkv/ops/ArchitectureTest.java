@@ -30,6 +30,8 @@ class ArchitectureTest {
   private static final String OPS = "io.silkkv.ops..";
   private static final String ENGINE_BENCH = "io.silkkv.ops.bench.engine..";
   private static final String ENGINE_COMMANDS = "io.silkkv.ops.engine..";
+  private static final String INGEST = "io.silkkv.ops.ingest..";
+  private static final String RESTORE = "io.silkkv.ops.restore..";
 
   /** Generated code follows its generator's rules. */
   private static final DescribedPredicate<JavaClass> HAND_WRITTEN =
@@ -60,7 +62,7 @@ class ArchitectureTest {
           .that()
           .resideInAPackage(OPS)
           .and()
-          .resideOutsideOfPackages(ENGINE_BENCH, ENGINE_COMMANDS)
+          .resideOutsideOfPackages(ENGINE_BENCH, ENGINE_COMMANDS, INGEST, RESTORE, "..chaos.backup")
           .should()
           .dependOnClassesThat()
           .resideInAPackage(ENGINE)
@@ -117,7 +119,8 @@ class ArchitectureTest {
 
   /**
    * The file system seam is open to raft-sm and node, whose own files want the same fakes, and to
-   * the benchmark of the engine, which gives it files and reads their counters.
+   * the benchmark of the engine, which gives it files and reads their counters. Ingest writes
+   * tables through it.
    */
   @ArchTest
   static final ArchRule engineInternalsStayInside =
@@ -130,14 +133,17 @@ class ArchitectureTest {
                   .and(
                       DescribedPredicate.not(
                           resideInAnyPackage(
-                              "io.silkkv.engine", "io.silkkv.engine.api", "io.silkkv.engine.io"))))
+                              "io.silkkv.engine",
+                              "io.silkkv.engine.api",
+                              "io.silkkv.engine.ingest",
+                              "io.silkkv.engine.io"))))
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule fileSystemSeamIsForRaftSmNodeAndEngineBenchmarks =
+  static final ArchRule fileSystemSeamIsForWritersOfEngineFiles =
       noClasses()
           .that()
-          .resideOutsideOfPackages(ENGINE, RAFT_SM, NODE, ENGINE_BENCH)
+          .resideOutsideOfPackages(ENGINE, RAFT_SM, NODE, ENGINE_BENCH, INGEST)
           .should()
           .dependOnClassesThat()
           .resideInAPackage("io.silkkv.engine.io")

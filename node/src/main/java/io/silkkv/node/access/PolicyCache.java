@@ -53,6 +53,11 @@ final class PolicyCache implements AutoCloseable {
     boolean tls = options.tls() != TlsMode.OFF;
     boolean enforced = options.enforce() || (saved == null ? tls : saved.getEnabled());
     this.policy = new Policy(saved == null ? Policy.INITIAL : saved, enforced, !tls && !enforced);
+    if (policy.rules().getEnabled() && options.tls() != TlsMode.REQUIRE) {
+      LOG.warn(
+          "Access control is on, so plaintext callers are refused, nodes too;"
+              + " set tls.mode to require, and run 'silkkv auth disable' before you lower it");
+    }
   }
 
   void start() {

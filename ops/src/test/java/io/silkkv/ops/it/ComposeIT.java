@@ -11,9 +11,8 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** The example of compose, as the manual tells it. It publishes the ports of compose.yaml. */
 @Tag("containers")
@@ -68,9 +67,17 @@ class ComposeIT {
     return output;
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"Compose", "Compose with TLS"})
-  void theExampleOfTheReadmeWorksAsWritten(String heading) throws Exception {
+  @Test
+  void theExampleOfTheReadmeWorksAsWritten() throws Exception {
+    follow("Compose");
+  }
+
+  @Test
+  void theExampleWithTlsWorksAsWritten() throws Exception {
+    follow("Compose with TLS");
+  }
+
+  private void follow(String heading) throws Exception {
     List<String> commands = new ArrayList<>();
     List<String> printed = new ArrayList<>();
     for (String line : Manual.example("containers.md", heading).lines().toList()) {

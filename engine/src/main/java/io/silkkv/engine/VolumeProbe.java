@@ -85,6 +85,7 @@ public final class VolumeProbe {
         // Of a probe that a crash has ended.
         deleteIfThere(left);
       }
+      warmUp(first.get(0));
       double writes =
           measure(millis, first.stream().map(file -> (Part) room -> write(file, room)).toList());
       double reads =
@@ -103,6 +104,18 @@ public final class VolumeProbe {
         deleteIfThere(file);
       }
     }
+  }
+
+  /** The first use of direct I/O loads code. On a busy CPU that can take a part's whole time. */
+  private void warmUp(Path path) throws IOException {
+    try (WritableFile file = files.createUncached(path, IoClass.METADATA)) {
+      file.write(ByteBuffer.allocate(REQUEST_BYTES));
+      file.sync();
+    }
+    try (ReadableFile file = files.openUncached(path)) {
+      file.read(0, ByteBuffer.allocate(REQUEST_BYTES), IoClass.METADATA);
+    }
+    files.delete(path);
   }
 
   private void deleteIfThere(Path file) throws IOException {

@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.DeviceBudget;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.ForwardingFileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +47,30 @@ class VolumeProbeTest {
     assertThat(found.both()).isBetween(80e6, 140e6);
     assertThat(time.get()).isBetween(3 * MILLIS * 1_000_000L, 4 * MILLIS * 1_000_000L);
     assertThat(files.list(DIRECTORY)).isEmpty();
+  }
+
+  @Test
+  void aSlowFirstOpenIsNotTakenForASlowVolume() throws IOException {
+    Map<String, Long> loaded = new ConcurrentHashMap<>();
+    FileSystem cold =
+        new ForwardingFileSystem(files) {
+          @Override
+          public WritableFile createUncached(Path file, IoClass why) throws IOException {
+            loaded.computeIfAbsent("writer", code -> time.addAndGet(1_000_000_000));
+            return super.createUncached(file, why);
+          }
+
+          @Override
+          public ReadableFile openUncached(Path file) throws IOException {
+            loaded.computeIfAbsent("reader", code -> time.addAndGet(1_000_000_000));
+            return super.openUncached(file);
+          }
+        };
+    VolumeProbe.Result found =
+        new VolumeProbe(cold, () -> time.addAndGet(1_000_000), new SplittableRandom(1))
+            .run(DIRECTORY, MILLIS);
+    assertThat(found.writes()).isBetween(80e6, 140e6);
+    assertThat(found.reads()).isBetween(80e6, 140e6);
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.KvStateMachine;
 import io.silkkv.raftsm.host.RaftHost;

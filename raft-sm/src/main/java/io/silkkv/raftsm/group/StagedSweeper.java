@@ -1,6 +1,5 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.group;
 
-import io.silkkv.raftsm.group.Chore;
 import io.silkkv.raftsm.shard.StagedTables;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Sweeps the staged tables once a second. Their leases run only while all groups have a leader and
  * apply their logs: an entry that waits for a quorum may still name a table. One thread ticks.
  */
-final class StagedSweeper {
+public final class StagedSweeper {
   private static final int TICKS_PER_SWEEP = 10;
 
   private final StagedTables staged;
@@ -27,19 +26,20 @@ final class StagedSweeper {
   private Map<Long, Long> logEnds = Map.of();
 
   /** How far a group's replica is. */
-  record Progress(long group, boolean led, long applied, long logEnd) {}
+  public record Progress(long group, boolean led, long applied, long logEnd) {}
 
   /**
    * @param groups of the node; null while one of them is not open
    */
-  StagedSweeper(StagedTables staged, Supplier<@Nullable List<Progress>> groups, Executor executor) {
+  public StagedSweeper(
+      StagedTables staged, Supplier<@Nullable List<Progress>> groups, Executor executor) {
     this.staged = staged;
     this.groups = groups;
     this.sweeps = new Chore(executor);
   }
 
   /** Call it every 100 ms; never waits. */
-  void tick() {
+  public void tick() {
     if (++ticks % TICKS_PER_SWEEP == 0 && !staged.isEmpty()) {
       sweeps.begin(this::sweep);
     }

@@ -1,4 +1,4 @@
-package io.silkkv.raftsm;
+package io.silkkv.raftsm.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

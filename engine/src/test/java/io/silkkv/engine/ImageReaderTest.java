@@ -2,11 +2,9 @@ package io.silkkv.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
@@ -34,15 +32,13 @@ class ImageReaderTest {
   private final MemFileSystem files = new MemFileSystem();
   private final EngineFixture node =
       new EngineFixture(files, EngineFixture.TINY, BackgroundJobs.manual(), 1);
-  private final StorageEngine engine =
-      LsmEngine.open(Path.of("/data/live"), node.options, node.resources, node.told);
-  private final NavigableMap<Slice, VersionedValue> model = new TreeMap<>();
+  private final StorageEngine engine = node.engine;
+  private final EngineModel model = new EngineModel();
   private final List<String> fetched = new ArrayList<>();
   private int mostFiles;
 
   @AfterEach
   void close() {
-    engine.close();
     node.close();
   }
 
@@ -53,7 +49,7 @@ class ImageReaderTest {
       churn(random);
       long sequence = engine.applied().sequence();
       NavigableMap<Slice, Slice> expected = new TreeMap<>();
-      model.forEach((key, value) -> expected.put(key, value.value()));
+      model.state().forEach((key, value) -> expected.put(key, value.value()));
       Path image = Path.of("/data/" + round);
       ReadView pin = engine.view();
       try (pin) {
@@ -119,21 +115,21 @@ class ImageReaderTest {
         case 0, 1 -> flush();
         case 2 -> node.jobs.runOne(Lane.L0);
         case 3 -> node.jobs.runOne(Lane.DEEP);
+        case 4 -> node.apply(model.appendIngest(random, KEYS));
         default -> {}
       }
     }
   }
 
   private void write(WriteBatch batch) {
-    LogPosition last = engine.applied();
-    LogPosition next = new LogPosition(1, last.index() + 1, last.sequence() + batch.count());
-    engine.write(batch, next);
-    EngineModel.apply(new EngineModel.Entry(batch, next), model);
+    node.apply(model.append(batch));
   }
 
   private void flush() {
     var flushed = engine.rotate(new byte[0]);
-    node.jobs.runOne(Lane.FLUSH);
+    while (!flushed.isDone()) {
+      assertThat(node.jobs.runOne(Lane.FLUSH)).isTrue();
+    }
     assertThat(flushed).isCompleted();
   }
 }

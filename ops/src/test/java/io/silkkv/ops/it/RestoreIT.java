@@ -1,0 +1,162 @@
+package io.silkkv.ops.it;
+
+import static io.silkkv.ops.it.Invocation.silkkv;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.ops.backup.catalog.Backup;
+import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Shard;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** From one cluster through a directory into another. */
+class RestoreIT {
+  @TempDir Path dir;
+
+  static TestCluster cluster(Path dir, int nodes, int shards) throws Exception {
+    TestCluster cluster =
+        TestCluster.inThisJvm(
+            dir, ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards));
+    TestCluster.within(TestCluster.START_LIMIT)
+        .until(() -> cluster.admin().map().shards().allows(Feature.INGEST));
+    return cluster;
+  }
+
+  /** One key for each first byte. */
+  static void fill(TestCluster cluster, long seed, int valueBytes) {
+    Random random = new Random(seed);
+    List<CompletableFuture<?>> puts = new ArrayList<>();
+    for (int first = 0; first < 256; first++) {
+      byte[] value = new byte[valueBytes];
+      random.nextBytes(value);
+      puts.add(
+          cluster.client().async().put(new byte[] {(byte) first, (byte) random.nextInt(3)}, value));
+    }
+    puts.forEach(CompletableFuture::join);
+  }
+
+  @Test
+  @Tag("long")
+  void threeNodesRestoreToOneAndToFive() throws Exception {
+    Path backups = dir.resolve("backups");
+    String digest;
+    try (TestCluster source = cluster(dir.resolve("source"), 3, 4)) {
+      fill(source, 1, 1_000);
+      silkkv("backup", backups, source).ends(0, "");
+      fill(source, 2, 1_000);
+      silkkv("kv", "del", "--range", "a", "f", source).ends(0, "");
+      long shard = source.admin().map().shards().find(ByteString.copyFromUtf8("mm")).shardId();
+      silkkv("shard", "split", shard, "mm", source).ends(0, "");
+      silkkv("backup", backups, source).ends(0, "");
+      digest = source.digest().hex();
+    }
+    for (int nodes : new int[] {1, 5}) {
+      try (TestCluster target = cluster(dir.resolve("target" + nodes), nodes, nodes)) {
+        silkkv("restore", backups, target).ends(0, "restored");
+        assertThat(target.digest().hex()).isEqualTo(digest);
+      }
+    }
+  }
+
+  @Test
+  void aRestoreKeepsShardsRaisesVersionsAndMayBeRepeated() throws Exception {
+    Path backups = dir.resolve("backups");
+    try (TestCluster source = cluster(dir.resolve("source"), 1, 3);
+        TestCluster target = cluster(dir.resolve("target"), 1, 1)) {
+      List.of("a", "b", "c").forEach(key -> source.client().put(key, "old"));
+      silkkv("role", "add", "clerk", source).ends(0, "");
+      silkkv("backup", backups, source).ends(0, "");
+      String digest = source.digest().hex();
+      silkkv("restore", backups, source).ends(2, "not empty");
+      source.client().put("a", "after the backup");
+      long seen = source.client().get("a").orElseThrow().version();
+
+      silkkv("restore", backups, target).ends(0, "restored 3 keys");
+      silkkv("role", "list", target).ends(0, "clerk");
+      assertThat(starts(target)).isEqualTo(starts(source));
+      assertThat(target.digest().hex()).isEqualTo(digest);
+      assertThat(target.client().get("a").orElseThrow().version()).isGreaterThan(seen);
+      for (ByteString start : starts(target)) {
+        byte[] key = start.concat(ByteString.fromHex("00")).toByteArray();
+        target.client().put(key, key);
+        assertThat(target.client().get(key).orElseThrow().version()).isGreaterThan(1L << 32);
+        silkkv("restore", backups, target).ends(2, "not empty");
+        target.client().delete(key);
+      }
+
+      // A killed restore leaves some of the keys.
+      target.client().delete("b");
+      silkkv("restore", backups, target).ends(0, "restored 3 keys");
+      target.client().put("c", "new");
+      silkkv("restore", backups, target).ends(2, "not empty");
+      target.client().put("c", "old");
+
+      // This backup holds ingested tables.
+      silkkv("backup", backups, target).ends(0, "");
+      silkkv("restore", backups, source).ends(2, "several clusters");
+      String newest = Catalog.at(backups).ids().get(1);
+      silkkv("restore", backups, source, "--backup", newest, "--overwrite", "-y").ends(0, "3 keys");
+      assertThat(source.digest().hex()).isEqualTo(digest);
+      assertThat(source.client().get("a").orElseThrow().version()).isGreaterThan(2L << 32);
+    }
+  }
+
+  @Test
+  void aPrefixComesBackAloneAndOnlyFromAnIntactBackup() throws Exception {
+    Path backups = dir.resolve("backups");
+    try (TestCluster live = cluster(dir.resolve("live"), 1, 1)) {
+      List.of("p", "p/", "p/1", "p/9", "p0").forEach(key -> live.client().put(key, "old"));
+      silkkv("backup", backups, live).ends(0, "");
+      silkkv("shard", "split", TestCluster.DATA_SHARD, "p/5", live).ends(0, "");
+      List.of("p", "p/1", "p/99", "p0").forEach(key -> live.client().put(key, "new"));
+      live.client().delete("p/9");
+      String before = live.digest().hex();
+      silkkv("restore", backups, live, "--prefix=p/").ends(2, "the backup's 3");
+
+      Catalog catalog = Catalog.at(backups);
+      for (Backup.File file : catalog.read(catalog.ids().get(0)).files()) {
+        Path path = backups.resolve("files").resolve(file.sha256());
+        byte[] bytes = Files.readAllBytes(path);
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(path, bytes);
+        silkkv("backup", "verify", backups).ends(1, path + " has a wrong checksum");
+        silkkv("restore", backups, live, "--prefix=p/", "-y").ends(65, path + " has a wrong");
+        Files.delete(path);
+        silkkv("restore", backups, live).ends(65, path + " is missing");
+        bytes[bytes.length / 2] ^= 1;
+        Files.write(path, bytes);
+      }
+      assertThat(live.digest().hex()).isEqualTo(before);
+
+      silkkv("restore", backups, live, "--prefix=p/", "-y").ends(0, "restored 3 keys");
+      assertThat(silkkv("kv", "scan", live).out())
+          .isEqualToNormalizingWhitespace("p new p/ old p/1 old p/9 old p0 new");
+    }
+  }
+
+  @Test
+  void badArgumentsAreExplained() {
+    silkkv("restore").ends(2, "give DEST");
+    silkkv("restore", dir, "--prefix=").ends(2, "--overwrite replaces all keys");
+    silkkv("restore", dir, "--temp-dir", dir.resolve("absent")).ends(2, "not a writable directory");
+    silkkv("backup", "verify", dir).ends(1, "there is no backup in " + dir);
+    silkkv("backup", "prune", dir).ends(2, "give --keep");
+    silkkv("backup", "prune", dir, "--keep=0").ends(2, "a count from 1");
+    silkkv("backup", "prune", dir, "--keep=6m").ends(2, "such as 12h");
+  }
+
+  private static List<ByteString> starts(TestCluster cluster) {
+    return cluster.admin().map().shards().shards().stream().map(Shard::start).toList();
+  }
+}

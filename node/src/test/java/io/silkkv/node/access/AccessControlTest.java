@@ -47,6 +47,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -366,11 +367,11 @@ class AccessControlTest {
 
     assertThatThrownBy(() -> ask(stream, get)).hasMessageContaining("unknown or revoked");
     await()
-        .forever()
+        .atMost(Duration.ofMinutes(2))
         .until(
             () -> stored("audit/refused.log").contains("\"ann\",\"via\":\"token " + token.getId()));
     await()
-        .forever()
+        .atMost(Duration.ofMinutes(2))
         .until(() -> stored("audit/admin.log").contains("\"revoke_token\":\"" + token.getId()));
     assertThat(stored("audit/admin.log") + stored("audit/refused.log") + stored("ACCESS"))
         .doesNotContain(token.getToken().substring(20));

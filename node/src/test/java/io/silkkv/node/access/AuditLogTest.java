@@ -10,6 +10,7 @@ import io.silkkv.v1.Reason;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
@@ -31,7 +32,7 @@ class AuditLogTest {
       }
       audit.admin(ORIGIN, Values.of("last"), Status.OK);
       await()
-          .forever()
+          .atMost(Duration.ofMinutes(2))
           .until(() -> Files.exists(admin) && Files.readString(admin).contains("last"));
       assertThat(audit.dropped()).isEqualTo(7);
     }
@@ -45,7 +46,7 @@ class AuditLogTest {
   void countsWhatTheDiskRefuses() throws IOException {
     try (AuditLog audit = new AuditLog(Files.createFile(dir.resolve("file")), 1000, CLOCK)) {
       audit.admin(ORIGIN, Values.ofNull(), Status.OK);
-      await().forever().until(() -> audit.dropped() == 1);
+      await().atMost(Duration.ofMinutes(2)).until(() -> audit.dropped() == 1);
     }
   }
 

@@ -144,13 +144,15 @@ final class Fence {
   }
 
   private void follow(ShardMap newer) {
+    // Before the map: a new node may get its first one just now.
+    boolean confirmed = maps.confirmed();
     ShardMap own = maps.recorded();
-    if (newer.recoveries() > own.recoveries() && (maps.confirmed() || newer.hasForgotten(peerId))) {
+    if (newer.recoveries() > own.recoveries() && (confirmed || newer.hasForgotten(peerId))) {
       throw directory.fence();
     }
     for (NodeInfo node : own.nodes()) {
       NodeInfo now = newer.findNode(node.nodeId());
-      if (maps.confirmed()
+      if (confirmed
           && newer.version() > own.version()
           && now != null
           && !now.isAt(node)

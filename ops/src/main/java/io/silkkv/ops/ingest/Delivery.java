@@ -39,6 +39,9 @@ final class Delivery {
   /** Backpressure is how a busy cluster puts its clients first, so it is borne for long. */
   private static final long BACKPRESSURE_MINUTES = 30;
 
+  /** Nodes drop unused tables, so they are asked again after this time. That renews the lease. */
+  private static final Duration CONFIRMATION = Duration.ofMinutes(1);
+
   private static final Set<Reason> DOWN =
       Set.of(Reason.UNAVAILABLE, Reason.DEADLINE_EXCEEDED, Reason.SHUTTING_DOWN);
 
@@ -56,6 +59,8 @@ final class Delivery {
   /** The nodes that have staged the table, with the peer ids that they gave. */
   private final Map<NodeInfo, String> holders = new HashMap<>();
 
+  private Deadline confirmed = after(CONFIRMATION);
+
   /** Whether a commit was sent, which may have been applied. */
   private boolean proposed;
 
@@ -70,8 +75,8 @@ final class Delivery {
    * @throws OpsException when it gives up; the piece may have been applied
    */
   End run(Duration patience) throws IOException, InterruptedException {
+    Deadline overall = null;
     Deadline limit = null;
-    boolean wasBusy = false;
     while (true) {
       try {
         End end = attempt(calls.map());
@@ -83,14 +88,13 @@ final class Delivery {
         Refusals.check(e);
         ErrorDetail error = KvErrors.fromStatus(e);
         boolean busy = error.getReason() == Reason.OVERLOADED;
-        if (limit == null || busy != wasBusy) {
-          limit =
-              Deadline.after(
-                  patience.plusMinutes(busy ? BACKPRESSURE_MINUTES : 0).toMillis(),
-                  TimeUnit.MILLISECONDS);
-          wasBusy = busy;
+        if (overall == null) {
+          overall = after(patience.plusMinutes(BACKPRESSURE_MINUTES));
         }
-        if (limit.isExpired() || error.getReason() == Reason.INVALID_ARGUMENT) {
+        if (limit == null || busy) {
+          limit = after(patience).minimum(overall);
+        }
+        if ((busy ? overall : limit).isExpired() || error.getReason() == Reason.INVALID_ARGUMENT) {
           throw giveUp(error, e);
         }
         LockSupport.parkNanos(
@@ -124,6 +128,11 @@ final class Delivery {
     List<String> down = List.of();
     if (piece.table() != null) {
       down = stage(map.shards(), shard, piece.table());
+      if (confirmed.isExpired()) {
+        holders.clear();
+        confirmed = after(CONFIRMATION);
+        down = stage(map.shards(), shard, piece.table());
+      }
       request.setTable(piece.table().summary()).addAllHolderPeerIds(holders.values());
     }
     proposed = true;
@@ -131,7 +140,7 @@ final class Delivery {
     if (outcome == Outcome.APPLIED) {
       return End.APPLIED;
     } else if (outcome != Outcome.SPLIT) {
-      holders.remove(map.shards().node(leader));
+      holders.clear();
       throw retry(
           "too few replicas of shard "
               + shard.shardId()
@@ -205,6 +214,10 @@ final class Delivery {
     if (table != null) {
       holders.keySet().forEach(node -> calls.discard(node, piece.id(), table));
     }
+  }
+
+  private static Deadline after(Duration time) {
+    return Deadline.after(time.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   private static StatusRuntimeException retry(String why) {

@@ -77,11 +77,11 @@ class DeliveryTest {
   }
 
   @Test
-  void aLeaderThatLostTheTableGetsItAgain() throws Exception {
+  void whenTheLeaderHasLostTheTableAllAreAskedAgain() throws Exception {
     nodes.answers.add(() -> Outcome.NOT_STAGED);
     nodes.answers.add(() -> Outcome.APPLIED);
     assertThat(delivery.run(LONG)).isEqualTo(Delivery.End.APPLIED);
-    assertThat(nodes.staged).containsExactly("n1", "n2", "n3", "n1");
+    assertThat(nodes.staged).containsExactly("n1", "n2", "n3", "n1", "n2", "n3");
   }
 
   private static final class Nodes implements IngestCalls {

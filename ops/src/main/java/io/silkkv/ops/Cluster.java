@@ -110,39 +110,45 @@ final class Cluster {
     if (failure instanceof KvException.InvalidRequest) {
       return new OpsException(ExitCode.BAD_INPUT, String.valueOf(failure.getMessage()), failure);
     }
-    String why = String.valueOf(failure.getMessage());
+    OpsException why = new OpsException(exitCode(failure), String.valueOf(failure.getMessage()));
     for (Object mixin : command.getMixins().values()) {
       if (mixin instanceof Cluster cluster) {
-        why = cluster.diagnose(failure);
+        why = cluster.investigate(failure);
       }
     }
     String doubt = failure.maybeApplied() ? "the write may have been applied, but " : "";
-    return new OpsException(
-        failure instanceof KvException.AccessDenied ? ExitCode.DENIED : ExitCode.UNAVAILABLE,
-        doubt + why,
-        failure);
+    return new OpsException(why.exitCode(), doubt + why.getMessage(), failure);
   }
 
-  /**
-   * One sentence with the cause and the next step. A call that ran out of time knows its last
-   * attempt only, so the nodes are asked whether any of them is up.
-   */
+  private static int exitCode(KvException failure) {
+    return failure instanceof KvException.AccessDenied ? ExitCode.DENIED : ExitCode.UNAVAILABLE;
+  }
+
+  /** One sentence with the cause and the next step. */
   String diagnose(KvException failure) {
+    return String.valueOf(investigate(failure).getMessage());
+  }
+
+  /** A call that ran out of time knows its last attempt only, so the nodes are asked again. */
+  private OpsException investigate(KvException failure) {
     String why = failure.getMessage();
     if (failure instanceof KvException.AccessDenied) {
-      return why + (failure.reason() == ErrorReason.UNAUTHENTICATED ? Refusals.HINT : "");
+      return new OpsException(
+          ExitCode.DENIED,
+          why + (failure.reason() == ErrorReason.UNAUTHENTICATED ? Refusals.HINT : ""));
     }
     if (failure instanceof KvException.DeadlineExceeded) {
       try (AdminClient admin = admin(PROBE_DEADLINE)) {
         var unused = admin.map();
-      } catch (OpsException down) {
-        return String.valueOf(down.getMessage());
+      } catch (OpsException downOrRefused) {
+        return downOrRefused;
       }
       if (failure.getCause() instanceof KvException last && lacksLeader(last.reason())) {
         why = "no leader answered in time, and a shard needs a majority of its nodes to have one";
       }
     }
-    return why + "; 'silkkv status' shows the state of each node";
+    return new OpsException(
+        ExitCode.UNAVAILABLE, why + "; 'silkkv status' shows the state of each node");
   }
 
   private static boolean lacksLeader(ErrorReason reason) {

@@ -8,6 +8,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
@@ -70,6 +71,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -89,7 +91,9 @@ public final class AdminClient implements AutoCloseable {
   private static final GetNodeStatusRequest GROUPS_ONLY =
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
 
-  private static final int ATTEMPTS = 20;
+  /** Enough for an election, however short the deadline. */
+  private static final int LEAST_ATTEMPTS = 20;
+
   private static final long RETRY_MILLIS = 250;
 
   /** How long {@link #map} waits for further nodes once one has answered. */
@@ -413,7 +417,10 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException with what is wrong
    */
   public <R> R atLeader(long shardId, Function<Channel, R> call) {
-    for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
+    Deadline end = Deadline.after(deadline.toMillis(), TimeUnit.MILLISECONDS);
+    boolean last = false;
+    for (int attempt = 1; !last; attempt++) {
+      last = attempt >= LEAST_ATTEMPTS && end.isExpired();
       ClusterMap known = map();
       String leader = known.leaders().get(shardId);
       if (known.shards().byId(shardId) == null) {
@@ -432,7 +439,7 @@ public final class AdminClient implements AutoCloseable {
                 || reason == Reason.SHARD_NOT_FOUND
                 || (detail.getApplied() == Applied.NEVER && detail.getRetryAfterMillis() > 0)
                 || e.getCause() instanceof ConnectException;
-        if (!passing || attempt == ATTEMPTS) {
+        if (!passing || last) {
           throw explain(e);
         }
       }
@@ -520,6 +527,10 @@ public final class AdminClient implements AutoCloseable {
     }
     Status status = e.getStatus();
     Throwable cause = status.getCause();
+    if (cause != null
+        && (cause instanceof SSLException || cause.getCause() instanceof SSLException)) {
+      return "TLS failed; a Raft port takes nodes only";
+    }
     return switch (status.getCode()) {
       case DEADLINE_EXCEEDED -> "no answer in time";
       case UNAVAILABLE ->

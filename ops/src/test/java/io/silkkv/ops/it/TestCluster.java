@@ -220,7 +220,10 @@ final class TestCluster implements AutoCloseable {
 
   /** Waits until a node has applied what its shard's leader had committed when this was called. */
   void awaitCaughtUp(String id, long shard) {
-    long committed = replica(leader(shard), shard).getCommittedIndex();
+    long committed =
+        within(Duration.ofSeconds(30))
+            .until(() -> replica(leader(shard), shard), found -> true)
+            .getCommittedIndex();
     within(Duration.ofSeconds(60)).until(() -> replica(id, shard).getAppliedIndex() >= committed);
   }
 

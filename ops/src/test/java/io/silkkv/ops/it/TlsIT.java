@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.OpsMain;
-import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.certs.CertificateDirectory;
 import io.silkkv.ops.certs.Holder;
 import io.silkkv.ops.certs.Subject;
-import io.silkkv.router.Feature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -74,14 +72,6 @@ class TlsIT {
         .content()
         .contains("https://", "export SILKKV_CACERT=" + certs.ca(Holder.NODE));
     assertThat(files.resolve("node.n1.crt")).hasContent(byOpenssl);
-    try (AdminClient admin =
-        new AdminClient(
-            List.of("127.0.0.1:" + port),
-            TestCluster.START_LIMIT,
-            certs.credentials(CertificateDirectory.ROOT))) {
-      TestCluster.within(TestCluster.START_LIMIT)
-          .until(() -> admin.map().shards().allows(Feature.ACCESS_CONTROL));
-    }
     for (String line :
         List.of(
             "role add cities",
@@ -113,8 +103,9 @@ class TlsIT {
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PrintStream out = new PrintStream(text, true, StandardCharsets.UTF_8);
     String endpoint = line.contains("--endpoint") ? "" : " --endpoint 127.0.0.1:" + port;
+    String deadline = line.contains("--deadline") ? "" : " --deadline 30";
     String[] arguments =
-        Stream.of((line + endpoint + " --deadline 30").split(" +", -1))
+        Stream.of((line + endpoint + deadline).split(" +", -1))
             .map(word -> word.replace("./", dir + "/certs/"))
             .toArray(String[]::new);
     int exitCode =
@@ -172,6 +163,17 @@ class TlsIT {
   void wrongCredentialsAreRefusedWithTheReason(String options, String reason) {
     isRefused(Map.of(), "kv get a " + options, reason);
     isRefused(Map.of(), "status " + options, reason);
+  }
+
+  @Test
+  void endpointsThatAreDownDoNotHideARefusal() {
+    String endpoints =
+        "127.0.0.1:" + port + ",127.0.0.1:" + (port + 3) + ",127.0.0.1:" + (port + 4);
+    TestCluster.within(Duration.ofSeconds(30))
+        .untilAsserted(
+            () ->
+                isRefused(
+                    Map.of(), "kv get a --deadline 0.5 --endpoint " + endpoints, "requires TLS"));
   }
 
   @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.io.FileSystem;
@@ -81,7 +82,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
           30,
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(QUEUED_CALLS),
-          BackupService::thread);
+          new BulkThreads("silkkv-backup"));
 
   /**
    * Removes the images that an earlier process left.
@@ -116,7 +117,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   }
 
   private static Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "silkkv-backup");
+    Thread thread = new Thread(task, "silkkv-backup-timer");
     thread.setDaemon(true);
     return thread;
   }

@@ -66,7 +66,7 @@ class TakingBackupsIT {
             dir,
             ClusterWish.exactly(3, TestPorts.inARow(30), 2),
             "cluster.groups=2",
-            "engine.l0-compaction-trigger=16",
+            "engine.options=l0-compaction-trigger=16",
             "node.shutdown-millis=1s");
   }
 
@@ -82,6 +82,7 @@ class TakingBackupsIT {
   }
 
   @Test
+  @Order(0) // Before a repair replaces files.
   void onlyNewFilesAreCopied() throws Exception {
     byte[] large = new byte[400_000];
     new Random(1).nextBytes(large);

@@ -101,10 +101,10 @@ public final class ChaosRun {
       progress.accept("faults are over; the rest is judged");
       crew.awaitAll();
       if (!crew.hasLostShard()) {
-        load.finish();
         if (backups.isPresent()) {
           backups.get().finish();
         }
+        load.finish();
       }
       if (isOver(crew, load)) {
         return result(load, crew.incidents(), 0, watch.samples());

@@ -12,6 +12,7 @@ import io.silkkv.v1.PinCutResponse;
 import io.silkkv.v1.ReleaseWritesResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -89,6 +90,7 @@ final class Cut implements AutoCloseable {
         (node, shards) ->
             calls.put(
                 node, node.pin(shards.stream().map(shard -> at(marks, shard)).toList(), wait)));
+    settle(calls.values());
     for (var call : calls.entrySet()) {
       CutNode node = call.getKey();
       List<Long> behind;
@@ -115,11 +117,23 @@ final class Cut implements AutoCloseable {
 
   @CanIgnoreReturnValue
   private static <R> List<R> awaitAll(List<CutNode.Call<R>> calls) throws InterruptedException {
+    settle(calls);
     List<R> answers = new ArrayList<>();
     for (CutNode.Call<R> call : calls) {
       answers.add(call.await());
     }
     return answers;
+  }
+
+  /** After one node has failed, the release and the drop must not overtake the calls to others. */
+  private static <R> void settle(Collection<CutNode.Call<R>> calls) throws InterruptedException {
+    for (CutNode.Call<R> call : calls) {
+      try {
+        call.await();
+      } catch (Setback e) {
+        LOG.debug("a round of a cut fails", e);
+      }
+    }
   }
 
   @Override

@@ -41,7 +41,7 @@ final class Sources {
             .map(ReplicaRef::nodeId)
             .sorted()
             .collect(Collectors.toCollection(ArrayList::new));
-    Collections.rotate(nodes, (int) (shard.groupNumber() % nodes.size()));
+    Collections.rotate(nodes, (int) (shard.shardId() % nodes.size()));
     Map.Entry<ByteString, String> last = before.floorEntry(shard.start());
     return Collections.min(
         shard.replicas().stream()

@@ -47,8 +47,8 @@ enum Bug {
       "replicas"),
   /** A group purges log that one of its shards has not flushed. */
   NEEDED_LOG_PURGED("kill-all", ChaosPlan.Order.RANDOM, 0, "lost shards"),
-  /** A backup pins its shards while writes go on. Delays widen the gap between two pins. */
-  CUT_WITHOUT_HOLD("delay", ChaosPlan.Order.RANDOM, 0, "backups"),
+  /** A backup pins its shards while writes go on. */
+  CUT_WITHOUT_HOLD("flushes", ChaosPlan.Order.RANDOM, 0, "backups"),
 
   /** What was deleted comes back when memory goes to a file. */
   TOMBSTONES_DROPPED("flushes", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans");

@@ -9,6 +9,7 @@ import io.silkkv.engine.flush.PendingFlush;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.v1.PinCutRequest;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Field;
 import java.util.List;
@@ -82,12 +83,14 @@ public final class SabotageAgent {
         change(
             instrumentation, "io.silkkv.engine.flush.FlushJob", named("run"), LatePosition.class);
       }
-      case CUT_WITHOUT_HOLD ->
-          change(
-              instrumentation,
-              "io.silkkv.raftsm.propose.HoldingSink",
-              named("append"),
-              NotHeld.class);
+      case CUT_WITHOUT_HOLD -> {
+        change(
+            instrumentation,
+            "io.silkkv.raftsm.propose.HoldingSink",
+            named("append"),
+            NotHeld.class);
+        change(instrumentation, "io.silkkv.node.backup.Cut", named("pin"), LatePin.class);
+      }
       case TOMBSTONES_DROPPED ->
           change(
               instrumentation,
@@ -273,6 +276,18 @@ public final class SabotageAgent {
     @Advice.OnMethodEnter
     static void enter(@Advice.FieldValue(value = "queueing", readOnly = false) boolean queueing) {
       queueing = false;
+    }
+  }
+
+  /** One shard is pinned late, as after a GC pause. Under a hold that is harmless. */
+  public static final class LatePin {
+    private LatePin() {}
+
+    @Advice.OnMethodEnter
+    static void enter(@Advice.Argument(0) PinCutRequest.Shard shard) throws InterruptedException {
+      if (shard.getShardId() == OVERLOOKED_SHARD) {
+        Thread.sleep(200);
+      }
     }
   }
 

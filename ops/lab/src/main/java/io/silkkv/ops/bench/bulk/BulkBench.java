@@ -128,6 +128,11 @@ public final class BulkBench {
     ProcessBuilder builder =
         launcher.command(arguments).redirectErrorStream(true).redirectOutput(log.toFile());
     builder.command().addAll(0, List.of("nice", "-n", Integer.toString(plan.nice())));
+    // These are for another cluster.
+    builder
+        .environment()
+        .keySet()
+        .removeIf(name -> name.matches("SILKKV_(CACERT|CERT|KEY|TOKEN.*)"));
     long began = console.nanoClock().getAsLong();
     Process process = builder.start();
     long peak = 0;

@@ -23,10 +23,22 @@ public record Source(String nodeId, ShardCopy copy) {
 
   /** The newest of several copies of one key, and of equals the first; null when there is none. */
   static @Nullable Source best(List<Source> sources) {
-    return sources.stream()
-        .filter(source -> sources.stream().noneMatch(source::isBehind))
+    List<Source> whole =
+        sources.stream()
+            .filter(source -> sources.stream().noneMatch(source::lacksTableOf))
+            .toList();
+    return whole.stream()
+        .filter(source -> whole.stream().noneMatch(source::isBehind))
         .reduce((one, other) -> LINEAGE.compare(one.copy, other.copy) < 0 ? other : one)
         .orElse(null);
+  }
+
+  /** A table in the middle of the history counts for more than some writes at its end. */
+  private boolean lacksTableOf(Source other) {
+    long table = copy.getMissingTable();
+    return table != 0
+        && other.copy.getSequence() >= table
+        && (other.copy.getMissingTable() == 0 || other.copy.getMissingTable() > table);
   }
 
   /** Within a group the log decides, because a split or merge may not have been committed. */

@@ -93,6 +93,17 @@ class PlannerTest {
   }
 
   @Test
+  void aCopyWithAnIngestedTableBeatsALongerOneWithout() {
+    Survivor lacking =
+        node(
+            "n1",
+            copy(2, "", "m", 1, 9).setMissingTable(8),
+            copy(3, "m", "", 1, 9).setMissingTable(9));
+    assertThat(chosen(lacking, node("n2", copy(2, "", "m", 1, 8), copy(3, "m", "", 1, 8))))
+        .containsExactly(":n2/2", "m:n1/3");
+  }
+
+  @Test
   void aParentStandsInForAChildThatNobodyHas() {
     assertThat(chosen(node("n1", copy(2, "", "", 1, 5)), node("n2")))
         .containsExactly(":n1/2", "m:n1/2");

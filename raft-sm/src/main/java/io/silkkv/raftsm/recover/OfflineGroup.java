@@ -3,6 +3,7 @@ package io.silkkv.raftsm.recover;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.group.GroupListener;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -39,9 +41,19 @@ final class OfflineGroup implements GroupListener, LogTail {
   /** New shards of a solo group: their own groups may not exist yet. */
   private final Set<Long> splitOff = new HashSet<>();
 
+  /** By shard, for all groups: the version of the first table that was given up. */
+  private final Map<Long, Long> missingTables;
+
+  /** The entry that was handed out last, and how many tables were given up before it. */
+  private LogEntry offered = new LogEntry.Blank();
+
+  private int givenUp;
   private long writtenMillis;
 
-  OfflineGroup(RecoveryFiles disk, UUID id, ShardStores.Claims stores) throws IOException {
+  OfflineGroup(
+      RecoveryFiles disk, UUID id, ShardStores.Claims stores, Map<Long, Long> missingTables)
+      throws IOException {
+    this.missingTables = missingTables;
     Path directory = disk.log(id).path();
     number = id.getLeastSignificantBits();
     log = new StoredLog(disk.files(), directory);
@@ -69,7 +81,21 @@ final class OfflineGroup implements GroupListener, LogTail {
             new GroupState.Setup(Long.MAX_VALUE, Runnable::run, snapshot -> {}, () -> 0));
   }
 
-  void applyAll(KnownRanges ranges) throws IOException {
+  /** Those behind the snapshot. Each proves where a release in another group was committed. */
+  List<RosterChange.Adopt> adoptions() throws IOException {
+    List<RosterChange.Adopt> found = new ArrayList<>();
+    long index = state.roster().index();
+    for (Entry entry = read(++index); entry != null; entry = read(++index)) {
+      if (entry.content() instanceof LogEntry.Change change
+          && change.change() instanceof RosterChange.Adopt adopt) {
+        found.add(adopt);
+      }
+    }
+    log.forget();
+    return found;
+  }
+
+  void applyAll(KnownRanges ranges, List<RosterChange.Adopt> adoptions) throws IOException {
     for (long index = firstIndex; index <= state.roster().index() + 1; index++) {
       Entry entry = read(index);
       if (entry == null) {
@@ -77,9 +103,10 @@ final class OfflineGroup implements GroupListener, LogTail {
       }
       if (index > state.roster().index()) {
         Position at = new Position(entry.term(), index);
-        if (isOverruled(at)) {
+        if (isOverruled(at) || adoptions.stream().anyMatch(adopt -> isOverruled(at, adopt))) {
           break;
         }
+        offer(entry.content());
         var unused = state.apply(entry.content(), at, 0, true);
       }
       ranges.learn(entry.content());
@@ -87,7 +114,16 @@ final class OfflineGroup implements GroupListener, LogTail {
         writtenMillis = commands.leaderMillis();
       }
     }
+    offer(new LogEntry.Blank());
     log.forget();
+  }
+
+  /** Whether a later leader had released a shard by this entry's index. */
+  private boolean isOverruled(Position entry, RosterChange.Adopt adopt) {
+    Seat seat = state.roster().served(adopt.shardId());
+    return seat != null
+        && entry.index() + seat.offset().index() >= adopt.index()
+        && entry.term() + seat.offset().term() < adopt.term();
   }
 
   /** Whether a checkpoint of a later leader arrived before this entry was cut off. */
@@ -106,7 +142,35 @@ final class OfflineGroup implements GroupListener, LogTail {
   /** Offers stores the steps for which another group had to come first. */
   void catchUp() {
     state.tick(() -> false);
+    offer(new LogEntry.Blank());
     log.forget();
+  }
+
+  /**
+   * An entry is about to be applied, so the one before has been: notes which shards lack a table
+   * now.
+   */
+  private void offer(LogEntry next) {
+    RosterChange change = offered instanceof LogEntry.Change changing ? changing.change() : null;
+    if (offered instanceof LogEntry.Ingestion ingestion
+        && state.stores().tablesGivenUp() > givenUp) {
+      missingTables.putIfAbsent(
+          ingestion.shardId(), state.stores().get(ingestion.shardId()).applied().sequence());
+    } else if (change instanceof RosterChange.Divide divide) {
+      inherit(divide.shardId(), divide.split().newShardId());
+    } else if (change instanceof RosterChange.Merge merge) {
+      inherit(merge.left(), merge.newShardId());
+      inherit(merge.right(), merge.newShardId());
+    }
+    offered = next;
+    givenUp = state.stores().tablesGivenUp();
+  }
+
+  private void inherit(long parent, long child) {
+    Long table = missingTables.get(parent);
+    if (table != null) {
+      missingTables.merge(child, table, Math::min);
+    }
   }
 
   /** Notes how far a copy reaches, if it has all of this log. */
@@ -121,8 +185,7 @@ final class OfflineGroup implements GroupListener, LogTail {
     }
     copy.setGroup(number)
         .setLogEnd(position(end.term(), end.index()))
-        .setWrittenMillis(writtenMillis)
-        .setFlawed(state.stores().tablesGivenUp() > 0);
+        .setWrittenMillis(writtenMillis);
   }
 
   static ShardCopy.Position position(long term, long index) {
@@ -154,7 +217,11 @@ final class OfflineGroup implements GroupListener, LogTail {
         .forEach(
             shardId ->
                 warnings.add(
-                    "files of shard " + shardId + " are damaged, missing or older than the log"));
+                    "shard "
+                        + shardId
+                        + " has damaged or missing files, so its logged writes after version "
+                        + state.stores().get(shardId).applied().sequence()
+                        + " cannot be applied"));
     return warnings;
   }
 
@@ -176,6 +243,7 @@ final class OfflineGroup implements GroupListener, LogTail {
     if (entry == null) {
       throw new IOException("entry " + index + " of group " + number + " cannot be read");
     }
+    offer(entry.content());
     return entry;
   }
 

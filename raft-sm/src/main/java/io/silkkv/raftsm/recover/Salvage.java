@@ -16,8 +16,10 @@ import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.apply.ShardState;
+import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.log.LogDirectory;
 import io.silkkv.raftsm.recover.KnownRanges.Range;
+import io.silkkv.raftsm.shard.EngineOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.StoreSetup;
@@ -29,7 +31,9 @@ import io.silkkv.v1.Survivor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -50,6 +54,7 @@ public final class Salvage {
   private final Slice mapKey;
   private final KnownRanges ranges = new KnownRanges();
   private final List<OfflineGroup> groups = new ArrayList<>();
+  private final Map<Long, Long> missingTables = new HashMap<>();
 
   /**
    * @param mapKey where the meta shard keeps the shard map
@@ -92,23 +97,34 @@ public final class Salvage {
   private List<Long> replay(Survivor.Builder found) throws IOException {
     Set<UUID> ids = new TreeSet<>(LogDirectory.groups(disk.files(), disk.logs()));
     ids.addAll(LogDirectory.groups(disk.files(), disk.witnesses()));
+    Map<Path, StorageEngine> engines = new HashMap<>();
+    EngineOpener opener =
+        (directory, listener) -> {
+          StorageEngine engine = open(directory, listener);
+          engines.put(directory, engine);
+          return engine;
+        };
     // A failed engine also fails its next write or flush.
     StoreSetup setup =
         new StoreSetup(
             disk.files(),
             disk.scratchShards(),
-            this::open,
+            opener,
             this::merge,
             SessionOptions.DEFAULT,
             LOG::debug);
     try (ShardStores stores = new ShardStores(setup)) {
       List<ShardStores.Claims> claims = new ArrayList<>();
+      List<RosterChange.Adopt> adoptions = new ArrayList<>();
       for (UUID id : ids) {
         ShardStores.Claims own = stores.newClaims();
-        OfflineGroup group = new OfflineGroup(disk, id, own);
-        group.applyAll(ranges);
+        OfflineGroup group = new OfflineGroup(disk, id, own, missingTables);
+        adoptions.addAll(group.adoptions());
         claims.add(own);
         groups.add(group);
+      }
+      for (OfflineGroup group : groups) {
+        group.applyAll(ranges, adoptions);
       }
       // A shard may have gone back and forth, and each round brings it one group further.
       long before;
@@ -119,7 +135,9 @@ public final class Salvage {
       groups.forEach(group -> found.addAllWarnings(group.warnings()));
       claims.forEach(ShardStores.Claims::close);
       List<Long> shardIds = stores.unclaimed().stream().sorted().toList();
-      shardIds.stream().map(stores.newClaims()::get).forEach(Salvage::flush);
+      shardIds.stream()
+          .map(stores.newClaims()::get)
+          .forEach(store -> flush(store, engines.get(disk.scratchEngine(store.shardId()))));
       return shardIds;
     }
   }
@@ -131,10 +149,13 @@ public final class Salvage {
         .sum();
   }
 
-  private static void flush(ReplicaStore store) {
-    store.open(false);
+  private static void flush(ReplicaStore store, @Nullable StorageEngine engine) {
+
     if (store.reaches(0)) {
       LogPosition unused = store.flush().join();
+    } else if (engine != null && engine.applied().isAfter(engine.flushed())) {
+      // A condition met a corrupt block. The entries before it are whole, but the sessions are not.
+      LogPosition unused = engine.rotate(engine.attachment()).join();
     }
   }
 
@@ -158,7 +179,7 @@ public final class Salvage {
         return;
       }
       if (shardId != META) {
-        copy.setFlawed(copy.getFlawed() || damaged);
+        copy.setFlawed(damaged).setMissingTable(missingTables.getOrDefault(shardId, 0L));
         for (Range range :
             ReadableRanges.of(engine, ranges.of(shardId), state(engine).end(), damaged)) {
           found.addCopies(copy.setStart(bytes(range.start())).setEnd(bytes(range.end())));

@@ -6,19 +6,27 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.log.LogFiles;
 import io.silkkv.raftsm.recover.RecoveryFiles;
 import io.silkkv.raftsm.recover.Salvage;
 import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.StoreSetup;
+import io.silkkv.raftsm.shard.TestTable;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -33,9 +41,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -102,6 +112,96 @@ class SalvageTest {
                 history.leader.stores.find(owner.shardId()).applied().sequence());
       }
     }
+  }
+
+  @Test
+  void aDeposedLeadersTailDoesNotPassForTheShardThatAnotherGroupAdopted() throws IOException {
+    write(
+        2,
+        List.of(
+            change(new RosterChange.Found(List.of(2L))), put("a"), put("b"), put("c"), put("d")));
+    write(
+        3,
+        List.of(
+            change(new RosterChange.Found(List.of())),
+            change(new RosterChange.Adopt(2, 41, 3)),
+            put("e")));
+
+    assertThat(survey().getCopiesList())
+        .singleElement()
+        .extracting(ShardCopy::getSequence, copy -> copy.getClock().getTerm())
+        .containsExactly(2L, 40L);
+  }
+
+  @Test
+  void aMissingTableIsNotedForItsShardAndThoseSplitFromIt() throws IOException {
+    write(
+        2,
+        List.of(
+            change(new RosterChange.Found(List.of(2L))),
+            put("a"),
+            new LogEntry.Ingestion(0, 0, 2, TestTable.of(0, "v", "b").ingest(), true),
+            put("x"),
+            change(new RosterChange.Divide(2, new Split(3, Slice.utf8("m"), Slice.utf8("z"))))));
+
+    assertThat(survey().getCopiesList())
+        .extracting(ShardCopy::getMissingTable)
+        .containsExactly(2L, 2L);
+  }
+
+  @Test
+  void writesBeforeAConditionOnACorruptBlockStay() throws IOException {
+    WriteBatch batch = new WriteBatch();
+    SplittableRandom random = new SplittableRandom(1);
+    for (int i = 100; i < 200; i++) {
+      byte[] value = new byte[1000];
+      random.nextBytes(value);
+      batch.put(Slice.utf8("k" + i), Slice.wrap(value));
+    }
+    write(2, List.of(entry(Command.of(batch))));
+    survey();
+    Files.move(dir.resolve("shards/recovery/shards/2"), dir.resolve("shards/2"));
+    try (Stream<Path> names = Files.list(dir.resolve("shards/2/engine"))) {
+      Path table = names.filter(name -> name.toString().endsWith(".sst")).findAny().orElseThrow();
+      byte[] bytes = Files.readAllBytes(table);
+      bytes[100] ^= 1;
+      Files.write(table, bytes);
+    }
+    write(
+        2,
+        List.of(
+            entry(Command.of(batch)),
+            put("x"),
+            put("y", new Condition.Absent(Slice.utf8("k100"))),
+            put("z")));
+
+    Survivor found = survey();
+
+    assertThat(found.getCopiesList()).extracting(ShardCopy::getSequence).containsExactly(101L);
+    assertThat(found.getWarningsList()).anyMatch(line -> line.contains("after version 101"));
+  }
+
+  private Survivor survey() throws IOException {
+    FileSystem files = new LocalFileSystem(new IoCounters());
+    try (EngineResources resources =
+        EngineResources.create(files, 16L << 20, 1L << 20, System::nanoTime, 1)) {
+      return new Salvage(new RecoveryFiles(files, dir), resources, ByteString.EMPTY)
+          .survey(null)
+          .build();
+    }
+  }
+
+  private static LogEntry change(RosterChange change) {
+    return new LogEntry.Change(0, 0, 1, change);
+  }
+
+  private static LogEntry put(String key, Condition... conditions) {
+    return entry(
+        new Command(null, List.of(conditions), new WriteBatch().put(Slice.utf8(key), Slice.EMPTY)));
+  }
+
+  private static LogEntry entry(Command command) {
+    return new LogEntry.Commands(0, 0, List.of(new ShardCommand(2, command)));
   }
 
   private void write(long group, List<LogEntry> log) throws IOException {

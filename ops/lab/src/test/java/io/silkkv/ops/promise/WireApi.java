@@ -6,7 +6,10 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
+import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.BackupGrpc;
+import io.silkkv.v1.IngestGrpc;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.TransferGrpc;
 import java.util.Locale;
@@ -21,6 +24,9 @@ final class WireApi {
     return Stream.of(
             KvGrpc.getServiceDescriptor(),
             AdminGrpc.getServiceDescriptor(),
+            AccessGrpc.getServiceDescriptor(),
+            BackupGrpc.getServiceDescriptor(),
+            IngestGrpc.getServiceDescriptor(),
             TransferGrpc.getServiceDescriptor())
         .map(service -> (ProtoFileDescriptorSupplier) service.getSchemaDescriptor())
         .flatMap(schema -> file(schema.getFileDescriptor()));

@@ -7,8 +7,6 @@ import io.silkkv.engine.ingest.BuiltTable;
 import io.silkkv.engine.ingest.TableBuilder;
 import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.ShardMap;
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * tile it. Not thread-safe.
  */
 final class TableCutter implements Closeable {
-  private static final FileSystem FILES = new LocalFileSystem(new IoCounters());
+  private static final FileSystem FILES = new ScratchFiles();
 
   private final Path directory;
   private final long tableBytes;

@@ -25,11 +25,16 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Runs the real commands against three local nodes, one after the other, under live traffic. */
 public final class BulkBench {
   private static final int RECORD_BYTES = 1 << 10;
   private static final long SAMPLE_MILLIS = 100;
+
+  /** What a command reports: the start of its JVM would weigh on the short run of puts. */
+  private static final Pattern OWN_TIME = Pattern.compile(" in (\\d+\\.\\d) s");
 
   /**
    * @param putsBytes size of the file that is loaded by puts: once to warm up, once measured
@@ -79,12 +84,13 @@ public final class BulkBench {
         var unusedWarmUp = command(cluster, live, plan.putsBytes(), "load", sample);
         BulkResult.Phase puts = command(cluster, live, plan.putsBytes(), "load", sample);
         var unusedSettling = alone(cluster, live);
-        return new BulkResult(
-            puts,
-            alone(cluster, live),
+        BulkResult.Phase ingest =
             command(
-                cluster, live, plan.ingestBytes(), "load", "--ingest", "--temp-dir=" + root, input),
-            command(cluster, live, plan.ingestBytes() + plan.putsBytes(), "backup", backups));
+                cluster, live, plan.ingestBytes(), "load", "--ingest", "--temp-dir=" + root, input);
+        BulkResult.Phase backup =
+            command(cluster, live, plan.ingestBytes() + plan.putsBytes(), "backup", backups);
+        // Last, because a baseline with a busy JIT would flatter the rest.
+        return new BulkResult(puts, alone(cluster, live), ingest, backup);
       }
     }
   }
@@ -133,19 +139,20 @@ public final class BulkBench {
         .environment()
         .keySet()
         .removeIf(name -> name.matches("SILKKV_(CACERT|CERT|KEY|TOKEN.*)"));
-    long began = console.nanoClock().getAsLong();
     Process process = builder.start();
     long peak = 0;
     while (!process.waitFor(SAMPLE_MILLIS, TimeUnit.MILLISECONDS)) {
       peak = Math.max(peak, peakRss(process.pid()));
     }
-    double seconds = (console.nanoClock().getAsLong() - began) / 1e9;
-    console.err().print(Files.readString(log).indent(2));
-    if (process.exitValue() != ExitCode.OK) {
+    String printed = Files.readString(log);
+    Matcher time = OWN_TIME.matcher(printed);
+    console.err().print(printed.indent(2));
+    if (process.exitValue() != ExitCode.OK || !time.find()) {
       throw new OpsException(
           ExitCode.FAULT, "'" + words[0] + "' failed; the nodes' logs are in " + root);
     }
-    return new BulkResult.Phase(bytes, seconds, live.take(), peak, peakOfNodes(cluster));
+    return new BulkResult.Phase(
+        bytes, Double.parseDouble(time.group(1)), live.take(), peak, peakOfNodes(cluster));
   }
 
   private static long peakOfNodes(LocalCluster cluster) {

@@ -44,6 +44,7 @@ final class LoadCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 60;
   private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(5);
   private static final int IN_FLIGHT_BYTES = 16 << 20;
+  private static final long LOWEST_RATE = 64 << 10;
 
   private final Console console;
 
@@ -76,6 +77,13 @@ final class LoadCommand implements Callable<Integer> {
           "Where --ingest sorts; needs room for all records (default: $TMPDIR, else /tmp).")
   private @Nullable Path tempDir;
 
+  @Option(
+      names = "--rate",
+      paramLabel = "SIZE",
+      description =
+          "Bytes per second that --ingest sorts, and then sends, at most (default: no limit).")
+  private @Nullable String rate;
+
   @Parameters(paramLabel = "FILE", description = "The file; - is standard input.")
   private Path file = Path.of("-");
 
@@ -89,8 +97,8 @@ final class LoadCommand implements Callable<Integer> {
       throw new OpsException(
           ExitCode.BAD_INPUT, "--in-flight is " + inFlight + ", but must be 1 to 2048");
     }
-    if (tempDir != null && !ingest) {
-      throw new OpsException(ExitCode.BAD_INPUT, "--temp-dir needs --ingest");
+    if ((tempDir != null || rate != null) && !ingest) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--temp-dir and --rate need --ingest");
     }
     boolean isFile = !UserFiles.isDash(file) && Files.isRegularFile(file);
     try {
@@ -190,13 +198,15 @@ final class LoadCommand implements Callable<Integer> {
   private BulkLoader.Totals sortAndIngest(LoadReader reader, long size)
       throws InterruptedException {
     Path scratch = scratch();
+    long bytesPerSecond = bytesPerSecond();
     Ingester.Options options =
         Ingester.Options.DEFAULT
             .withScratch(scratch)
             .withPatience(cluster.deadline(DEADLINE_SECONDS));
     try (AdminClient admin = cluster.admin(ADMIN_DEADLINE);
         Ingester ingester = new Ingester(admin, options);
-        IngestLoader loader = new IngestLoader(ingester, scratch)) {
+        IngestLoader loader =
+            new IngestLoader(ingester, scratch, bytesPerSecond, console.nanoClock())) {
       BulkLoader.Totals totals;
       IngestWatch sorting =
           new IngestWatch(console, "sort", size, reader::bytesRead, loader::records);
@@ -224,6 +234,15 @@ final class LoadCommand implements Callable<Integer> {
               + "; name another directory with --temp-dir",
           e);
     }
+  }
+
+  private long bytesPerSecond() {
+    long bytes = rate == null ? Long.MAX_VALUE : ByteSize.parseRate("--rate", rate);
+    if (bytes < LOWEST_RATE) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--rate is " + rate + ", but must be at least 64KiB");
+    }
+    return bytes;
   }
 
   private Path scratch() {

@@ -6,8 +6,11 @@ import io.silkkv.router.Limits;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,16 +18,27 @@ import org.jspecify.annotations.Nullable;
  * anything is stored. For one thread, but any may ask for {@link #records}.
  */
 public final class IngestLoader implements Closeable {
+  private static final int PACE_BYTES = 256 << 10;
+
   private final Ingester ingester;
   private final SortedRecords sorter;
   private final AtomicLong records = new AtomicLong();
+  private final long bytesPerSecond;
+  private final LongSupplier nanoClock;
+  private long pacedAt;
   private long recordBytes;
+  private int unpaced;
 
   /**
    * @param ingester is not closed
    * @param scratch needs room for all records
+   * @param bytesPerSecond limits each of the two steps
    */
-  public IngestLoader(Ingester ingester, Path scratch) {
+  public IngestLoader(
+      Ingester ingester, Path scratch, long bytesPerSecond, LongSupplier nanoClock) {
+    this.bytesPerSecond = bytesPerSecond;
+    this.nanoClock = nanoClock;
+    this.pacedAt = nanoClock.getAsLong();
     this.ingester = ingester;
     this.sorter = new SortedRecords(scratch, SortedRecords.MEMORY_BYTES);
   }
@@ -44,6 +58,7 @@ public final class IngestLoader implements Closeable {
       lines = line.number();
       if (line instanceof LoadLine.Entry entry) {
         sorter.put(entry.key(), entry.value());
+        pace(entry.key(), entry.value());
         records.incrementAndGet();
         recordBytes += entry.key().length + entry.value().length;
       } else if (line instanceof LoadLine.Unreadable bad) {
@@ -91,8 +106,19 @@ public final class IngestLoader implements Closeable {
     SortedRecords.Source sorted = sorter.sorted();
     for (KeyValue record = sorted.next(); record != null; record = sorted.next()) {
       ingester.add(record.key(), record.value());
+      pace(record.key(), record.value());
     }
     ingester.finish();
+  }
+
+  private void pace(byte[] key, byte[] value) {
+    unpaced += key.length + value.length;
+    if (unpaced >= PACE_BYTES) {
+      long due = pacedAt + TimeUnit.SECONDS.toNanos(unpaced) / bytesPerSecond;
+      LockSupport.parkNanos(due - nanoClock.getAsLong());
+      pacedAt = nanoClock.getAsLong();
+      unpaced = 0;
+    }
   }
 
   @Override

@@ -37,6 +37,9 @@ final class SortedRecords implements Closeable {
 
   private static final int FILE_BUFFER_BYTES = 64 << 10;
 
+  /** Writeback of a whole run at once would delay the fsyncs of a node on the same disk. */
+  private static final int SYNC_BYTES = 4 << 20;
+
   /** What an element of {@link #offsets} takes. */
   private static final int OFFSET_BYTES = 24;
 
@@ -216,12 +219,18 @@ final class SortedRecords implements Closeable {
       DataOutputStream out =
           new DataOutputStream(
               new BufferedOutputStream(Channels.newOutputStream(file), FILE_BUFFER_BYTES));
+      long unsynced = 0;
       for (KeyValue record = records.next(); record != null; record = records.next()) {
         out.writeInt(record.key().length);
         out.write(record.key());
         out.writeInt(record.value().length);
         out.write(record.value());
         unread++;
+        unsynced += record.key().length + record.value().length;
+        if (unsynced >= SYNC_BYTES) {
+          file.force(false);
+          unsynced = 0;
+        }
       }
       out.flush();
       file.position(0);

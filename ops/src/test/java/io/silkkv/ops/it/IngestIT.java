@@ -98,6 +98,7 @@ class IngestIT {
         .contains("line 2", "limit is 1024", "exit 2");
     assertThat(load("a\t1\n", "--ingest", "--temp-dir=" + dir.resolve("missing")))
         .contains("missing", "exit 2");
+    assertThat(load("a\t1\n", "--ingest", "--rate=1KiB")).contains("--rate", "exit 2");
     assertThat(load("", "--ingest")).contains("loaded 0 records", "exit 0");
     assertThat(stored()).isEmpty();
   }

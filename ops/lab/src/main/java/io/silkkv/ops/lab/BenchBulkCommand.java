@@ -53,7 +53,7 @@ final class BenchBulkCommand implements Callable<Integer> {
   @Option(
       names = "--calm-seconds",
       paramLabel = "S",
-      description = "Live traffic alone, after as long to settle (default ${DEFAULT-VALUE}).")
+      description = "Live traffic alone, after the puts and at the end (default ${DEFAULT-VALUE}).")
   private int calmSeconds = 20;
 
   @Option(
@@ -61,6 +61,12 @@ final class BenchBulkCommand implements Callable<Integer> {
       paramLabel = "N",
       description = "Nice value of the commands, which share the CPUs with the nodes (default 0).")
   private int nice;
+
+  @Option(
+      names = "--bulk-rate",
+      paramLabel = "SIZE",
+      description = "The --rate of ingest and backup (default: theirs).")
+  private @Nullable String bulkRate;
 
   @Option(
       names = "--set",
@@ -87,6 +93,9 @@ final class BenchBulkCommand implements Callable<Integer> {
             rate,
             Duration.ofSeconds(calmSeconds),
             nice,
+            bulkRate == null
+                ? List.of()
+                : List.of("--rate=" + ByteSize.parseRate("--bulk-rate", bulkRate)),
             settings);
     require(
         plan.ingestBytes() > 0 && plan.putsBytes() > 0,

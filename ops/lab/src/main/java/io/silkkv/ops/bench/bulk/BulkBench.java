@@ -40,6 +40,7 @@ public final class BulkBench {
    * @param putsBytes size of the file that is loaded by puts: once to warm up, once measured
    * @param calm how long live traffic runs alone: once to settle, once measured
    * @param nice of the commands
+   * @param bulkOptions for ingest and backup
    */
   public record Plan(
       long ingestBytes,
@@ -47,6 +48,7 @@ public final class BulkBench {
       int callsPerSecond,
       Duration calm,
       int nice,
+      List<String> bulkOptions,
       List<String> settings) {}
 
   private final Plan plan;
@@ -128,6 +130,9 @@ public final class BulkBench {
   private BulkResult.Phase command(LocalCluster cluster, LiveLoad live, long bytes, String... words)
       throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of(words));
+    if (arguments.contains("--ingest") || arguments.contains("backup")) {
+      arguments.addAll(plan.bulkOptions());
+    }
     arguments.add("--endpoint=" + String.join(",", cluster.spec().endpoints()));
     console.err().println("silkkv " + String.join(" ", words));
     Path log = root.resolve("command.log");

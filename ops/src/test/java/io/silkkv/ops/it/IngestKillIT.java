@@ -1,10 +1,10 @@
 package io.silkkv.ops.it;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.client.KvEntry;
+import io.silkkv.client.KvScan;
+import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.ops.engine.ReplicaDigest;
 import io.silkkv.ops.ingest.Ingester;
@@ -125,17 +125,23 @@ class IngestKillIT {
   private void checkBlocks(TestCluster cluster) {
     int oldest = rounds.get() - BLOCKS;
     for (int half = 0; half < 2 * BLOCKS; half++) {
-      List<byte[]> keys = new ArrayList<>();
-      for (int i = 0; i < HALF_KEYS; i++) {
-        keys.add((prefix(half) + (1000 + half % 2 * HALF_KEYS + i)).getBytes(UTF_8));
-      }
+      String prefix = prefix(half);
       List<Integer> found =
-          cluster.client().withDeadline(LIMIT).batchGet(keys).stream()
-              .map(entry -> Integer.valueOf(entry.map(KvEntry::valueText).orElse("-1")))
-              .distinct()
-              .toList();
-      assertThat(found).as(prefix(half)).hasSize(1).allMatch(round -> round >= oldest);
+          TestCluster.within(LIMIT).until(() -> scan(cluster, prefix), all -> true);
+      if (!found.isEmpty() || oldest >= 0) {
+        assertThat(found).as(prefix).hasSize(HALF_KEYS).containsOnly(found.get(0));
+        assertThat(found.get(0)).as(prefix).isGreaterThanOrEqualTo(oldest);
+      }
     }
+  }
+
+  /** A snapshot, which a batch get is not. A kill may end it. */
+  private static List<Integer> scan(TestCluster cluster, String prefix) {
+    List<Integer> found = new ArrayList<>();
+    try (KvScan scan = cluster.client().scan(ScanOptions.prefix(prefix).snapshot())) {
+      scan.forEachRemaining(entry -> found.add(Integer.valueOf(entry.valueText())));
+    }
+    return found;
   }
 
   private static String prefix(int half) {

@@ -1,8 +1,8 @@
 package io.silkkv.ops.it;
 
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
-import io.silkkv.ops.admin.Credentials;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -36,11 +36,11 @@ final class SteadyLoad implements AutoCloseable {
   private volatile boolean stopped;
 
   SteadyLoad(List<String> endpoints, Duration deadline) {
-    this(endpoints, deadline, Credentials.PLAINTEXT);
+    this(endpoints, deadline, KvClient.builder());
   }
 
-  SteadyLoad(List<String> endpoints, Duration deadline, Credentials credentials) {
-    client = credentials.clientBuilder().endpoints(endpoints).deadline(deadline).build();
+  SteadyLoad(List<String> endpoints, Duration deadline, KvClientBuilder builder) {
+    client = builder.endpoints(endpoints).deadline(deadline).build();
     for (int i = 0; i < WRITERS; i++) {
       String name = "w" + i;
       writers.add(threads.submit(() -> run(name)));

@@ -137,7 +137,7 @@ class TlsUnderLoadIT {
   }
 
   private static SteadyLoad load(TestCluster cluster, Credentials credentials) {
-    return new SteadyLoad(cluster.local().spec().endpoints(), LIMIT, credentials);
+    return new SteadyLoad(cluster.local().spec().endpoints(), LIMIT, credentials.clientBuilder());
   }
 
   private static void connect(TestCluster cluster, Credentials credentials) {

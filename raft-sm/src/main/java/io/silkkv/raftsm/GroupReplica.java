@@ -218,7 +218,7 @@ public final class GroupReplica {
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
-    CompletableFuture<CommandResult> result = new CompletableFuture<>();
+    TimedOutcome result = new TimedOutcome();
     log.append(new Proposal(bytes, entry, List.of(result), () -> {}));
     return result;
   }

@@ -24,4 +24,12 @@ public interface ReplicaListener {
 
   /** Something happened that operators look for. Called from any thread; must return fast. */
   default void event(ReplicaEvent event) {}
+
+  /**
+   * A Raft log, a leader's or a follower's, has written and synced entries. Called on that log's
+   * thread before they are acknowledged; must not block.
+   *
+   * @param nanos how long the write and the sync took, without the wait for earlier ones
+   */
+  default void logSynced(long nanos) {}
 }

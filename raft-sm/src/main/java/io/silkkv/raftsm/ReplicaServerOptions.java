@@ -9,8 +9,8 @@ import java.util.UUID;
  * What a node's replicas need to know about the node.
  *
  * @param peerId this node's Raft peer id; belongs to the contents of its disk
- * @param dataDirectory the node's data directory; {@code raft}, {@code raft-removed}, {@code
- *     witness} and {@code shards} are created in it
+ * @param dataDirectory the node's data directory; {@code witness} and {@code shards} are created in
+ *     it
  * @param raftHost address or name to bind the Raft port to
  * @param raftPort the Raft port, 1 to 65535
  * @param raft how Raft runs
@@ -18,6 +18,8 @@ import java.util.UUID;
  * @param transfer limits of checkpoint transfers
  * @param expectedShards groups that a new node gets at once; more may come and go later
  * @param tls of the Raft port and of connections to peers
+ * @param logDirectory the data directory, or one on another volume; {@code raft}, {@code
+ *     raft-removed} and {@code shards} are created in it
  */
 public record ReplicaServerOptions(
     String peerId,
@@ -28,7 +30,8 @@ public record ReplicaServerOptions(
     ReplicaOptions replicas,
     TransferOptions transfer,
     int expectedShards,
-    NodeTls tls) {
+    NodeTls tls,
+    Path logDirectory) {
   /** What surrounds a single command in a log entry, generously. */
   private static final int ENTRY_EXTRA_BYTES = 2 * 1024;
 
@@ -50,7 +53,32 @@ public record ReplicaServerOptions(
     }
   }
 
-  /** Without TLS. */
+  /** With the logs in the data directory. */
+  @SuppressWarnings("checkstyle:ParameterNumber")
+  public ReplicaServerOptions(
+      String peerId,
+      Path dataDirectory,
+      String raftHost,
+      int raftPort,
+      RaftSettings raft,
+      ReplicaOptions replicas,
+      TransferOptions transfer,
+      int expectedShards,
+      NodeTls tls) {
+    this(
+        peerId,
+        dataDirectory,
+        raftHost,
+        raftPort,
+        raft,
+        replicas,
+        transfer,
+        expectedShards,
+        tls,
+        dataDirectory);
+  }
+
+  /** The same without TLS. */
   @SuppressWarnings("checkstyle:ParameterNumber")
   public ReplicaServerOptions(
       String peerId,
@@ -75,17 +103,22 @@ public record ReplicaServerOptions(
 
   /** Where the Raft logs are. */
   public Path raftDirectory() {
-    return dataDirectory.resolve("raft");
+    return logDirectory.resolve("raft");
   }
 
   /** Where the logs of groups go that were removed from this node. */
   public Path removedDirectory() {
-    return dataDirectory.resolve("raft-removed");
+    return logDirectory.resolve("raft-removed");
   }
 
   /** What belongs to the shard and to the group of a number, apart from the log. */
   public Path shardDirectory(long shardId) {
     return shardsDirectory().resolve(Long.toString(shardId));
+  }
+
+  /** Where segments go that leave the log of a group. */
+  public Path besideLog(long group) {
+    return logDirectory.resolve("shards").resolve(Long.toString(group));
   }
 
   /** What a replica had, see {@link io.silkkv.raftsm.log.Witness}. */

@@ -73,7 +73,8 @@ public final class ShardReplica implements AutoCloseable {
    * Puts a command into the log of the shard's group.
    *
    * @return completes when the command is applied here, on the thread that applies: continue
-   *     elsewhere with anything that takes long or blocks. Fails with a {@link ProposalException}
+   *     elsewhere with anything that takes long or blocks. Fails with a {@link ProposalException}.
+   *     A {@link TimedOutcome}, unless it is refused at once
    */
   public CompletableFuture<CommandResult> propose(Command command) {
     GroupReplica now = group;

@@ -69,11 +69,19 @@ final class ReplicaCluster implements AutoCloseable {
   /** The files of a node that is started from now on. */
   private UnaryOperator<FileSystem> disk = UnaryOperator.identity();
 
+  /** Log syncs that each node has reported. */
+  final Map<String, Long> logSyncs = new ConcurrentHashMap<>();
+
   private final class Listener implements ReplicaListener {
     private final String name;
 
     Listener(String name) {
       this.name = name;
+    }
+
+    @Override
+    public void logSynced(long nanos) {
+      logSyncs.merge(name, 1L, Long::sum);
     }
 
     @Override

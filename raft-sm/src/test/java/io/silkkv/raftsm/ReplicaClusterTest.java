@@ -75,6 +75,34 @@ class ReplicaClusterTest {
     }
   }
 
+  @Test
+  void aWriteTellsWhereItWaitedAndEveryReplicaReportsItsLogSyncs() throws Exception {
+    try (ReplicaCluster cluster =
+        new ReplicaCluster(directory, HostCluster.fast(), SMALL, List.of(2L)).startAll()) {
+      cluster.put(2, "first", value(1, 10));
+      ShardReplica leader = cluster.replica(cluster.awaitLeader(2), 2);
+      long before = System.nanoTime();
+      var outcome =
+          (TimedOutcome)
+              leader.propose(
+                  new Command(
+                      null, List.of(), new WriteBatch().put(Slice.utf8("k"), Slice.utf8("v"))));
+      outcome.get(30, TimeUnit.SECONDS);
+      EntryTimes times = outcome.times();
+      assertThat(
+              List.of(
+                  before,
+                  times.appendedNanos(),
+                  times.syncedNanos(),
+                  times.committedNanos(),
+                  times.appliedNanos(),
+                  System.nanoTime()))
+          .isSorted()
+          .doesNotHaveDuplicates();
+      Awaitility.await().until(() -> cluster.logSyncs.keySet().containsAll(cluster.names()));
+    }
+  }
+
   /** Shard 1 is the cluster's own: whatever users' shards do, it compares versions. */
   @Test
   void shardsWithoutVersionsRefuseToCompareThemButTheMetaShardDoesNot() throws Exception {

@@ -13,6 +13,7 @@ import io.silkkv.raftsm.group.StartingRoster;
 import io.silkkv.raftsm.log.LogBudget;
 import io.silkkv.raftsm.log.LogEnd;
 import io.silkkv.raftsm.log.LogPurger;
+import io.silkkv.raftsm.log.LogSyncs;
 import io.silkkv.raftsm.log.LogWatch;
 import io.silkkv.raftsm.log.Segment;
 import io.silkkv.raftsm.propose.Proposal;
@@ -73,6 +74,8 @@ public final class KvStateMachine extends BaseStateMachine {
   private final ShardStores.Claims stores;
   private final ReplayedLog replayed;
   private final ReplicaNews news;
+  private final LogSyncs syncs;
+  private final EntryClock clock;
 
   /** The snapshot that Ratis knows. Never goes back: the log is purged up to it. */
   private final AtomicReference<Position> reported = new AtomicReference<>(Position.NONE);
@@ -98,6 +101,8 @@ public final class KvStateMachine extends BaseStateMachine {
     this.stores = environment.stores().newClaims();
     this.replayed = new ReplayedLog(environment.loggedBytes());
     this.news = new ReplicaNews(number, listener);
+    this.syncs = new LogSyncs(environment.nanoTime(), listener::logSynced);
+    this.clock = new EntryClock(syncs, this::committedIndex, environment.nanoTime());
   }
 
   public boolean isInitialized() {
@@ -162,7 +167,7 @@ public final class KvStateMachine extends BaseStateMachine {
     Position position = start.roster().position();
     new StartingLog(number, files, own, listener)
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
-    watch = new LogWatch(files, log, own.witness(), listener::fatal);
+    watch = new LogWatch(files, log, own.witness(), syncs, listener::fatal);
     if (own.ban().inForce()) {
       member.mayVote(false);
     }
@@ -263,9 +268,7 @@ public final class KvStateMachine extends BaseStateMachine {
     if (first != null && first.getIndex() == position.index() + 1 && !group().state().isCurrent()) {
       reported.compareAndSet(position, new Position(first.getTerm(), position.index()));
     }
-    purger =
-        new LogPurger(
-            files, division, own.directory().resolve("purged-log"), budget, own.members()::durable);
+    purger = new LogPurger(files, division, own.purgedLog(), budget, own.members()::durable);
   }
 
   private Position reported() {
@@ -339,7 +342,7 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public TransactionContext preAppendTransaction(TransactionContext context) {
     if (context.getStateMachineContext() instanceof Proposal proposal) {
-      proposal.markAppended();
+      proposal.markAppended(environment.nanoTime().getAsLong());
     }
     return context;
   }
@@ -352,7 +355,9 @@ public final class KvStateMachine extends BaseStateMachine {
     Position at = new Position(raw.getTerm(), raw.getIndex());
     if (context.getStateMachineContext() instanceof Proposal proposal) {
       proposal.markApplying();
-      proposal.complete(apply(proposal::entry, at, bytes.size()));
+      clock.applying(at.index());
+      List<@Nullable CommandResult> results = apply(proposal::entry, at, bytes.size());
+      proposal.complete(results, clock.applied(at.index(), proposal.appendedNanos()));
     } else {
       apply(() -> EntryCodec.decode(number, LogBytes.of(bytes)), at, bytes.size());
     }
@@ -401,6 +406,11 @@ public final class KvStateMachine extends BaseStateMachine {
     RaftLog log = raftLog();
     TermIndex last = log == null ? null : log.getLastEntryTermIndex();
     return last == null ? -1 : last.getIndex();
+  }
+
+  private long committedIndex() {
+    RaftLog log = raftLog();
+    return log == null ? -1 : log.getLastCommittedIndex();
   }
 
   private @Nullable RaftLog raftLog() {

@@ -16,26 +16,48 @@ import java.util.UUID;
  * What a group's replica keeps on the disk besides its log and its shards.
  *
  * @param directory the replica's own, without the Raft log
+ * @param besideLog the replica's own on the log's volume, which links and renames cannot leave
  */
 public record ReplicaFiles(
-    Path directory, Witness witness, StoredMembers members, VoteBan ban, RosterFiles roster) {
+    Path directory,
+    Path besideLog,
+    Witness witness,
+    StoredMembers members,
+    VoteBan ban,
+    RosterFiles roster) {
   public static ReplicaFiles of(FileSystem files, ReplicaServerOptions options, UUID group) {
     long number = group.getLeastSignificantBits();
     Path directory = options.shardDirectory(number);
     Path witness = options.witnessDirectory(group);
     return new ReplicaFiles(
         directory,
+        options.besideLog(number),
         new Witness(files, witness, options.peerId()),
         new StoredMembers(files, witness),
         new VoteBan(number, options.peerId(), files, directory),
         new RosterFiles(files, number, List.of(directory, witness)));
   }
 
+  /** Where purged segments wait to be freed. */
+  public Path purgedLog() {
+    return besideLog.resolve("purged-log");
+  }
+
+  /** Where damaged segments are set aside. */
+  public Path damagedLog() {
+    return besideLog.resolve("damaged-log");
+  }
+
   /** Deletes all of it. The witness goes last, so that a start finds what a crash has left. */
   public void delete(FileSystem files) throws IOException {
     roster.delete();
-    for (String name : List.of("votes", "vote-ban", "damaged-log", "purged-log")) {
-      Directories.delete(files, directory.resolve(name));
+    for (Path own :
+        List.of(
+            directory.resolve("votes"), directory.resolve("vote-ban"), damagedLog(), purgedLog())) {
+      Directories.delete(files, own);
+    }
+    if (!besideLog.equals(directory)) {
+      Directories.delete(files, besideLog);
     }
     Directories.delete(files, witness.directory());
     for (Path changed :

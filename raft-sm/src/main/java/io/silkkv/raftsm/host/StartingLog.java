@@ -64,7 +64,7 @@ final class StartingLog {
       own.ban().lost(loss, voters);
     }
     StoredMembers.prepare(files, log, check);
-    new LogShelf(files, log, own.directory().resolve("damaged-log")).take(check);
+    new LogShelf(files, log, own.damagedLog()).take(check);
     // Entries behind a gap that nobody can fill are never applied.
     boolean givenUp =
         own.ban().lossAccepted()

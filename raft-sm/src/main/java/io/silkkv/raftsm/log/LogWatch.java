@@ -26,6 +26,7 @@ public final class LogWatch implements StateMachine.DataApi {
   private final FileSystem files;
   private final Path log;
   private final Witness witness;
+  private final LogSyncs syncs;
   private final BiConsumer<String, Throwable> fatal;
 
   /** The segment that is being written, once its name is durable. */
@@ -44,10 +45,15 @@ public final class LogWatch implements StateMachine.DataApi {
    * @param fatal told when the process has to end
    */
   public LogWatch(
-      FileSystem files, Path log, Witness witness, BiConsumer<String, Throwable> fatal) {
+      FileSystem files,
+      Path log,
+      Witness witness,
+      LogSyncs syncs,
+      BiConsumer<String, Throwable> fatal) {
     this.files = files;
     this.log = log;
     this.witness = witness;
+    this.syncs = syncs;
     this.fatal = fatal;
   }
 
@@ -58,7 +64,12 @@ public final class LogWatch implements StateMachine.DataApi {
 
   @Override
   public CompletableFuture<Void> flush(long index) {
-    return new Afterwards(() -> synced(index));
+    syncs.began();
+    return new Afterwards(
+        () -> {
+          synced(index);
+          syncs.ended(index);
+        });
   }
 
   private synchronized void synced(long index) throws IOException {

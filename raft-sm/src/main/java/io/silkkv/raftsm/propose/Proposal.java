@@ -1,10 +1,11 @@
 package io.silkkv.raftsm.propose;
 
+import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
@@ -18,21 +19,20 @@ public final class Proposal {
 
   private final byte[] bytes;
   private final LogEntry entry;
-  private final List<CompletableFuture<CommandResult>> waiting;
+  private final List<TimedOutcome> waiting;
   private final Runnable whenDone;
   private final AtomicBoolean done = new AtomicBoolean();
   private volatile boolean appended;
   private volatile boolean applying;
 
+  /** Published by {@link #appended}. */
+  private long appendedNanos;
+
   /**
    * @param whenDone called once, before the callers learn the outcome: their continuations may take
    *     a while
    */
-  public Proposal(
-      byte[] bytes,
-      LogEntry entry,
-      List<CompletableFuture<CommandResult>> waiting,
-      Runnable whenDone) {
+  public Proposal(byte[] bytes, LogEntry entry, List<TimedOutcome> waiting, Runnable whenDone) {
     this.bytes = bytes;
     this.entry = entry;
     this.waiting = waiting;
@@ -48,12 +48,17 @@ public final class Proposal {
   }
 
   /** From now on nobody can say that the entry will never be applied. */
-  public void markAppended() {
+  public void markAppended(long nowNanos) {
+    appendedNanos = nowNanos;
     appended = true;
   }
 
   public boolean appended() {
     return appended;
+  }
+
+  public long appendedNanos() {
+    return appendedNanos;
   }
 
   /** The applying thread has taken the entry. */
@@ -70,11 +75,11 @@ public final class Proposal {
   }
 
   /** The entry is applied; one result per command, where this replica knows it. */
-  public void complete(List<@Nullable CommandResult> results) {
+  public void complete(List<@Nullable CommandResult> results, EntryTimes times) {
     if (done.compareAndSet(false, true)) {
       whenDone.run();
       for (int i = 0; i < waiting.size(); i++) {
-        CompletableFuture<CommandResult> future = waiting.get(i);
+        TimedOutcome future = waiting.get(i);
         CommandResult result = i < results.size() ? results.get(i) : null;
         if (result == null) {
           future.completeExceptionally(
@@ -85,7 +90,7 @@ public final class Proposal {
         } else if (result instanceof CommandResult.TooManyClients) {
           future.completeExceptionally(tooManyClients());
         } else {
-          future.complete(result);
+          future.applied(result, times);
         }
       }
     }
@@ -103,7 +108,7 @@ public final class Proposal {
   public void fail(ProposalException why) {
     if (done.compareAndSet(false, true)) {
       whenDone.run();
-      for (CompletableFuture<CommandResult> caller : waiting) {
+      for (TimedOutcome caller : waiting) {
         caller.completeExceptionally(why);
       }
     }

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.LaneFigures;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.WaitMeter;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
@@ -97,7 +98,7 @@ final class ProposalLane implements AutoCloseable {
     private final ShardCommand command;
     private final byte[] encoded;
     private final long sinceNanos;
-    private final CompletableFuture<CommandResult> future = new CompletableFuture<>();
+    private final TimedOutcome future = new TimedOutcome();
 
     Waiting(ShardCommand command, byte[] encoded, long sinceNanos) {
       this.command = command;
@@ -219,7 +220,7 @@ final class ProposalLane implements AutoCloseable {
   private Proposal close(List<Waiting> batch) {
     List<byte[]> encoded = new ArrayList<>(batch.size());
     List<ShardCommand> commands = new ArrayList<>(batch.size());
-    List<CompletableFuture<CommandResult>> callers = new ArrayList<>(batch.size());
+    List<TimedOutcome> callers = new ArrayList<>(batch.size());
     for (Waiting waiting : batch) {
       encoded.add(waiting.encoded);
       commands.add(waiting.command);

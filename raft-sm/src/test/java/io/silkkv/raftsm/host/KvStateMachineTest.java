@@ -115,6 +115,7 @@ class KvStateMachineTest {
             7,
             new ReplicaFiles(
                 shard,
+                shard,
                 new Witness(disk, witness, "n1"),
                 new StoredMembers(disk, witness),
                 new VoteBan(7, "n1", disk, shard),

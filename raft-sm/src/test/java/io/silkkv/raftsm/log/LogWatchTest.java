@@ -36,6 +36,7 @@ class LogWatchTest {
             disk,
             LogFiles.LOG,
             witness,
+            new LogSyncs(() -> 0, nanos -> {}),
             (what, cause) -> {
               throw new AssertionError(what, cause);
             });

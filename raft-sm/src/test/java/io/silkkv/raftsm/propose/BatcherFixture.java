@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.ProposalOptions;
@@ -92,7 +93,7 @@ abstract class BatcherFixture {
     for (int i = 0; i < Entries.commands(proposal.entry()).size(); i++) {
       results.add(new Applied(firstVersion + i));
     }
-    proposal.complete(results);
+    proposal.complete(results, new EntryTimes(0, 0, 0, 0));
   }
 
   static List<List<String>> keys(Iterable<Proposal> proposals) {

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.propose;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -65,7 +66,9 @@ public class ProposalBatcherBenchmark {
     applier.execute(
         () -> {
           Proposal next = log.remove();
-          next.complete(Collections.nCopies(Entries.commands(next.entry()).size(), RESULT));
+          next.complete(
+              Collections.nCopies(Entries.commands(next.entry()).size(), RESULT),
+              new EntryTimes(0, 0, 0, 0));
         });
   }
 

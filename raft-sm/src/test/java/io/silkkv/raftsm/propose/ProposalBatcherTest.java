@@ -3,6 +3,7 @@ package io.silkkv.raftsm.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.ProposalOptions;
@@ -192,7 +193,7 @@ class ProposalBatcherTest extends BatcherFixture {
     complete(log.remove(), 2);
     CompletableFuture<CommandResult> next = batcher.propose(7, command("b", 10));
     Proposal entry = log.remove();
-    entry.markAppended();
+    entry.markAppended(0);
 
     entry.fail(ProposalException.unknownOutcome("lost sight", "n2", null));
     entry.fail(ProposalException.of(Reason.CLOSED, "again"));
@@ -297,7 +298,7 @@ class ProposalBatcherTest extends BatcherFixture {
   @Test
   void aClientTooManyIsToldToComeLater() {
     CompletableFuture<CommandResult> refused = batcher.propose(7, command("a", 10));
-    log.remove().complete(List.of(new CommandResult.TooManyClients()));
+    log.remove().complete(List.of(new CommandResult.TooManyClients()), new EntryTimes(0, 0, 0, 0));
     assertRefused(refused, Reason.OVERLOADED, "as many clients as it can");
   }
 

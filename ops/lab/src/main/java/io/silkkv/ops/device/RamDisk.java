@@ -74,7 +74,16 @@ public final class RamDisk {
    * @param root an existing, empty directory
    */
   public static RamDisk measured(Path root) {
-    return new RamDisk(root, root.resolve("disk"), false);
+    return measured(root, root.resolve("disk"));
+  }
+
+  /**
+   * The same, mounted elsewhere.
+   *
+   * @param directory does not exist, or is empty
+   */
+  public static RamDisk measured(Path root, Path directory) {
+    return new RamDisk(root, directory, false);
   }
 
   /**
@@ -224,7 +233,7 @@ public final class RamDisk {
     if (((Number) Files.getAttribute(own, "unix:uid")).intValue() != 0) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          "a device in memory (--device ram, --disks, --containers) is made and mounted, which needs"
+          "a device in memory (--device ram, --device-limit, --disks, --containers) is made and mounted, which needs"
               + " root. Run as root, or leave out --disks, or name a directory with --device and"
               + " leave out --device-limit");
     }

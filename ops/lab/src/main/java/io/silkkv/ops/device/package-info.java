@@ -1,4 +1,4 @@
-/** Linux' block devices, and disks in memory that can be limited or lose power. */
+/** Linux' block devices, disks in memory that can be limited or lose power, and their removal. */
 @NullMarked
 package io.silkkv.ops.device;
 

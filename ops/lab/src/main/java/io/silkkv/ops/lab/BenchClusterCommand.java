@@ -7,6 +7,7 @@ import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
 import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.cluster.Fault;
+import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.cluster.SilkVariants;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,8 +21,10 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.Spec;
 
 /** SilkKV beside its peers. */
@@ -38,12 +41,27 @@ final class BenchClusterCommand implements Callable<Integer> {
   private static final int CLOSED_IN_FLIGHT = 64;
   private static final int MOST_IN_FLIGHT = 2048;
   private static final int MOST_VALUE_BYTES = 1 << 20;
-  private static final int MOST_KEYS = 10_000_000;
+  static final int MOST_KEYS = 10_000_000;
   private static final int MOST_LARGE_KEYS = 10_000;
   private static final int MOST_SHARDS = 1_000;
   private static final int MOST_SCAN_LENGTH = 10_000;
   private static final int MOST_ROUNDS = 100;
   private static final double MOST_SECONDS = 3600;
+
+  private static final String NEEDS_WORKLOAD = " needs --workload burst or --workload long-peak";
+  private static final List<String> NOT_WITH_WORKLOAD =
+      List.of(
+          "--op",
+          "--mode",
+          "--inflight",
+          "--keys",
+          "--scan-length",
+          "--shards",
+          "--seconds",
+          "--large-keys",
+          "--large-share",
+          "--scan-share",
+          "--large-burst");
 
   private final Console console;
 
@@ -58,6 +76,8 @@ final class BenchClusterCommand implements Callable<Integer> {
           "Out of silkkv, silkkv-unseparated (requests.separation=false), silkkv-any-replica (reads"
               + " that any replica answers), silkkv-stale (reads up to a second old, not beside"
               + " puts), silkkv-snapshot (scans of one state), silkkv-tls (mutual TLS and access control),"
+              + " silkkv-none (no I/O scheduler), silkkv-weight0 (one that ignores replication),"
+              + " silkkv-floor (no compaction; with --workload),"
               + " those of --variant, etcd, rheakv (default ${DEFAULT-VALUE}).")
   private List<String> systems = List.of();
 
@@ -190,9 +210,12 @@ final class BenchClusterCommand implements Callable<Integer> {
       paramLabel = "FAULT",
       defaultValue = "none",
       description =
-          "none, kill-leader or pause-follower: what happens after a third of each round (default"
-              + " ${DEFAULT-VALUE}).")
+          "none, kill-leader or pause-follower: what happens after a third of each round. With"
+              + " --workload, catch-up or checkpoint: a follower is stopped for two fifths of each"
+              + " peak, and returns by the log or by a checkpoint (default ${DEFAULT-VALUE}).")
   private String fault = "";
+
+  @Mixin private PeakOptions peaks = new PeakOptions();
 
   @Option(names = "--json", paramLabel = "FILE", description = "Write all figures there.")
   private @Nullable Path json;
@@ -203,7 +226,9 @@ final class BenchClusterCommand implements Callable<Integer> {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Keep data and logs there (default: a temporary directory, deleted).")
+      description =
+          "Keep data and logs there; with --workload, logs and the nodes' metrics (default: a"
+              + " temporary directory, deleted).")
   private @Nullable Path dir;
 
   BenchClusterCommand(Console console) {
@@ -212,20 +237,64 @@ final class BenchClusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    ClusterBench.Plan plan = plan();
+    ParseResult typed = Objects.requireNonNull(spec).commandLine().getParseResult();
     String command =
-        "silkkv "
-            + String.join(
-                " ",
-                Objects.requireNonNull(spec).root().commandLine().getParseResult().originalArgs());
-    return new BenchClusterRun(console, command, plan, json, html, dir).run();
+        "silkkv " + String.join(" ", spec.root().commandLine().getParseResult().originalArgs());
+    ReportFiles files = ReportFiles.startingNow(command, json, html);
+    SilkVariants silk = SilkVariants.of(variants);
+    checkCommon(silk);
+    if (peaks.isChosen()) {
+      refuse(typed, NOT_WITH_WORKLOAD, " does not go with --workload, which decides that itself");
+      return new BenchPeaksRun(console, peakPlan(typed, silk), files, dir).run();
+    }
+    refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
+    return new BenchClusterRun(console, plan(silk), files, dir).run();
   }
 
-  private ClusterBench.Plan plan() {
-    SilkVariants silk = SilkVariants.of(variants);
+  private static void refuse(ParseResult typed, List<String> options, String why) {
+    for (String option : options) {
+      if (typed.hasMatchedOption(option)) {
+        throw bad(option + why);
+      }
+    }
+  }
+
+  private void checkCommon(SilkVariants silk) {
     ClusterBench.checkSystems(systems, silk);
     if (Set.copyOf(systems).size() < systems.size()) {
       throw bad("--systems names one twice: " + String.join(",", systems));
+    }
+    within("--warm-up-seconds", warmUpSeconds, 0, MOST_SECONDS);
+    within("--rounds", rounds, 1, MOST_ROUNDS);
+    if (dir != null && Files.exists(dir)) {
+      throw bad("--dir " + dir + " exists; name a new directory, because all systems start empty");
+    }
+  }
+
+  private Fault fault() {
+    try {
+      return Fault.ofOptionName(fault);
+    } catch (IllegalArgumentException e) {
+      throw bad(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private PeakPlan peakPlan(ParseResult typed, SilkVariants silk) {
+    int value = typed.hasMatchedOption("--value") ? valueBytes : 16 << 10;
+    within("--value", value, 1, MOST_VALUE_BYTES);
+    double warmUp = typed.hasMatchedOption("--warm-up-seconds") ? warmUpSeconds : 60;
+    double peakRate = rate == null ? 500 : openRate();
+    return peaks.plan(
+        systems, silk, peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds), value, fault());
+  }
+
+  private ClusterBench.Plan plan(SilkVariants silk) {
+    Fault happens = fault();
+    if (happens.isReturn()) {
+      throw bad("--fault " + fault + NEEDS_WORKLOAD);
+    }
+    if (systems.contains(SilkVariants.FLOOR)) {
+      throw bad(SilkVariants.FLOOR + NEEDS_WORKLOAD);
     }
     double openRate = openRate();
     if (inFlight.isEmpty()) {
@@ -240,13 +309,7 @@ final class BenchClusterCommand implements Callable<Integer> {
     within("--scan-length", scanLength, 1, MOST_SCAN_LENGTH);
     checkShards();
     within("--seconds", seconds, 1, MOST_SECONDS);
-    within("--warm-up-seconds", warmUpSeconds, 0, MOST_SECONDS);
-    within("--rounds", rounds, 1, MOST_ROUNDS);
-    if (dir != null && Files.exists(dir)) {
-      throw bad("--dir " + dir + " exists; name a new directory, because all systems start empty");
-    }
     try {
-      Fault happens = Fault.ofOptionName(fault);
       if (happens != Fault.NONE && seconds < 6) {
         throw bad("--fault " + fault + " needs rounds of at least 6 --seconds to see its effect");
       }
@@ -316,7 +379,7 @@ final class BenchClusterCommand implements Callable<Integer> {
     return rate;
   }
 
-  private static void within(String option, double value, double least, double most) {
+  static void within(String option, double value, double least, double most) {
     if (!(value >= least && value <= most)) {
       throw bad(
           String.format(
@@ -329,7 +392,7 @@ final class BenchClusterCommand implements Callable<Integer> {
     }
   }
 
-  private static OpsException bad(String message) {
+  static OpsException bad(String message) {
     return new OpsException(ExitCode.BAD_INPUT, message);
   }
 }

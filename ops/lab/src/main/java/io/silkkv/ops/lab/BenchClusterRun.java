@@ -4,10 +4,8 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.SilkVariants;
-import io.silkkv.ops.bench.report.HtmlPage;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Metric;
-import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.ResultTable;
 import io.silkkv.ops.bench.report.Rounds;
 import io.silkkv.ops.bench.report.Row;
@@ -18,13 +16,9 @@ import io.silkkv.ops.bench.report.SmallBesideLarge;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.page.Figure;
-import io.silkkv.router.SuppressForbidden;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -35,48 +29,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * One call of {@code bench cluster}: runs it, and writes what was found.
  *
- * @param command what was typed
- * @param json where figures go; null is nowhere
- * @param html where the page goes; null is nowhere
  * @param dir for data and logs, kept; null is a temporary directory
  */
 record BenchClusterRun(
-    Console console,
-    String command,
-    ClusterBench.Plan plan,
-    @Nullable Path json,
-    @Nullable Path html,
-    @Nullable Path dir) {
+    Console console, ClusterBench.Plan plan, ReportFiles files, @Nullable Path dir) {
 
   /** Returns the exit code. */
   int run() throws IOException, InterruptedException {
-    String started = now();
     int width = ResultTable.terminalWidth(console.environment());
     RunProgress progress = new RunProgress(console.err(), console.interactive(), width);
     // Written again after each round: what was measured is not lost when a later one fails.
-    RunReport report = report(started, measure(progress, soFar -> write(report(started, soFar))));
+    RunReport report = report(measure(progress, soFar -> files.write(report(soFar))));
     console.out().print(ResultTable.text(report, width));
     console.out().print(SmallBesideLarge.text(report, width));
     if (!plan.moreShards().isEmpty()) {
       console.out().print(ShardCost.text(report, SilkVariants.DEFAULTS, width));
     }
     console.out().flush();
-    boolean wrong =
-        report.rows().stream().anyMatch(row -> row.figure(Metric.ORACLE_MISMATCHES).value() > 0);
-    return wrong ? ExitCode.NOT_FOUND : ExitCode.OK;
-  }
-
-  private void write(RunReport report) {
-    try {
-      if (json != null) {
-        ReportJson.write(json, report);
-      }
-      if (html != null) {
-        HtmlPage.write(html, report);
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return report.hasWrongReads() ? ExitCode.NOT_FOUND : ExitCode.OK;
   }
 
   private ClusterBench.Outcome measure(
@@ -98,9 +68,10 @@ record BenchClusterRun(
     }
   }
 
-  private RunReport report(String started, ClusterBench.Outcome outcome) {
+  private RunReport report(ClusterBench.Outcome outcome) {
     RunReport plain =
-        Rounds.report(command, started, MachineFacts.read(null), outcome.measurements());
+        Rounds.report(
+            files.command(), files.started(), MachineFacts.read(null), outcome.measurements());
     List<Row> rows = new ArrayList<>();
     for (Row row : plain.rows()) {
       Map<Metric, Figure> figures = new EnumMap<>(row.figures());
@@ -124,10 +95,5 @@ record BenchClusterRun(
     }
     return new RunReport(
         plain.command(), plain.started(), plain.machine(), plain.systems(), rows, plain.series());
-  }
-
-  @SuppressForbidden(reason = "the date of a report, for people")
-  private static String now() {
-    return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

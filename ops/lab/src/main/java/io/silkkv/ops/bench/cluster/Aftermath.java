@@ -16,8 +16,20 @@ final class Aftermath {
   /** What has not ended by then belongs to the system. */
   private static final int MOST_SECONDS = 60;
 
+  private final int calmSeconds;
   private int seconds;
   private int calm;
+
+  Aftermath() {
+    this(CALM_SECONDS);
+  }
+
+  /**
+   * @param calmSeconds in a row that end it
+   */
+  Aftermath(int calmSeconds) {
+    this.calmSeconds = calmSeconds;
+  }
 
   /**
    * Takes the next second.
@@ -28,6 +40,6 @@ final class Aftermath {
   boolean isOver(List<Double> cores) {
     seconds++;
     calm = cores.stream().anyMatch(busy -> busy > IDLE_CORES) ? 0 : calm + 1;
-    return calm >= CALM_SECONDS || seconds >= MOST_SECONDS;
+    return calm >= calmSeconds || seconds >= MOST_SECONDS;
   }
 }

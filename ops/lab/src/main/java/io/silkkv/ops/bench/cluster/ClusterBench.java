@@ -50,7 +50,6 @@ public final class ClusterBench implements AutoCloseable {
 
   private static final int FIRST_PORT = 7600;
   private static final int PORTS_PER_SYSTEM = 100;
-  private static final int PORTS_USED = 30;
 
   private final Console console;
   private final Plan plan;
@@ -131,15 +130,7 @@ public final class ClusterBench implements AutoCloseable {
   private record Round(Measurement measurement, @Nullable FaultFigures fault) {}
 
   /** A system with its load generator. */
-  private record Contestant(ClusterSystem system, WorkerProcess worker) {
-    List<Long> pids() {
-      List<Long> pids = new ArrayList<>();
-      for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
-        pids.add(system.pid(member));
-      }
-      return pids;
-    }
-  }
+  private record Contestant(ClusterSystem system, WorkerProcess worker) {}
 
   public ClusterBench(Console console, Plan plan, RunProgress progress) {
     this.console = console;
@@ -180,8 +171,17 @@ public final class ClusterBench implements AutoCloseable {
     }
     for (Map.Entry<String, List<String>> each : splits.entrySet()) {
       String name = each.getKey();
-      port = FreePorts.from(port, PORTS_USED);
-      systems.add(opened(system(name, each.getValue(), root.resolve(name), port, launcher)));
+      port = FreePorts.from(port, ClusterSystem.PORTS);
+      systems.add(
+          opened(
+              ClusterSystem.of(
+                  name,
+                  plan.variants().settings(name),
+                  each.getValue(),
+                  root.resolve(name),
+                  port,
+                  launcher,
+                  console)));
       port += PORTS_PER_SYSTEM;
     }
     for (ClusterSystem system : systems) {
@@ -200,25 +200,6 @@ public final class ClusterBench implements AutoCloseable {
       warmUp(contestant);
     }
     return rounds(finished);
-  }
-
-  private ClusterSystem system(
-      String name, List<String> splitAt, Path root, int port, Launcher launcher)
-      throws IOException {
-    if (SilkVariants.isSilkKv(name)) {
-      List<String> settings = plan.variants().settings(name);
-      return new SilkSystem(name, settings, root, port, splitAt, launcher, console.nanoClock());
-    }
-    return switch (name) {
-      case "etcd" ->
-          new EtcdSystem(
-              EtcdSystem.binary(console.environment().getOrDefault("PATH", "")),
-              root,
-              port,
-              console.nanoClock());
-      case "rheakv" -> new RheaSystem(root, port, splitAt, launcher, console.nanoClock());
-      default -> throw new IllegalArgumentException("no system " + name);
-    };
   }
 
   private <T extends AutoCloseable> T opened(T resource) {
@@ -313,7 +294,7 @@ public final class ClusterBench implements AutoCloseable {
   private List<ServerFigures> servers() throws IOException {
     List<ServerFigures> figures = new ArrayList<>();
     for (Contestant contestant : contestants) {
-      figures.add(ServerFigures.read(contestant.pids()));
+      figures.add(ServerFigures.read(contestant.system().pids()));
     }
     return figures;
   }
@@ -357,7 +338,7 @@ public final class ClusterBench implements AutoCloseable {
   }
 
   private Round measure(Contestant contestant, Step step, int round) throws IOException {
-    ServerFigures before = ServerFigures.read(contestant.pids());
+    ServerFigures before = ServerFigures.read(contestant.system().pids());
     IoSeries io = new IoSeries(contestant.system());
     RoundAnswer answer;
     SortedMap<String, List<Double>> ioBytes;
@@ -371,11 +352,16 @@ public final class ClusterBench implements AutoCloseable {
               () ->
                   contestant
                       .worker()
-                      .run(step, plan.seconds(), plan.fault(), contestant.pids(), progress));
+                      .run(
+                          step,
+                          plan.seconds(),
+                          plan.fault(),
+                          contestant.system().pids(),
+                          progress));
     } finally {
       ioBytes = io.end();
     }
-    ServerFigures used = ServerFigures.read(contestant.pids()).since(before);
+    ServerFigures used = ServerFigures.read(contestant.system().pids()).since(before);
     SortedMap<String, String> options = new TreeMap<>(contestant.system().facts());
     options.putAll(answer.facts());
     options.put("keys", String.valueOf(plan.load().allKeys()));
@@ -400,20 +386,7 @@ public final class ClusterBench implements AutoCloseable {
 
   /** Marks what too few rounds found. */
   private LoadResult quotable(LoadResult load) {
-    if (isQuotable()) {
-      return load;
-    }
-    List<String> reasons = new ArrayList<>(load.invalidBecause());
-    reasons.add("fewer than " + ROUNDS_TO_QUOTE + " rounds");
-    return new LoadResult(
-        load.mode(),
-        load.seconds(),
-        load.operations(),
-        load.perSecond(),
-        load.generator(),
-        load.oracle(),
-        reasons,
-        load.firstErrors());
+    return isQuotable() ? load : load.doubted(List.of("fewer than " + ROUNDS_TO_QUOTE + " rounds"));
   }
 
   /** Ends all processes that were started; idempotent, and allowed from any thread. */

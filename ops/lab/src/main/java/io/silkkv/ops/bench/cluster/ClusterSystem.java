@@ -1,11 +1,15 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.local.Launcher;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Three server processes of one system on this machine, and what can happen to them. Members are
@@ -18,6 +22,39 @@ interface ClusterSystem extends AutoCloseable {
 
   /** How long the servers of a system may take to start. */
   Duration START_LIMIT = Duration.ofMinutes(2);
+
+  /** Ports that a system uses, from its first one on. */
+  int PORTS = 30;
+
+  /**
+   * A system that is not started yet.
+   *
+   * @param settings {@code key=value} of SilkKV's nodes
+   * @param splitAt first keys of all shards but the first
+   */
+  static ClusterSystem of(
+      String name,
+      List<String> settings,
+      List<String> splitAt,
+      Path root,
+      int port,
+      Launcher launcher,
+      Console console)
+      throws IOException {
+    if (SilkVariants.isSilkKv(name)) {
+      return new SilkSystem(name, settings, root, port, splitAt, launcher, console.nanoClock());
+    }
+    return switch (name) {
+      case "etcd" ->
+          new EtcdSystem(
+              EtcdSystem.binary(console.environment().getOrDefault("PATH", "")),
+              root,
+              port,
+              console.nanoClock());
+      case "rheakv" -> new RheaSystem(root, port, splitAt, launcher, console.nanoClock());
+      default -> throw new IllegalArgumentException("no system " + name);
+    };
+  }
 
   /** The name on the command line. */
   String name();
@@ -35,6 +72,14 @@ interface ClusterSystem extends AutoCloseable {
 
   /** Process id of the member that runs now. */
   long pid(int member);
+
+  /** Those of all members. */
+  default List<Long> pids() {
+    return IntStream.range(0, MEMBERS).mapToObj(this::pid).toList();
+  }
+
+  /** Holds all data of a member, and not what it prints. */
+  Path dataDirectory(int member);
 
   /** Ends a member without asking (SIGKILL). */
   void kill(int member) throws InterruptedException;

@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * command  := "fill" | "warm" op in-flight seconds | "run" op in-flight seconds fault pid "," pid "," pid
+ *           | "peak" peak-seconds valley-seconds valley-rate
  * answer   := ("progress" {@link Progress})* ("filled" | "round" {@link RoundAnswer})
  * </pre>
  *
@@ -138,6 +139,15 @@ public final class ClusterWorker {
         Fault fault = Fault.ofOptionName(words[4]);
         say(ROUND + FiguresJson.line(run(step, Double.parseDouble(words[3]), fault, pids)));
       }
+      case "peak" -> {
+        Stretch stretch = new Stretch(Integer.parseInt(words[1]), Integer.parseInt(words[2]));
+        LoadResult result =
+            openLoop(
+                new ClusterBench.Step(ClusterOp.MIXED, load.inFlight()),
+                stretch.schedule(load.rate(), Double.parseDouble(words[3])),
+                target);
+        say(ROUND + FiguresJson.line(new RoundAnswer(result, null, target.facts())));
+      }
       default -> throw new IllegalArgumentException("no command '" + words[0] + "'");
     }
   }
@@ -200,13 +210,17 @@ public final class ClusterWorker {
 
   private LoadResult drive(ClusterBench.Step step, double seconds, AsyncLoadTarget driven)
       throws InterruptedException {
-    if (!load.isOpen()) {
-      return closedLoop(step, seconds, driven);
-    }
+    return load.isOpen()
+        ? openLoop(step, Schedule.constant(seconds, load.rate(step.op())), driven)
+        : closedLoop(step, seconds, driven);
+  }
+
+  private LoadResult openLoop(ClusterBench.Step step, Schedule schedule, AsyncLoadTarget driven)
+      throws InterruptedException {
     LoadResult result =
         new OpenLoop(console.nanoClock(), new ParkingPacer(console.nanoClock()), LoadLimits.DEFAULT)
             .run(
-                Schedule.constant(seconds, load.rate(step.op())),
+                schedule,
                 nextOperations(step),
                 Driver.async(driven, step.inFlight()),
                 oracle,

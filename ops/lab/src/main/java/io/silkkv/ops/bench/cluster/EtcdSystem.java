@@ -87,7 +87,7 @@ final class EtcdSystem implements ClusterSystem {
     return List.of(
         binary.toString(),
         "--name=e" + index,
-        "--data-dir=" + directory(index).resolve("data"),
+        "--data-dir=" + dataDirectory(index),
         "--listen-client-urls=http://" + client(index),
         "--advertise-client-urls=http://" + client(index),
         "--listen-peer-urls=http://" + peer(index),
@@ -136,6 +136,11 @@ final class EtcdSystem implements ClusterSystem {
   @Override
   public long pid(int member) {
     return members.get(member).pid();
+  }
+
+  @Override
+  public Path dataDirectory(int member) {
+    return directory(member).resolve("data");
   }
 
   @Override

@@ -8,7 +8,16 @@ public enum Fault {
   /** SIGKILL to the member that leads; it is started again after the round. */
   KILL_LEADER,
   /** SIGSTOP to a member that follows, and SIGCONT after another third of the round. */
-  PAUSE_FOLLOWER;
+  PAUSE_FOLLOWER,
+  /** A follower is stopped for two fifths of a peak, and then catches up from the log. */
+  CATCH_UP,
+  /** The same, but the log is not kept for it, and it fetches a checkpoint. */
+  CHECKPOINT;
+
+  /** Whether a follower returns during a peak. */
+  public boolean isReturn() {
+    return this == CATCH_UP || this == CHECKPOINT;
+  }
 
   /** The name on the command line. */
   public String optionName() {
@@ -27,6 +36,8 @@ public enum Fault {
       }
     }
     throw new IllegalArgumentException(
-        "'" + name + "' is not a fault: choose from none, kill-leader, pause-follower");
+        "'"
+            + name
+            + "' is not a fault: choose from none, kill-leader, pause-follower, catch-up, checkpoint");
   }
 }

@@ -60,7 +60,8 @@ final class MemberProcess {
 
   synchronized void destroy() {
     if (process != null) {
-      process.destroyForcibly();
+      // Its device can be taken away only when it is gone.
+      Process unused = process.destroyForcibly().onExit().join();
     }
   }
 

@@ -45,15 +45,20 @@ final class NodeIo {
   SortedMap<String, Double> read(List<String> addresses) throws InterruptedException {
     SortedMap<String, Double> sums = new TreeMap<>();
     for (String address : addresses) {
-      parse(metrics(address)).forEach((name, bytes) -> sums.merge(name, bytes, Double::sum));
+      parse(metrics(address + PATH, LIMIT))
+          .forEach((name, bytes) -> sums.merge(name, bytes, Double::sum));
     }
     return sums;
   }
 
+  /** All metrics of a node, as it sends them. */
+  String all(String address) throws InterruptedException {
+    return metrics(address + "/metrics", Duration.ofSeconds(10));
+  }
+
   /** Empty for a node that was killed or paused: the others' bytes are what there is then. */
-  private String metrics(String address) throws InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create(scheme + address + PATH)).timeout(LIMIT).build();
+  private String metrics(String url, Duration limit) throws InterruptedException {
+    HttpRequest request = HttpRequest.newBuilder(URI.create(scheme + url)).timeout(limit).build();
     try {
       return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     } catch (IOException e) {

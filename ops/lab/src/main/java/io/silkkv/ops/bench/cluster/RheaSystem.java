@@ -61,7 +61,7 @@ final class RheaSystem implements ClusterSystem {
         new ArrayList<>(
             List.of(
                 "rheakv-node",
-                "--dir=" + directory(index),
+                "--dir=" + dataDirectory(index),
                 "--address=" + endpoints().get(index),
                 "--members=" + String.join(",", endpoints())));
     if (!splitAt.isEmpty()) {
@@ -93,6 +93,11 @@ final class RheaSystem implements ClusterSystem {
   @Override
   public long pid(int member) {
     return members.get(member).pid();
+  }
+
+  @Override
+  public Path dataDirectory(int member) {
+    return directory(member).resolve("data");
   }
 
   @Override

@@ -8,10 +8,12 @@ import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.router.Shard;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,7 +29,8 @@ final class SilkSystem implements ClusterSystem {
   private final List<String> nodeIds;
   private final NodeIo io;
   private final String name;
-  private final List<String> settings;
+  private final LongSupplier nanoClock;
+  private List<String> settings;
 
   /**
    * @param name on the command line
@@ -44,6 +47,7 @@ final class SilkSystem implements ClusterSystem {
       LongSupplier nanoClock)
       throws IOException {
     this.name = name;
+    this.nanoClock = nanoClock;
     this.settings = List.copyOf(settings);
     ClusterWish wish =
         new ClusterWish(MEMBERS, basePort, splitAt.size() + 1, splitAt, UUID::randomUUID);
@@ -98,6 +102,11 @@ final class SilkSystem implements ClusterSystem {
   }
 
   @Override
+  public Path dataDirectory(int member) {
+    return cluster.directory().dataDirectory(nodeIds.get(member));
+  }
+
+  @Override
   public void kill(int member) throws InterruptedException {
     cluster.node(nodeIds.get(member)).kill();
   }
@@ -105,6 +114,34 @@ final class SilkSystem implements ClusterSystem {
   @Override
   public void restart(int member) throws IOException, InterruptedException {
     cluster.restart(nodeIds.get(member), settings, START_LIMIT);
+  }
+
+  /** Variables of the members that are started from now on, besides this process's own. */
+  void setEnvironment(Map<String, String> variables) {
+    cluster.nodes().forEach(node -> node.setEnvironment(variables));
+  }
+
+  /** Kills all members, and starts them with other settings. */
+  void restartAll(List<String> others) throws IOException, InterruptedException {
+    for (int member = 0; member < MEMBERS; member++) {
+      kill(member);
+    }
+    settings = List.copyOf(others);
+    start();
+  }
+
+  /** The caller closes them. */
+  SilkReplicas replicas() {
+    return new SilkReplicas(cluster, nanoClock);
+  }
+
+  /** Writes all metrics of each node into a file of this name beside its log. */
+  void scrape(String file) throws IOException, InterruptedException {
+    for (String id : nodeIds) {
+      Files.writeString(
+          cluster.directory().logDirectory(id).resolve(file),
+          io.all(cluster.spec().httpAddress(id)));
+    }
   }
 
   @Override

@@ -18,6 +18,10 @@ public final class SilkVariants {
   public static final String DEFAULTS = "silkkv";
 
   private static final String PREFIX = DEFAULTS + "-";
+
+  /** Flushes and never compacts: what no scheduler can beat. For peaks only. */
+  public static final String FLOOR = PREFIX + "floor";
+
   private static final String UNSEPARATED = PREFIX + "unseparated";
   private static final String ANY_REPLICA = PREFIX + "any-replica";
   private static final String STALE = PREFIX + "stale";
@@ -37,7 +41,9 @@ public final class SilkVariants {
    * requests, nor that of large writes in the client, {@code silkkv-any-replica} with reads that
    * any replica answers, {@code silkkv-stale} with reads that may be a second old (beside puts they
    * would fail the check of what they return), {@code silkkv-snapshot} with scans that show one
-   * state, {@code silkkv-tls} as {@code up --tls} starts it, and what the user adds.
+   * state, {@code silkkv-tls} as {@code up --tls} starts it, {@code silkkv-none} without a
+   * scheduler, {@link #FLOOR}, {@code silkkv-weight0} whose scheduler does not count replication,
+   * and what the user adds.
    *
    * @param texts {@code NAME:key=value} each; several of a name add up
    */
@@ -49,6 +55,9 @@ public final class SilkVariants {
     all.put(STALE, List.of());
     all.put(SNAPSHOT, List.of());
     all.put(TLS, List.of());
+    all.put(PREFIX + "none", List.of("io.policy=none"));
+    all.put(FLOOR, List.of(PeakSettings.NO_COMPACTION));
+    all.put(PREFIX + "weight0", List.of("io.policy=silk:replication-weight=0"));
     for (String text : texts) {
       int colon = text.indexOf(':');
       if (colon < 1 || text.indexOf('=') < colon + 2) {
@@ -68,7 +77,7 @@ public final class SilkVariants {
   }
 
   /** Whether a system's name is one of SilkKV. */
-  static boolean isSilkKv(String system) {
+  public static boolean isSilkKv(String system) {
     return system.equals(DEFAULTS) || system.startsWith(PREFIX);
   }
 

@@ -99,6 +99,17 @@ final class WorkerProcess implements AutoCloseable {
     return awaitRound(listener);
   }
 
+  /** Runs a peak at the load's rate, and its valley. */
+  RoundAnswer peak(Stretch stretch, double valleyRate, Progress.Listener listener)
+      throws IOException {
+    send("peak " + stretch.peakSeconds() + " " + stretch.valleySeconds() + " " + valleyRate);
+    return awaitRound(listener);
+  }
+
+  long pid() {
+    return process.pid();
+  }
+
   private RoundAnswer awaitRound(Progress.Listener listener) throws IOException {
     while (true) {
       String answer = receive();

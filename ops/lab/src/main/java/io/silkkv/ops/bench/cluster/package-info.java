@@ -6,6 +6,9 @@
  * io.silkkv.ops.bench.cluster.ClusterBench} drives them: all clusters are up all the time, one is
  * under load at a time, and they take turns.
  *
+ * <p>{@link io.silkkv.ops.bench.cluster.PeakBench} drives the same parts under peaks and valleys,
+ * one cluster at a time, with a limited device per server.
+ *
  * <pre>
  * ClusterBench --lines--> ClusterWorker --> load (OpenLoop, ClosedLoop) --> ClusterTarget --> servers
  *      |    <--progress, Measurement--+                                                          |

@@ -1,8 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.ByteSize;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.device.ControlGroup;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -44,20 +43,11 @@ final class DeviceOptions {
 
   /** What the device carries, in bytes per second; 0 when nobody said. */
   long deviceRate() {
-    return rate == null ? limit() : atLeastOneMib("--device-rate", rate);
+    return rate == null ? limit() : ControlGroup.rate("--device-rate", rate);
   }
 
   private long limit() {
-    return limit == null ? 0 : atLeastOneMib("--device-limit", limit);
-  }
-
-  private static long atLeastOneMib(String option, String text) {
-    long bytes = ByteSize.parseRate(option, text);
-    if (bytes < 1 << 20) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT, option + " is " + text + ", but must be at least 1MiB/s");
-    }
-    return bytes;
+    return limit == null ? 0 : ControlGroup.rate("--device-limit", limit);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.bench.report.RunProgress;
+import io.silkkv.ops.device.Leftovers;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import java.io.IOException;

@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.engine;
 import com.sun.management.OperatingSystemMXBean;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.load.Settling;
 import io.silkkv.ops.load.LoadFormat;
 import io.silkkv.ops.load.LoadLine;
 import io.silkkv.ops.load.LoadReader;
@@ -174,7 +175,7 @@ final class Steps implements AutoCloseable {
   }
 
   private long awaitNoneObsolete() throws Exception {
-    Settling.awaitNoneObsolete(engine());
+    Settling.until(() -> engine().obsoleteBytes() == 0);
     return 0;
   }
 

@@ -1,7 +1,9 @@
 package io.silkkv.ops.bench.report;
 
 import io.silkkv.ops.bench.load.figures.BadSeconds;
+import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Unit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -38,6 +40,16 @@ public enum Metric {
   UNAVAILABLE_MS("unavailable_ms", "unavailable", Unit.MILLIS, Better.LESS, Scope.RUN),
   /** From the fault until the rate was 80 % of the one before it again. */
   RATE_BACK_MS("rate_back_ms", "rate back", Unit.MILLIS, Better.LESS, Scope.RUN),
+  /** From the return of a follower until it had caught up. */
+  CATCH_UP_S("catch_up_s", "caught up", Unit.SECONDS, Better.LESS, Scope.RUN),
+  /** Terms that began under the load. */
+  LEADER_CHANGES("leader_changes", "leader changes", Unit.COUNT, Better.LESS, Scope.RUN),
+  /** The largest replica's bytes on level 0 at the end of a peak. */
+  LEVEL0_BYTES_PEAK("level0_bytes_peak", "level 0, peak", Unit.BYTES, Better.LESS, Scope.RUN),
+  /** The same when the load ended. */
+  LEVEL0_BYTES_END("level0_bytes_end", "level 0", Unit.BYTES, Better.LESS, Scope.RUN),
+  /** The largest replica's debt at the end of a peak. */
+  DEBT_BYTES_PEAK("debt_bytes_peak", "debt, peak", Unit.BYTES, Better.LESS, Scope.RUN),
   /** Bytes that compaction still had to move when the load ended. */
   DEBT_BYTES_END("debt_bytes_end", "debt", Unit.BYTES, Better.LESS, Scope.RUN),
   /** Time after the load until no internal work was left. */
@@ -119,7 +131,15 @@ public enum Metric {
    * disappear because most rounds were without one.
    */
   boolean addsUp() {
-    return this == ERRORS || this == UNANSWERED || this == ORACLE_MISMATCHES;
+    return this == ERRORS
+        || this == UNANSWERED
+        || this == ORACLE_MISMATCHES
+        || this == LEADER_CHANGES;
+  }
+
+  /** The figure that stands for these rounds. */
+  Figure join(List<Double> rounds) {
+    return addsUp() ? Figure.sum(rounds) : Figure.median(rounds);
   }
 
   static Optional<Metric> ofJson(String name) {

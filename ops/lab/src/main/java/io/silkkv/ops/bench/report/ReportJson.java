@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  *             "max_us": [n*]}, ...}, "io": {class or bandwidth: [bytes*], ...},
  *             "standstill_us": [n*], "generator": {"lateness_p50_us": n, "lateness_p99_us": n,
  *             "lateness_max_us": n, "behind": share, "own_share": share, "unsent": n},
- *             "reads_checked": n, "notes": [text*]}
+ *             "reads_checked": n, "notes": [text*], "backlog": backlog (of replicas under peaks only)}
+ * backlog := {"peak_seconds": n, "debt_bytes": {node: [n*], ...}, "level0_bytes": {node: [n*], ...}}
  * </pre>
  *
  * {@code range} names only figures whose rounds differ. All lists of a series have one value per
@@ -266,14 +267,44 @@ public final class ReportJson {
               ops.add(name, one);
             });
     json.add("ops", ops);
-    JsonObject io = new JsonObject();
-    series.io().forEach((name, bytes) -> io.add(name, numbers(bytes)));
-    json.add("io", io);
+    json.add("io", lists(series.io()));
     json.add("standstill_us", numbers(series.standstills()));
     json.add("generator", generator(series.generator()));
     json.addProperty("reads_checked", series.readsChecked());
     json.add("notes", texts(series.notes()));
+    if (series.backlog().isKnown()) {
+      json.add("backlog", backlog(series.backlog()));
+    }
     return json;
+  }
+
+  private static JsonObject backlog(Backlog backlog) {
+    JsonObject json = new JsonObject();
+    json.addProperty("peak_seconds", backlog.peakSeconds());
+    json.add("debt_bytes", lists(backlog.debt()));
+    json.add("level0_bytes", lists(backlog.levelZero()));
+    return json;
+  }
+
+  private static Backlog backlog(JsonObject json) {
+    return new Backlog(
+        at(json, "peak_seconds").getAsInt(),
+        lists(at(json, "debt_bytes")),
+        lists(at(json, "level0_bytes")));
+  }
+
+  private static JsonObject lists(Map<String, List<Double>> lists) {
+    JsonObject json = new JsonObject();
+    lists.forEach((name, values) -> json.add(name, numbers(values)));
+    return json;
+  }
+
+  private static Map<String, List<Double>> lists(JsonElement json) {
+    Map<String, List<Double>> lists = new LinkedHashMap<>();
+    json.getAsJsonObject()
+        .entrySet()
+        .forEach(entry -> lists.put(entry.getKey(), numbers(entry.getValue())));
+    return lists;
   }
 
   private static JsonObject generator(GeneratorFigures figures) {
@@ -309,11 +340,6 @@ public final class ReportJson {
               numbers(at(op, "p99_us")),
               numbers(at(op, "max_us"))));
     }
-    Map<String, List<Double>> io = new LinkedHashMap<>();
-    at(json, "io")
-        .getAsJsonObject()
-        .entrySet()
-        .forEach(entry -> io.put(entry.getKey(), numbers(entry.getValue())));
     return new Series(
         at(json, "system").getAsString(),
         at(json, "workload").getAsString(),
@@ -321,12 +347,13 @@ public final class ReportJson {
         at(json, "mode").getAsString(),
         numbers(at(json, "offered")),
         ops,
-        io,
+        lists(at(json, "io")),
         // Older files have none.
         json.has("standstill_us") ? numbers(at(json, "standstill_us")) : List.of(),
         generator(at(json, "generator").getAsJsonObject()),
         at(json, "reads_checked").getAsLong(),
-        texts(at(json, "notes")));
+        texts(at(json, "notes")),
+        json.has("backlog") ? backlog(at(json, "backlog").getAsJsonObject()) : Backlog.UNKNOWN);
   }
 
   private static List<JsonObject> objects(JsonObject json, String name) {

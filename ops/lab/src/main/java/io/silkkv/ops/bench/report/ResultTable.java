@@ -53,7 +53,7 @@ public final class ResultTable {
           .append('\n')
           .append(costs(rows, width));
     }
-    text.append(complaints(report));
+    text.append(complaints(report.rows()));
     return text.toString();
   }
 
@@ -83,7 +83,7 @@ public final class ResultTable {
   }
 
   /** The mark stands beside the name, because that column is never left out. */
-  private static String name(Row row) {
+  static String name(Row row) {
     return row.valid() ? row.system() : "INVALID " + row.system();
   }
 
@@ -94,15 +94,15 @@ public final class ResultTable {
     return new TextTable(names.size(), columns);
   }
 
-  private static List<Metric> measured(List<Metric> metrics, List<Row> rows) {
+  static List<Metric> measured(List<Metric> metrics, List<Row> rows) {
     return metrics.stream()
         .filter(metric -> rows.stream().anyMatch(row -> row.figure(metric).isKnown()))
         .toList();
   }
 
-  private static String complaints(RunReport report) {
+  static String complaints(List<Row> rows) {
     Set<String> lines = new LinkedHashSet<>();
-    for (Row row : report.rows()) {
+    for (Row row : rows) {
       for (String reason : row.invalid()) {
         lines.add("INVALID " + row.system() + " (" + row.workload() + "): " + reason);
       }

@@ -65,9 +65,7 @@ public final class Rounds {
                   values.computeIfAbsent(metric, unused -> new ArrayList<>()).add(value));
     }
     Map<Metric, Figure> figures = new EnumMap<>(Metric.class);
-    values.forEach(
-        (metric, list) ->
-            figures.put(metric, metric.addsUp() ? Figure.sum(list) : Figure.median(list)));
+    values.forEach((metric, list) -> figures.put(metric, metric.join(list)));
     return new Row(
         key.system(), key.workload(), key.op(), rounds.size(), List.copyOf(invalid), figures);
   }
@@ -175,7 +173,8 @@ public final class Rounds {
         one.standstills().stream().map(nanos -> nanos / NANOS_PER_MICRO).toList(),
         load.generator(),
         load.oracle().readsChecked(),
-        notes);
+        notes,
+        Backlog.UNKNOWN);
   }
 
   /** Reports have one name for what clients read, whatever the system calls it. */

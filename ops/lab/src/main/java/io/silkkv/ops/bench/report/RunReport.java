@@ -44,6 +44,11 @@ public record RunReport(
     return List.copyOf(names);
   }
 
+  /** Whether any read returned what it must not. */
+  public boolean hasWrongReads() {
+    return rows.stream().anyMatch(row -> row.figure(Metric.ORACLE_MISMATCHES).value() > 0);
+  }
+
   /** Whether every figure may be quoted. */
   public boolean valid() {
     return rows.stream().allMatch(Row::valid);

@@ -22,6 +22,7 @@ import java.util.Map;
  *     at all, in microseconds; empty when nobody watched
  * @param readsChecked answers that were compared with what had been written
  * @param notes the first errors and mismatches, for people
+ * @param backlog of the replicas of a cluster under peaks
  */
 public record Series(
     String system,
@@ -34,7 +35,8 @@ public record Series(
     List<Double> standstills,
     GeneratorFigures generator,
     long readsChecked,
-    List<String> notes) {
+    List<String> notes,
+    Backlog backlog) {
 
   public Series {
     offered = List.copyOf(offered);
@@ -42,6 +44,22 @@ public record Series(
     io = Collections.unmodifiableMap(new LinkedHashMap<>(io));
     standstills = List.copyOf(standstills);
     notes = List.copyOf(notes);
+  }
+
+  Series with(Backlog told) {
+    return new Series(
+        system,
+        workload,
+        round,
+        mode,
+        offered,
+        ops,
+        io,
+        standstills,
+        generator,
+        readsChecked,
+        notes,
+        told);
   }
 
   /** Seconds of the load. Traffic may have been watched a little longer. */

@@ -25,6 +25,9 @@ class SilkVariantsTest {
             "silkkv-stale",
             "silkkv-snapshot",
             "silkkv-tls",
+            "silkkv-none",
+            "silkkv-floor",
+            "silkkv-weight0",
             "silkkv-w0",
             "silkkv-deep");
     assertThat(SilkVariants.use("silkkv-w0")).isEqualTo(SilkTarget.Use.DEFAULTS);
@@ -56,6 +59,6 @@ class SilkVariantsTest {
     SilkVariants variants = SilkVariants.of(List.of());
     ClusterBench.checkSystems(List.of("silkkv", "silkkv-unseparated", "etcd"), variants);
     assertThatThrownBy(() -> ClusterBench.checkSystems(List.of("silkkv-deep"), variants))
-        .hasMessageContaining("silkkv-tls, etcd, rheakv");
+        .hasMessageContaining("silkkv-weight0, etcd, rheakv");
   }
 }

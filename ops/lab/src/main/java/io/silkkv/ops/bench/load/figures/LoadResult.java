@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.load.figures;
 
 import io.silkkv.ops.bench.load.data.OracleFigures;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * What the load generator saw in the measured phase.
@@ -24,6 +25,13 @@ public record LoadResult(
     OracleFigures oracle,
     List<String> invalidBecause,
     List<String> firstErrors) {
+
+  /** The same with more reasons not to use it. */
+  public LoadResult doubted(List<String> reasons) {
+    List<String> all = Stream.concat(invalidBecause.stream(), reasons.stream()).toList();
+    return new LoadResult(
+        mode, seconds, operations, perSecond, generator, oracle, all, firstErrors);
+  }
 
   public boolean valid() {
     return invalidBecause.isEmpty();

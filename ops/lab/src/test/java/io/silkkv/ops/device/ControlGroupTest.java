@@ -1,10 +1,9 @@
-package io.silkkv.ops.bench.engine;
+package io.silkkv.ops.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.device.BlockDevice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

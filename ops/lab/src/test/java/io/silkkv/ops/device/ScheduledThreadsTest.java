@@ -1,4 +1,4 @@
-package io.silkkv.ops.bench.engine;
+package io.silkkv.ops.device;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;

@@ -1,12 +1,12 @@
-package io.silkkv.ops.bench.engine;
+package io.silkkv.ops.bench.load;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waiting for an engine without work. */
-final class Settling {
+/** Waiting for a system without work. */
+public final class Settling {
   private static final double NANOS = 1e9;
   private static final long POLL_MILLIS = 20;
 
@@ -17,12 +17,12 @@ final class Settling {
 
   /** What is waited for. */
   @FunctionalInterface
-  interface Look {
+  public interface Look {
     boolean isQuiet() throws Exception;
   }
 
   /** Seconds until something held and went on to; null when it did not get there. */
-  static @Nullable Double await(Look look, LongSupplier nanoClock, double limitSeconds)
+  public static @Nullable Double await(Look look, LongSupplier nanoClock, double limitSeconds)
       throws Exception {
     long began = nanoClock.getAsLong();
     long now = began;
@@ -43,9 +43,9 @@ final class Settling {
     return (quietSince - began) / NANOS;
   }
 
-  /** Waits until what is not needed any more is gone from the disk. */
-  static void awaitNoneObsolete(MeasuredEngine engine) throws Exception {
-    while (engine.obsoleteBytes() > 0) {
+  /** Waits until something holds, however long that takes. */
+  public static void until(Look look) throws Exception {
+    while (!look.isQuiet()) {
       pause();
     }
   }

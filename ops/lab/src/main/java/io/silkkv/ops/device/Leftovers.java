@@ -1,4 +1,4 @@
-package io.silkkv.ops.bench.engine;
+package io.silkkv.ops.device;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * directories. The last one added goes first. Also works when the process is told to end (Ctrl-C,
  * SIGTERM); only kill -9 leaves things behind. Thread-safe.
  */
-final class Leftovers implements AutoCloseable {
+public final class Leftovers implements AutoCloseable {
   private final Consumer<String> complaints;
 
   @GuardedBy("this")
@@ -23,7 +23,7 @@ final class Leftovers implements AutoCloseable {
 
   /** How one thing is taken away. */
   @FunctionalInterface
-  interface Removal {
+  public interface Removal {
     void run() throws Exception;
   }
 
@@ -32,7 +32,7 @@ final class Leftovers implements AutoCloseable {
   /**
    * @param complaints is told what could not be removed
    */
-  Leftovers(Consumer<String> complaints) {
+  public Leftovers(Consumer<String> complaints) {
     this.complaints = complaints;
     Runtime.getRuntime().addShutdownHook(atExit);
   }
@@ -43,7 +43,7 @@ final class Leftovers implements AutoCloseable {
    *
    * @param what names the thing, and what a person can do about it
    */
-  synchronized void add(String what, Removal removal) {
+  public synchronized void add(String what, Removal removal) {
     if (ended) {
       throw new IllegalStateException("the run has ended; " + what + " is not made any more");
     }

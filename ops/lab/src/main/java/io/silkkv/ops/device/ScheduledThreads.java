@@ -1,8 +1,7 @@
-package io.silkkv.ops.bench.engine;
+package io.silkkv.ops.device;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.device.Commands;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * runs keeps the processor for a while, whatever its priority, but for some classes of threads.
  * Linux only. Thread-safe: they may also be released when the process is told to end.
  */
-final class ScheduledThreads {
+public final class ScheduledThreads {
   /** When threads run. */
   private enum Turn {
     WHEN_NO_OTHER_DOES("--idle", "0", "when no other thread does"),
@@ -68,7 +67,7 @@ final class ScheduledThreads {
    *
    * @param tasks of the JVM, {@code /proc/self/task}
    */
-  static ScheduledThreads ofCompiler(Path tasks) {
+  public static ScheduledThreads ofCompiler(Path tasks) {
     // Linux cuts names of threads to 15 characters.
     return new ScheduledThreads(tasks, "C[12] Compiler.*", Turn.WHEN_NO_OTHER_DOES);
   }
@@ -79,12 +78,12 @@ final class ScheduledThreads {
    *
    * @param processes {@code /proc}
    */
-  static ScheduledThreads ofLoopDevices(Path processes) {
+  public static ScheduledThreads ofLoopDevices(Path processes) {
     return new ScheduledThreads(processes, "kworker/u.*", Turn.BEFORE_ALL_OTHERS);
   }
 
   /** Arranges it for those that are new since the last call. */
-  synchronized void arrange() throws IOException, InterruptedException {
+  public synchronized void arrange() throws IOException, InterruptedException {
     for (Path thread : unknown()) {
       if (name(thread).matches(names)) {
         try {
@@ -98,7 +97,7 @@ final class ScheduledThreads {
   }
 
   /** How they run now, for the notes of the run. */
-  synchronized String state() {
+  public synchronized String state() {
     if (complaint != null) {
       return Turn.LIKE_ALL_OTHERS.text + ": " + complaint;
     }
@@ -108,7 +107,7 @@ final class ScheduledThreads {
   }
 
   /** They run like all others again. */
-  synchronized void release() throws InterruptedException {
+  public synchronized void release() throws InterruptedException {
     for (Path thread : arranged) {
       schedule(thread, Turn.LIKE_ALL_OTHERS);
     }

@@ -1,8 +1,8 @@
-package io.silkkv.ops.bench.engine;
+package io.silkkv.ops.device;
 
+import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.device.BlockDevice;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -15,7 +15,7 @@ import java.util.List;
  * Version 1 sees direct and synchronous I/O only: what the page cache writes back later belongs to
  * nobody. For one thread.
  */
-final class ControlGroup implements AutoCloseable {
+public final class ControlGroup implements AutoCloseable {
   /** How a version of control groups is spoken to. */
   private sealed interface Version {
     /** Where groups are made. */
@@ -43,7 +43,7 @@ final class ControlGroup implements AutoCloseable {
    * @param name name of the group; one of that name that is left from before is used
    * @throws OpsException when this machine or this user cannot limit devices
    */
-  static ControlGroup create(List<String> mounts, String name, BlockDevice device)
+  public static ControlGroup create(List<String> mounts, String name, BlockDevice device)
       throws IOException {
     Version version = find(mounts);
     try {
@@ -66,6 +66,20 @@ final class ControlGroup implements AutoCloseable {
               + "). Run as root, in a container with --privileged; or measure without a limit",
           e);
     }
+  }
+
+  /**
+   * Bytes per second of an option's rate.
+   *
+   * @throws OpsException when it is no rate, or too low for a device
+   */
+  public static long rate(String option, String text) {
+    long bytes = ByteSize.parseRate(option, text);
+    if (bytes < 1 << 20) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, option + " is " + text + ", but must be at least 1MiB/s");
+    }
+    return bytes;
   }
 
   private static Version find(List<String> mounts) {
@@ -103,7 +117,7 @@ final class ControlGroup implements AutoCloseable {
   }
 
   /** Moves a process, with all its threads, into the group. */
-  void add(long pid) throws IOException {
+  public void add(long pid) throws IOException {
     Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
   }
 
@@ -112,7 +126,7 @@ final class ControlGroup implements AutoCloseable {
    *
    * @param bytesPerSecond each of them; 0 lifts the limit
    */
-  void limit(long bytesPerSecond) throws IOException {
+  public void limit(long bytesPerSecond) throws IOException {
     if (version instanceof One) {
       String line = device + " " + bytesPerSecond;
       Files.writeString(group.resolve("blkio.throttle.read_bps_device"), line);

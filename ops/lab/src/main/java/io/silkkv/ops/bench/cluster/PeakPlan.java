@@ -1,0 +1,59 @@
+package io.silkkv.ops.bench.cluster;
+
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * What {@link PeakBench} measures.
+ *
+ * @param systems names out of the variants and {@link ClusterBench#PEERS}
+ * @param prefillBytes of values that are there before the load, which overwrites them
+ * @param limit bytes per second that each node may read, and may write
+ * @param deviceBytes size of each node's device; 0 for what the load needs
+ * @param fault none, or one that {@link Fault#isReturn}
+ */
+public record PeakPlan(
+    List<String> systems,
+    SilkVariants variants,
+    Peaks peaks,
+    int valueBytes,
+    long prefillBytes,
+    long limit,
+    long deviceBytes,
+    Fault fault) {
+  /** Calls that hang must not keep others back. */
+  private static final int IN_FLIGHT = 2048;
+
+  private static final long SPARE_BYTES = 512L << 20;
+
+  public PeakPlan {
+    systems = List.copyOf(systems);
+  }
+
+  ClusterLoad load() {
+    int keys = Math.toIntExact(prefillBytes / valueBytes);
+    return new ClusterLoad(IN_FLIGHT, valueBytes, keys, 1, 1, peaks.rate(), ClusterLoad.Large.NONE);
+  }
+
+  /** Names the load in a report: figures of different loads must not be compared. */
+  public String workload() {
+    return String.format(Locale.ROOT, "%s-%.0f/s-%dB", peaks.name(), peaks.rate(), valueBytes)
+        + (fault == Fault.NONE ? "" : "-" + fault.optionName());
+  }
+
+  /**
+   * SilkKV has its pre-fill twice while it settles, and its data twice while it fetches a
+   * checkpoint. Peers keep all that was put in their log, and in their store.
+   */
+  long deviceBytes(String system) {
+    if (deviceBytes > 0) {
+      return deviceBytes;
+    }
+    double put = peaks.puts() * valueBytes;
+    double bytes =
+        SilkVariants.isSilkKv(system) && fault == Fault.NONE
+            ? 2.0 * prefillBytes + 1.25 * put
+            : 2.5 * (prefillBytes + put);
+    return (long) bytes + SPARE_BYTES;
+  }
+}

@@ -1,0 +1,137 @@
+package io.silkkv.ops.bench.cluster;
+
+import io.silkkv.ops.bench.report.Backlog;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+
+/**
+ * What SilkKV's nodes said about their replicas of the one data shard, a second apart.
+ *
+ * @param looks the first is from the beginning of a load; each by node, of those that answered
+ */
+record ReplicaLooks(List<Map<String, Replica>> looks) {
+  /** Of a system that does not tell. */
+  static final ReplicaLooks NONE = new ReplicaLooks(List.of());
+
+  /**
+   * One node's answer.
+   *
+   * @param checkpoints installed since its start
+   * @param moved bytes since its start, by class of traffic
+   * @param bandwidths that it schedules by, with the names of {@code Palette.BANDWIDTHS}
+   */
+  record Replica(
+      long term,
+      long applied,
+      long debt,
+      long levelZero,
+      long checkpoints,
+      Map<String, Long> moved,
+      Map<String, Long> bandwidths) {}
+
+  ReplicaLooks {
+    looks = List.copyOf(looks);
+  }
+
+  /** These and later ones, whose first look is as old as the last of these. */
+  ReplicaLooks then(ReplicaLooks later) {
+    return new ReplicaLooks(Stream.concat(looks.stream(), later.looks.stream().skip(1)).toList());
+  }
+
+  Backlog backlog(Stretch stretch) {
+    return looks.isEmpty()
+        ? Backlog.UNKNOWN
+        : new Backlog(
+            stretch.peakSeconds(),
+            byNode(Replica::debt, stretch.seconds()),
+            byNode(Replica::levelZero, stretch.seconds()));
+  }
+
+  private Map<String, List<Double>> byNode(ToLongFunction<Replica> figure, int seconds) {
+    Map<String, List<Double>> nodes = new TreeMap<>();
+    for (int second = 0; second < seconds; second++) {
+      // A load ends with its last call, a moment before its last second does.
+      Map<String, Replica> look = looks.get(Math.min(second + 1, looks.size() - 1));
+      for (Map.Entry<String, Replica> node : look.entrySet()) {
+        nodes
+            .computeIfAbsent(
+                node.getKey(), unused -> new ArrayList<>(Collections.nCopies(seconds, Double.NaN)))
+            .set(second, (double) figure.applyAsLong(node.getValue()));
+      }
+    }
+    return nodes;
+  }
+
+  /** Bytes per second by class of traffic, and bandwidths: the mean of the nodes that answered. */
+  SortedMap<String, List<Double>> traffic() {
+    SortedMap<String, List<Double>> series = new TreeMap<>();
+    int seconds = looks.size() - 1;
+    for (int second = 0; second < seconds; second++) {
+      Map<String, Replica> before = looks.get(second);
+      Map<String, Long> sums = new HashMap<>();
+      int nodes = 0;
+      for (Map.Entry<String, Replica> node : looks.get(second + 1).entrySet()) {
+        Replica earlier = before.get(node.getKey());
+        if (earlier != null) {
+          nodes++;
+          node.getValue().moved().forEach((name, bytes) -> sums.merge(name, bytes, Long::sum));
+          earlier.moved().forEach((name, bytes) -> sums.merge(name, -bytes, Long::sum));
+          node.getValue().bandwidths().forEach((name, rate) -> sums.merge(name, rate, Long::sum));
+        }
+      }
+      for (Map.Entry<String, Long> sum : sums.entrySet()) {
+        series
+            .computeIfAbsent(
+                sum.getKey(), unused -> new ArrayList<>(Collections.nCopies(seconds, 0.0)))
+            .set(second, (double) sum.getValue() / nodes);
+      }
+    }
+    series.values().removeIf(values -> values.stream().allMatch(value -> value == 0));
+    return series;
+  }
+
+  /** Terms that began; NaN when no node answered. */
+  double leaderChanges() {
+    double[] terms =
+        looks.stream()
+            .filter(look -> !look.isEmpty())
+            .mapToDouble(look -> largest(look, Replica::term))
+            .toArray();
+    return terms.length == 0 ? Double.NaN : terms[terms.length - 1] - terms[0];
+  }
+
+  /** Seconds until a node had applied what any had a second before; NaN when it never had. */
+  double secondsToCatchUp(String node) {
+    for (int second = 1; second < looks.size(); second++) {
+      Replica own = looks.get(second).get(node);
+      Map<String, Replica> others = new HashMap<>(looks.get(second - 1));
+      others.remove(node);
+      if (own != null && own.applied() >= largest(others, Replica::applied)) {
+        return second;
+      }
+    }
+    return Double.NaN;
+  }
+
+  /** Checkpoints that a node had installed when it last answered. */
+  long checkpoints(String node) {
+    return looks.stream()
+        .map(look -> look.get(node))
+        .filter(Objects::nonNull)
+        .mapToLong(Replica::checkpoints)
+        .max()
+        .orElse(0);
+  }
+
+  private static double largest(Map<String, Replica> look, ToLongFunction<Replica> figure) {
+    return look.values().stream().mapToLong(figure).asDoubleStream().max().orElse(Double.NaN);
+  }
+}

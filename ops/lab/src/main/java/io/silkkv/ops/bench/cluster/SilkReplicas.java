@@ -1,0 +1,171 @@
+package io.silkkv.ops.bench.cluster;
+
+import io.grpc.StatusRuntimeException;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.IoStatus;
+import io.silkkv.v1.LevelStatus;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.ReplicaStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The replicas of a SilkKV with one data shard, seen through the nodes' admin service. For one
+ * thread.
+ */
+final class SilkReplicas implements AutoCloseable {
+  /** Three nodes that do not answer must not take longer than the second between two looks. */
+  private static final Duration LOOK_LIMIT = Duration.ofMillis(300);
+
+  private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
+  private static final double SETTLE_SECONDS = 600;
+
+  private final LocalCluster cluster;
+  private final AdminClient admin;
+  private final AdminClient quick;
+  private final LongSupplier nanoClock;
+
+  /** The follower that is stopped and not asked; empty for none. Read by the thread of a watch. */
+  private volatile String stopped = "";
+
+  SilkReplicas(LocalCluster cluster, LongSupplier nanoClock) {
+    this.cluster = cluster;
+    this.nanoClock = nanoClock;
+    this.admin = new AdminClient(cluster.spec().endpoints(), CALL_LIMIT, cluster.credentials());
+    this.quick = new AdminClient(cluster.spec().endpoints(), LOOK_LIMIT, cluster.credentials());
+  }
+
+  /**
+   * Moves all data into the last level, in one pass: a shape that no setting and no timing changes.
+   * The nodes must run with {@link PeakSettings#filling}.
+   */
+  void compactAll() throws InterruptedException {
+    List<String> nodes = cluster.spec().endpoints();
+    await(
+        "apply the pre-fill",
+        () -> nodes.stream().map(node -> replica(node).getAppliedIndex()).distinct().count() == 1);
+    for (String node : nodes) {
+      admin.flush(node);
+      admin.changeEngineOptions(node, Map.of("l0-compaction-trigger", "1"));
+    }
+    await(
+        "compact the pre-fill",
+        () -> nodes.stream().allMatch(node -> levelZero(replica(node)) == 0));
+  }
+
+  private void await(String what, Settling.Look look) throws InterruptedException {
+    Double seconds;
+    try {
+      seconds = Settling.await(look, nanoClock, SETTLE_SECONDS);
+    } catch (InterruptedException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new OpsException(ExitCode.UNAVAILABLE, "the nodes did not " + what + ": " + e, e);
+    }
+    if (seconds == null) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE, "the nodes did not " + what + " in ten minutes; lower --prefill");
+    }
+  }
+
+  private ReplicaStatus replica(String address) {
+    return replica(admin.status(address)).orElse(ReplicaStatus.getDefaultInstance());
+  }
+
+  private static Optional<ReplicaStatus> replica(NodeStatus status) {
+    return status.getReplicasList().stream()
+        .filter(replica -> replica.getShardId() != ShardMap.META_SHARD_ID)
+        .findFirst();
+  }
+
+  private static long levelZero(ReplicaStatus replica) {
+    return replica.getLevelsList().stream()
+        .filter(level -> level.getLevel() == 0)
+        .mapToLong(LevelStatus::getBytes)
+        .sum();
+  }
+
+  /** Freezes a follower, and returns its id. A restart would measure the start of a JVM. */
+  String stopFollower() throws IOException, InterruptedException {
+    String leader = replica(cluster.spec().endpoints().get(0)).getLeaderNodeId();
+    List<String> ids = cluster.spec().nodeIds();
+    String follower = ids.get((ids.indexOf(leader) + 1) % ids.size());
+    stopped = follower;
+    cluster.node(follower).pause();
+    return follower;
+  }
+
+  void resumeFollower() throws IOException, InterruptedException {
+    cluster.node(stopped).resume();
+    stopped = "";
+  }
+
+  /** What the nodes say now. Allowed from any thread. */
+  Map<String, ReplicaLooks.Replica> look() {
+    Map<String, ReplicaLooks.Replica> look = new TreeMap<>();
+    for (String id : cluster.spec().nodeIds()) {
+      if (!id.equals(stopped)) {
+        ask(id).ifPresent(replica -> look.put(id, replica));
+      }
+    }
+    return look;
+  }
+
+  private Optional<ReplicaLooks.Replica> ask(String id) {
+    NodeStatus status;
+    try {
+      status = quick.status(cluster.spec().address(id));
+    } catch (StatusRuntimeException e) {
+      // A gap in the node's series says so.
+      return Optional.empty();
+    }
+    return replica(status)
+        .map(
+            replica ->
+                new ReplicaLooks.Replica(
+                    replica.getTerm(),
+                    replica.getAppliedIndex(),
+                    replica.getDebtBytes(),
+                    levelZero(replica),
+                    replica.getInstalledCheckpoints(),
+                    moved(status.getIo()),
+                    bandwidths(status.getIo())));
+  }
+
+  private static Map<String, Long> moved(IoStatus io) {
+    return io.getTrafficList().stream()
+        .collect(
+            Collectors.toMap(
+                traffic -> traffic.getName().toLowerCase(Locale.ROOT).replace('_', '-'),
+                traffic -> traffic.getReadBytes() + traffic.getWrittenBytes()));
+  }
+
+  private static Map<String, Long> bandwidths(IoStatus io) {
+    return io.getDeviceRate() == 0
+        ? Map.of()
+        : Map.of(
+            "T", io.getTrustedRate(),
+            "C", io.getClientRate(),
+            "I", io.getInternalRate(),
+            "pace", io.getPaceRate(),
+            "floors", io.getFlushFloor() + io.getL0Floor());
+  }
+
+  @Override
+  public void close() {
+    admin.close();
+    quick.close();
+  }
+}

@@ -1,0 +1,145 @@
+package io.silkkv.ops.lab;
+
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.bench.cluster.Fault;
+import io.silkkv.ops.bench.cluster.PeakPlan;
+import io.silkkv.ops.bench.cluster.Peaks;
+import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.device.ControlGroup;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code bench cluster --workload}. */
+final class PeakOptions {
+  /** Those that mean nothing without {@code --workload}. */
+  static final List<String> OWN =
+      List.of(
+          "--device-limit",
+          "--device-size",
+          "--prefill",
+          "--peak-seconds",
+          "--valley-seconds",
+          "--valley-rate");
+
+  private static final String BURST = "burst";
+  private static final int MOST_SECONDS = 3600;
+  private static final double PEAK_TO_VALLEY = 20;
+
+  @Option(
+      names = "--workload",
+      paramLabel = "NAME",
+      description =
+          "burst (a round is a peak of 50 s and a valley of 10 s) or long-peak (rounds of 60 s"
+              + " without valleys): half puts, half gets, and a limited device in memory per node."
+              + " Systems run one after another. Needs root. Changes the defaults to --rate 500,"
+              + " --value 16384 and --warm-up-seconds 60.")
+  private @Nullable String workload;
+
+  @Option(
+      names = "--device-limit",
+      paramLabel = "RATE",
+      defaultValue = "40MB/s",
+      description =
+          "What each node may read and may write under a workload (default ${DEFAULT-VALUE}).")
+  private String limit = "";
+
+  @Option(
+      names = "--device-size",
+      paramLabel = "SIZE",
+      description = "Of each node's device (default: by the pre-fill and what is put).")
+  private @Nullable String size;
+
+  @Option(
+      names = "--prefill",
+      paramLabel = "SIZE",
+      defaultValue = "640MB",
+      description = "Data that a workload reads and overwrites (default ${DEFAULT-VALUE}).")
+  private String prefill = "";
+
+  @Option(names = "--peak-seconds", paramLabel = "S", description = "Length of a round's peak.")
+  private @Nullable Integer peakSeconds;
+
+  @Option(names = "--valley-seconds", paramLabel = "S", description = "Length of its valley.")
+  private @Nullable Integer valleySeconds;
+
+  @Option(
+      names = "--valley-rate",
+      paramLabel = "N",
+      description = "Calls per second of a valley (default: a twentieth of --rate).")
+  private @Nullable Double valleyRate;
+
+  boolean isChosen() {
+    return workload != null;
+  }
+
+  /**
+   * @throws OpsException naming the option that is out of range
+   */
+  Peaks peaks(double rate, int warmUpSeconds, int rounds) {
+    boolean burst = BURST.equals(workload);
+    if (!burst && !"long-peak".equals(workload)) {
+      throw BenchClusterCommand.bad(
+          "--workload is '" + workload + "': choose from burst and long-peak");
+    }
+    Peaks peaks =
+        new Peaks(
+            Objects.requireNonNull(workload),
+            rate,
+            Objects.requireNonNullElse(peakSeconds, burst ? 50 : 60),
+            Objects.requireNonNullElse(valleyRate, Math.max(1, rate / PEAK_TO_VALLEY)),
+            Objects.requireNonNullElse(valleySeconds, burst ? 10 : 0),
+            warmUpSeconds,
+            rounds);
+    BenchClusterCommand.within("--peak-seconds", peaks.peakSeconds(), 1, MOST_SECONDS);
+    BenchClusterCommand.within("--valley-seconds", peaks.valleySeconds(), 0, MOST_SECONDS);
+    BenchClusterCommand.within("--valley-rate", peaks.valleyRate(), 1, rate);
+    return peaks;
+  }
+
+  /**
+   * @throws OpsException naming the options that do not fit together
+   */
+  PeakPlan plan(
+      List<String> systems, SilkVariants variants, Peaks peaks, int valueBytes, Fault fault) {
+    long prefillBytes = ByteSize.parse("--prefill", prefill);
+    long keys = prefillBytes / valueBytes;
+    if (keys < 1 || keys > BenchClusterCommand.MOST_KEYS) {
+      throw BenchClusterCommand.bad(
+          "--prefill is "
+              + prefill
+              + ", but must be 1 to 10,000,000 values of "
+              + valueBytes
+              + " bytes");
+    }
+    checkFault(systems, peaks, fault);
+    return new PeakPlan(
+        systems,
+        variants,
+        peaks,
+        valueBytes,
+        prefillBytes,
+        ControlGroup.rate("--device-limit", limit),
+        size == null ? 0 : ByteSize.parse("--device-size", size),
+        fault);
+  }
+
+  private static void checkFault(List<String> systems, Peaks peaks, Fault fault) {
+    String option = "--fault " + fault.optionName();
+    if (fault == Fault.NONE) {
+      return;
+    }
+    if (!fault.isReturn()) {
+      throw BenchClusterCommand.bad(
+          option + " does not go with --workload: choose catch-up or checkpoint");
+    }
+    if (!systems.stream().allMatch(SilkVariants::isSilkKv)) {
+      throw BenchClusterCommand.bad(
+          option + " watches SilkKV's replicas: leave etcd and rheakv out of --systems");
+    }
+    if (peaks.peakSeconds() < 5) {
+      throw BenchClusterCommand.bad(option + " needs at least 5 --peak-seconds");
+    }
+  }
+}

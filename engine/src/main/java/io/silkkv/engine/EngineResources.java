@@ -4,6 +4,8 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.api.Strain;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
@@ -49,6 +51,9 @@ public final class EngineResources implements AutoCloseable {
 
   /** Heap bytes that open tables hold; they add and take away their own. */
   private final AtomicLong tableMemory = new AtomicLong();
+
+  /** Written by whoever gives turns. */
+  private volatile double firstMemtableShare = 1;
 
   @GuardedBy("this")
   private final SplittableRandom seeds;
@@ -229,6 +234,42 @@ public final class EngineResources implements AutoCloseable {
    */
   public void freeFlushes() {
     io.freeFlushes();
+  }
+
+  /**
+   * Tells the I/O scheduler how long a log on this volume took to write and fsync, so that it can
+   * hold back what delays the log. Neither waits nor allocates.
+   */
+  public void logSynced(long nanos) {
+    io.logSynced(nanos);
+  }
+
+  /** Tells the I/O scheduler this node's turn, see {@link Turns}. Holds for five seconds. */
+  public void take(Turn turn) {
+    io.take(turn);
+  }
+
+  /** What compactions are due. */
+  public Strain strain() {
+    return io.strain();
+  }
+
+  /**
+   * Keeps replicas from flushing at the same log entry. They all start with empty memtables, also
+   * after a flush that their owners asked for; the first one is then closed early, on each node at
+   * another size.
+   *
+   * @param share of the usual size; above 0, at most 1
+   */
+  public void staggerFlushes(double share) {
+    if (!(share > 0 && share <= 1)) {
+      throw new IllegalArgumentException("share " + share + " must be above 0 and at most 1");
+    }
+    firstMemtableShare = share;
+  }
+
+  double firstMemtableShare() {
+    return firstMemtableShare;
   }
 
   /** What the I/O scheduler does now. */

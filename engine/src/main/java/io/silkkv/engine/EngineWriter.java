@@ -24,9 +24,13 @@ final class EngineWriter {
   private final PublishedState state;
   private final FlushQueue queue;
   private final MemoryBudget.Account memory;
+  private final EngineResources resources;
 
   /** Replaced by the single writer only; kept by the published state. */
   private volatile MemTable active;
+
+  /** Whether other replicas may have begun a memtable at the same entry. Written by the writer. */
+  private volatile boolean inStep = true;
 
   /** Written by the single writer only. */
   private final AtomicLong writtenBytes = new AtomicLong();
@@ -41,13 +45,15 @@ final class EngineWriter {
       Supplier<MemTable> memtables,
       PublishedState state,
       FlushQueue queue,
-      MemoryBudget budget,
+      EngineResources resources,
       Runnable flushWanted) {
+    this.resources = resources;
     this.active = first;
     this.memtables = memtables;
     this.state = state;
     this.queue = queue;
-    this.memory = budget.account(() -> active.heldBytes(), queue::waitingBytes, flushWanted);
+    this.memory =
+        resources.budget().account(() -> active.heldBytes(), queue::waitingBytes, flushWanted);
   }
 
   /** Adds a batch and makes it visible. When this fails, half of it may be in the memtable. */
@@ -83,7 +89,11 @@ final class EngineWriter {
   /** Whether the memtable is full, or somebody has asked for its flush. */
   boolean wantsRotation() {
     MemTable current = active;
-    return !current.isEmpty() && (current.isFull() || memory.rotationWanted());
+    return !current.isEmpty() && (isFull(current) || memory.rotationWanted());
+  }
+
+  private boolean isFull(MemTable memtable) {
+    return inStep ? memtable.fill() >= resources.firstMemtableShare() : memtable.isFull();
   }
 
   /**
@@ -111,6 +121,7 @@ final class EngineWriter {
       return queue.add(null, ingested, mark);
     }
     MemTable full = active;
+    inStep = !wantsRotation();
     MemTable fresh = memtables.get();
     state.rotate(fresh);
     active = fresh;

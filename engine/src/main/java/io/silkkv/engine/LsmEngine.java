@@ -80,6 +80,7 @@ public final class LsmEngine implements StorageEngine {
   private final Runnable heartbeat;
   private final EngineWriter writer;
   private final WriteStalls stalls;
+  private final Backpressure backpressure = new Backpressure();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** The first failure; the engine takes no writes after it. */
@@ -130,7 +131,7 @@ public final class LsmEngine implements StorageEngine {
             name, first, versions.durable().version(), flushed(), keyVersions, sources);
     this.writer =
         new EngineWriter(
-            first, this::newMemTable, state, flushQueue, resources.budget(), notices::flushWanted);
+            first, this::newMemTable, state, flushQueue, resources, notices::flushWanted);
     this.io = resources.newEngineIo(this::load);
     this.compactions =
         new CompactionScheduler(
@@ -327,6 +328,22 @@ public final class LsmEngine implements StorageEngine {
     return cause == null && !isStopped();
   }
 
+  @Override
+  public boolean admitWrite() {
+    return acceptsWrites() && backpressure.admits(refusedShare());
+  }
+
+  private double refusedShare() {
+    EngineOptions now = options.get();
+    int waiting = flushQueue.waitingMemtables();
+    // One memtable that is being flushed is no sign of trouble, however short the queue.
+    boolean last = waiting > 1 && waiting == now.maxWaitingMemtables() - 1;
+    return Backpressure.share(
+        (double) l0Tables() / now.l0StopWrites(),
+        (double) resources.slabs().usedBytes() / resources.slabs().budgetBytes(),
+        last ? writer.active().fill() : 0);
+  }
+
   /** Why no new writes should be admitted; null when they should. */
   private @Nullable StallCause stallCause() {
     if (flushQueue.waitingMemtables() >= options.get().maxWaitingMemtables()) {
@@ -335,9 +352,7 @@ public final class LsmEngine implements StorageEngine {
     if (resources.budget().exhausted()) {
       return StallCause.MEMORY;
     }
-    return versions.durable().version().tables(0).size() >= options.get().l0StopWrites()
-        ? StallCause.LEVEL_ZERO
-        : null;
+    return l0Tables() >= options.get().l0StopWrites() ? StallCause.LEVEL_ZERO : null;
   }
 
   @Override
@@ -443,12 +458,16 @@ public final class LsmEngine implements StorageEngine {
         flushQueue.waitingBytes(),
         Math.max(0, options.get().memtableBytes() - writer.active().sizeBytes()),
         l0Fill(),
+        l0Tables() / options.get().deferredTables(),
         compactions.debtBytes(versions.durable().version().levels()));
   }
 
   private double l0Fill() {
-    return (double) versions.durable().version().tables(0).size()
-        / options.get().l0CompactionTrigger();
+    return (double) l0Tables() / options.get().l0CompactionTrigger();
+  }
+
+  private int l0Tables() {
+    return versions.durable().version().tables(0).size();
   }
 
   private void foundDamage(CorruptionException cause) {

@@ -72,6 +72,14 @@ public interface StorageEngine extends AutoCloseable {
   boolean acceptsWrites();
 
   /**
+   * Asked by a leader once for each new write. Refuses a share of them that rises as the engine
+   * nears a stall, and all while it does not {@linkplain #acceptsWrites accept writes}.
+   */
+  default boolean admitWrite() {
+    return acceptsWrites();
+  }
+
+  /**
    * Whether values keep the version that wrote them. Readers of an engine that does not are told
    * version 0 for every value, on every replica alike.
    */

@@ -169,6 +169,11 @@ public final class MemTable {
     return sizeBytes() + rangeBytes >= limitBytes;
   }
 
+  /** Its size as a part of the limit. */
+  public double fill() {
+    return (double) (sizeBytes() + rangeBytes) / limitBytes;
+  }
+
   /** Entries added, range deletions not included; all versions count. */
   public long entryCount() {
     return entryCount.get();

@@ -1,5 +1,7 @@
 package io.silkkv.engine.scheduler;
 
+import io.silkkv.engine.api.Strain;
+
 /**
  * How a volume is shared from now on; rates in bytes per second.
  *
@@ -13,6 +15,7 @@ package io.silkkv.engine.scheduler;
  * @param pace what compactions together may use of it
  * @param deepPaused whether deeper compactions wait
  * @param deepCores processors that deeper compactions may keep busy
+ * @param strain what is due, for the other replicas
  */
 record Allotment(
     long trustedRate,
@@ -24,7 +27,8 @@ record Allotment(
     long l0Floor,
     long pace,
     boolean deepPaused,
-    double deepCores) {
+    double deepCores,
+    Strain strain) {
 
   /**
    * Bounds of what may move.

@@ -2,6 +2,8 @@ package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.api.Strain;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.scheduler.VolumeShare.Verdict;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Compactions do not always take all of I: what is due may take some seconds. On a fast volume
  * they would otherwise take processors, memory and the volume's own queues from clients for a
  * moment, again and again. The paper has no such pace.
+ *
+ * <p>Two more things hold internal work back, but never below its floor: {@link LatencyBrake} when
+ * it delays clients, and {@link Deferral} while another replica has the turn. The floor of level 0
+ * follows the latter.
  *
  * <p>The processor is shared by the same rule on its own scale: deeper compactions get what others
  * leave of it.
@@ -48,6 +54,7 @@ final class BandwidthController {
    * @param busyCpuNanos processor time of everything but deeper compactions; 0 when unknown
    * @param needs of the engines now
    * @param verdicts whether requests waited in the volume lately
+   * @param turn of this node among its replicas
    */
   record Sample(
       long time,
@@ -56,7 +63,8 @@ final class BandwidthController {
       long replicationBytes,
       long busyCpuNanos,
       Needs needs,
-      Verdicts verdicts) {}
+      Verdicts verdicts,
+      Turn turn) {}
 
   /** Bytes by direction. */
   record Moved(long read, long written) {
@@ -69,14 +77,16 @@ final class BandwidthController {
    * @param flush bytes per second of flushes so that no writer waits
    * @param l0 the same of compactions of level 0
    * @param due bytes of compactions until nothing is due any more
+   * @param writeRate bytes per second that the engines get
+   * @param fill as in {@link Strain}
    */
-  record Needs(double flush, double l0, double due) {
-    static final Needs NONE = new Needs(0, 0, 0);
+  record Needs(double flush, double l0, double due, double writeRate, double fill) {
+    static final Needs NONE = new Needs(0, 0, 0, 0, 0);
   }
 
-  /** What a window that ends now says about reads and about writes. */
-  record Verdicts(Verdict reads, Verdict writes) {
-    static final Verdicts UNKNOWN = new Verdicts(Verdict.UNKNOWN, Verdict.UNKNOWN);
+  /** What the windows that end now say about reads, writes, and the I/O that clients wait for. */
+  record Verdicts(Verdict reads, Verdict writes, ClientWaits.@Nullable Window clients) {
+    static final Verdicts UNKNOWN = new Verdicts(Verdict.UNKNOWN, Verdict.UNKNOWN, null);
 
     /** Both ways suffer, or none does. */
     Verdict both() {
@@ -94,6 +104,10 @@ final class BandwidthController {
   /** The share of replication in C; it has no bound of its own. */
   private final VolumeShare replication;
 
+  private final LatencyBrake brake = new LatencyBrake();
+  private final Deferral deferral = new Deferral();
+
+  private Turn turn = Turn.PLAIN;
   private double busyCores;
   private @Nullable Sample last;
   private Allotment current;
@@ -148,6 +162,8 @@ final class BandwidthController {
       return current;
     }
     last = now;
+    turn = now.turn();
+    deferral.follow(sane(now.needs().writeRate(), all.most()), (double) elapsed);
     followClients(before, now, (double) elapsed);
     double cores = followCpu(before, now, (double) elapsed);
     current =
@@ -173,6 +189,11 @@ final class BandwidthController {
     all.judge(now.verdicts().both(), elapsed);
     reads.judge(now.verdicts().reads(), elapsed);
     writes.judge(now.verdicts().writes(), elapsed);
+    brake.moved(ownRead + ownWritten, elapsed);
+    ClientWaits.Window clients = now.verdicts().clients();
+    if (clients != null && options.learns()) {
+      brake.judge(clients, all.most(), turn != Turn.COMPACT);
+    }
   }
 
   private double followCpu(Sample before, Sample now, double elapsed) {
@@ -199,7 +220,8 @@ final class BandwidthController {
     double least = options.floorBytesPerSecond() / 2.0;
     double most = Math.max(device * MAX_FLOORS, 2 * least);
     double flush = Math.max(sane(needs.flush(), device), least);
-    double l0 = Math.max(sane(needs.l0(), device), least);
+    double allowed = Math.max(deferredPace(needs), least);
+    double l0 = Math.min(Math.max(sane(needs.l0(), device), least), allowed);
     if (flush + l0 > most) {
       flush = Math.min(flush, Math.max(most / 2, most - l0));
       l0 = most - flush;
@@ -207,13 +229,11 @@ final class BandwidthController {
     double floor = flush + l0;
     double readFloor = Math.min(l0 / 2, MAX_FLOORS * reads.most());
     double writeFloor = Math.min(flush + l0 / 2, MAX_FLOORS * writes.most());
-    boolean leavesNothing =
-        all.left() < floor || reads.left() < readFloor || writes.left() < writeFloor;
+    double left = Math.min(all.left(), brake.limit());
+    boolean leavesNothing = left < floor || reads.left() < readFloor || writes.left() < writeFloor;
     Allotment.Rates rates =
         new Allotment.Rates(
-            rate(all.left(), floor),
-            rate(reads.left(), readFloor),
-            rate(writes.left(), writeFloor));
+            rate(left, floor), rate(reads.left(), readFloor), rate(writes.left(), writeFloor));
     return new Allotment(
         (long) Math.min(all.trusted(), reads.trusted() + writes.trusted()),
         collisions(),
@@ -222,15 +242,33 @@ final class BandwidthController {
         settled(rates, new Allotment.Rates((long) floor, (long) readFloor, (long) writeFloor)),
         (long) flush,
         (long) l0,
-        pace(needs.due(), floor),
+        (long) Math.min(pace(needs.due(), floor), allowed),
         pauses && leavesNothing,
-        cores);
+        cores,
+        strain(needs, rate(left, floor)));
   }
 
-  private long pace(double due, double floor) {
+  /** Infinite while nothing is deferred. */
+  private double deferredPace(Needs needs) {
+    return deferral.defers(turn, needs.fill())
+        ? sane(needs.due() / Deferral.seconds(needs.fill(), options.paceSeconds()), all.most())
+        : Double.POSITIVE_INFINITY;
+  }
+
+  private Strain strain(Needs needs, long internalRate) {
+    long due = (long) sane(needs.due(), Double.MAX_VALUE);
+    return new Strain(
+        deferral.writing(),
+        sane(needs.fill(), Double.MAX_VALUE),
+        due,
+        brake.harm() * due / internalRate,
+        Double.isFinite(brake.limit()) ? (long) brake.limit() : 0);
+  }
+
+  private double pace(double due, double floor) {
     int seconds = options.paceSeconds();
     double most = all.most();
-    return (long) Math.max(floor, seconds == 0 ? most : sane(due / seconds, most));
+    return Math.max(floor, seconds == 0 ? most : sane(due / seconds, most));
   }
 
   private static long rate(double left, double floor) {
@@ -272,6 +310,7 @@ final class BandwidthController {
         floor,
         budget.totalBytesPerSecond(),
         false,
-        processors);
+        processors,
+        Strain.NONE);
   }
 }

@@ -28,6 +28,7 @@ final class EngineDemand {
   private double flushNeed;
   private double l0Need;
   private double dueBytes;
+  private double deferredFill;
 
   /**
    * Takes a look.
@@ -45,6 +46,7 @@ final class EngineDemand {
     // What is written was read before. Some jobs pay no debt: they tidy the tree while nobody
     // writes.
     dueBytes = bounded(Math.max(2.0 * load.debtBytes(), (double) jobBytes));
+    deferredFill = bounded(load.deferredFill());
     l0Need = load.l0Fill() < 1 ? 0 : bounded(writeRate * l0Amplification * pressure);
   }
 
@@ -83,6 +85,11 @@ final class EngineDemand {
   /** Bytes that compactions have to read and write until nothing is due. */
   double dueBytes() {
     return dueBytes;
+  }
+
+  /** See {@link EngineLoad#deferredFill}. */
+  double deferredFill() {
+    return deferredFill;
   }
 
   /** Bytes per second that are written to the engine. */

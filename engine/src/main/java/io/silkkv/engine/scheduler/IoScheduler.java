@@ -4,6 +4,8 @@ import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.api.Strain;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
@@ -49,10 +51,7 @@ public final class IoScheduler implements AutoCloseable {
     this.limiter = limiter;
     this.control = control;
     this.files =
-        limiter == null
-            ? files
-            : new ScheduledFileSystem(
-                files, this, limiter.limitsReads(), control == null ? null : control.watch());
+        limiter == null ? files : new ScheduledFileSystem(files, this, limiter.limitsReads());
   }
 
   /**
@@ -153,6 +152,35 @@ public final class IoScheduler implements AutoCloseable {
     if (control != null) {
       control.watchMemory(room);
     }
+  }
+
+  /** A log on this volume has taken so long to write and fsync. Neither waits nor allocates. */
+  public void logSynced(long nanos) {
+    if (control != null) {
+      control.waits().synced(nanos);
+    }
+  }
+
+  /** A request has taken so long in the volume. */
+  void moved(IoClass why, Direction direction, long nanos) {
+    if (control != null) {
+      control.watch().moved(direction, nanos);
+      if (why == IoClass.CLIENT_READ) {
+        control.waits().read(nanos);
+      }
+    }
+  }
+
+  /** Holds for five seconds. Only SILK takes notice. */
+  public void take(Turn turn) {
+    if (control != null) {
+      control.take(turn);
+    }
+  }
+
+  /** As of the controller's last look. */
+  public Strain strain() {
+    return control == null ? Strain.NONE : control.strain();
   }
 
   void changed(EngineIo engine) {

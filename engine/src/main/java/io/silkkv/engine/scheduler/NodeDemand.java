@@ -1,5 +1,6 @@
 package io.silkkv.engine.scheduler;
 
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,11 @@ final class NodeDemand {
   private final Map<EngineIo, Share> shares = new LinkedHashMap<>();
 
   private Share total = Share.NONE;
+
+  /** The fills of those engines whose level 0 is not empty. */
+  private final Map<EngineIo, Double> fills = new HashMap<>();
+
+  private double fullest;
 
   /** The figures of {@link EngineDemand} as whole numbers, so that their sums do not drift. */
   private record Share(long flushNeed, long l0Need, long unflushed, long writeRate, long due) {
@@ -71,7 +77,11 @@ final class NodeDemand {
         EngineDemand.flushNeed(
             (double) total.unflushed, (double) total.writeRate, (double) memoryRoom);
     return new BandwidthController.Needs(
-        Math.max((double) total.flushNeed, shared), (double) total.l0Need, (double) total.due);
+        Math.max((double) total.flushNeed, shared),
+        (double) total.l0Need,
+        (double) total.due,
+        (double) total.writeRate,
+        fullest);
   }
 
   private void ask(EngineIo engine, long now) {
@@ -79,7 +89,9 @@ final class NodeDemand {
     changed.remove(engine);
     boolean open = engine.isOpen();
     boolean working = engine.isWorking();
-    Share after = open ? Share.of(engine.look(now)) : Share.NONE;
+    EngineDemand demand = open ? engine.look(now) : null;
+    Share after = demand == null ? Share.NONE : Share.of(demand);
+    noteFill(engine, demand == null ? 0 : demand.deferredFill());
     Share before = shares.remove(engine);
     total = total.replacing(before == null ? Share.NONE : before, after);
     if (open) {
@@ -87,6 +99,16 @@ final class NodeDemand {
     }
     if (working) {
       changed.add(engine);
+    }
+  }
+
+  /** Looks at all engines only when the fullest one has become emptier. */
+  private void noteFill(EngineIo engine, double fill) {
+    Double before = fill == 0 ? fills.remove(engine) : fills.put(engine, fill);
+    if (fill >= fullest) {
+      fullest = fill;
+    } else if (before != null && before >= fullest) {
+      fullest = fills.values().stream().max(Double::compare).orElse(0.0);
     }
   }
 }

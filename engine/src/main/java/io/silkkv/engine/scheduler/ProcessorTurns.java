@@ -58,13 +58,19 @@ public final class ProcessorTurns {
 
   /** The calling thread gives way from now on. */
   public void giveWay(Lane lane) {
+    giveWay(lane, 0);
+  }
+
+  /** The same for a thread of this process, by the kernel's id of it. */
+  public void giveWay(Lane lane, long thread) {
     Long set = SET_ATTRIBUTES.get(Platform.ARCH);
     if (syscall == null || set == null || lane == Lane.NOTICE) {
       return;
     }
     try (Memory attributes = new Memory(BYTES)) {
       attributes.clear();
-      long failed = syscall.invokeLong(new Object[] {set + 1, 0L, attributes, (long) BYTES, 0L});
+      long failed =
+          syscall.invokeLong(new Object[] {set + 1, thread, attributes, (long) BYTES, 0L});
       if (failed != 0 || attributes.getInt(POLICY) != SCHED_OTHER) {
         return;
       }
@@ -72,7 +78,7 @@ public final class ProcessorTurns {
       int nice = attributes.getInt(NICE) + (holdsWritersUp ? 0 : NICENESS);
       attributes.setInt(NICE, Math.min(nice, MOST_NICE));
       attributes.setLong(RUNTIME, LONGEST_NANOS);
-      if (syscall.invokeLong(new Object[] {set, 0L, attributes, 0L}) != 0) {
+      if (syscall.invokeLong(new Object[] {set, thread, attributes, 0L}) != 0) {
         LOG.info("the system does not let {} jobs give way to requests", lane);
       }
     }

@@ -9,12 +9,11 @@ import io.silkkv.engine.io.WritableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Files of a volume that is shared: internal work waits for tokens before each piece that it reads
  * or writes and before it deletes a file, clients pass. How long requests take in the volume is
- * told to the scheduler, where it wants to know. Holds no lock.
+ * told to the scheduler. Holds no lock.
  */
 final class ScheduledFileSystem extends ForwardingFileSystem {
   /**
@@ -25,14 +24,11 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
 
   private final IoScheduler scheduler;
   private final boolean limitsReads;
-  private final @Nullable DeviceWatch watch;
 
-  ScheduledFileSystem(
-      FileSystem files, IoScheduler scheduler, boolean limitsReads, @Nullable DeviceWatch watch) {
+  ScheduledFileSystem(FileSystem files, IoScheduler scheduler, boolean limitsReads) {
     super(files);
     this.scheduler = scheduler;
     this.limitsReads = limitsReads;
-    this.watch = watch;
   }
 
   @Override
@@ -91,21 +87,17 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
         int length = Math.min(IoRequest.MAX_BYTES, end - at);
         scheduler.acquire(why, direction, length);
         buffer.limit(at + length);
-        timed(direction, piece, at - start);
+        timed(why, direction, piece, at - start);
       }
     } finally {
       buffer.limit(end);
     }
   }
 
-  private void timed(Direction direction, Piece piece, int done) throws IOException {
-    if (watch == null) {
-      piece.move(done);
-      return;
-    }
+  private void timed(IoClass why, Direction direction, Piece piece, int done) throws IOException {
     long began = scheduler.nanoTime();
     piece.move(done);
-    watch.moved(direction, scheduler.nanoTime() - began);
+    scheduler.moved(why, direction, scheduler.nanoTime() - began);
   }
 
   private final class ScheduledReadableFile extends ForwardingReadableFile {
@@ -118,7 +110,7 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
       if (why.isThrottled()) {
         inPieces(target, why, Direction.READ, done -> super.read(offset + done, target, why));
       } else {
-        timed(Direction.READ, done -> super.read(offset, target, why), 0);
+        timed(why, Direction.READ, done -> super.read(offset, target, why), 0);
       }
     }
   }

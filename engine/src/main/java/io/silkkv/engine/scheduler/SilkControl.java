@@ -4,6 +4,8 @@ import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.api.Strain;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
@@ -36,6 +38,11 @@ final class SilkControl implements AutoCloseable {
   /** Changes of floors and of processor shares below this part are not worth waking anybody. */
   private static final double WORTHWHILE = 0.05;
 
+  /** A turn that is not renewed ends: whoever gave it may hang. */
+  private static final long TURN_NANOS = 5_000_000_000L;
+
+  private record Given(Turn turn, long at) {}
+
   private final SilkSettings settings;
   private final IoCounters counters;
   private final CpuClock cpu;
@@ -43,6 +50,7 @@ final class SilkControl implements AutoCloseable {
   private final IoLimiter<PriorityLedger> limiter;
   private final LongSupplier nanoTime;
   private final DeviceWatch watch = new DeviceWatch();
+  private final ClientWaits waits;
   private final NodeDemand demand = new NodeDemand();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "silkkv-io-control");
@@ -54,6 +62,9 @@ final class SilkControl implements AutoCloseable {
 
   /** What all memtables together may still take. */
   private volatile LongSupplier memoryRoom = () -> Long.MAX_VALUE;
+
+  /** Written by whoever gives turns. */
+  private volatile Given given = new Given(Turn.PLAIN, 0);
 
   /** Processor time that deeper compactions have used. */
   private final AtomicLong deepCpuNanos = new AtomicLong();
@@ -87,6 +98,7 @@ final class SilkControl implements AutoCloseable {
     this.processors = processors;
     this.limiter = limiter;
     this.nanoTime = nanoTime;
+    this.waits = new ClientWaits(nanoTime.getAsLong());
     DeviceBudget budget = settings.budget();
     this.options = settings.on(budget == null ? DeviceBudget.UNKNOWN : budget);
     this.controlled = options;
@@ -111,6 +123,18 @@ final class SilkControl implements AutoCloseable {
 
   DeviceWatch watch() {
     return watch;
+  }
+
+  ClientWaits waits() {
+    return waits;
+  }
+
+  void take(Turn turn) {
+    given = new Given(turn, nanoTime.getAsLong());
+  }
+
+  Strain strain() {
+    return latest.strain();
   }
 
   void start() {
@@ -191,6 +215,7 @@ final class SilkControl implements AutoCloseable {
   private BandwidthController.Sample sample() {
     long now = nanoTime.getAsLong();
     long process = cpu.process().getAsLong();
+    Given last = given;
     long busy = process < 0 ? 0 : process - deepCpuNanos.get();
     return new BandwidthController.Sample(
         now,
@@ -202,7 +227,8 @@ final class SilkControl implements AutoCloseable {
         busy,
         demand.look(now, memoryRoom.getAsLong()),
         new BandwidthController.Verdicts(
-            watch.look(Direction.READ, now), watch.look(Direction.WRITE, now)));
+            watch.look(Direction.READ, now), watch.look(Direction.WRITE, now), waits.look(now)),
+        now - last.at() < TURN_NANOS ? last.turn() : Turn.PLAIN);
   }
 
   /** What throttled classes have moved, or all others but replication. */

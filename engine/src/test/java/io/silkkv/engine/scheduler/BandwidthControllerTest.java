@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
@@ -57,8 +58,9 @@ class BandwidthControllerTest {
             new Moved(ownRead, ownWritten),
             replicationBytes,
             cpuNanos,
-            new Needs(flushNeed, l0Need, due),
-            verdicts));
+            new Needs(flushNeed, l0Need, due, 0, 0),
+            verdicts,
+            Turn.PLAIN));
   }
 
   @Test
@@ -249,7 +251,7 @@ class BandwidthControllerTest {
       ownWritten += own / 200;
       if (i % VolumeShare.WINDOW == VolumeShare.WINDOW - 1) {
         Verdict verdict = wanted + clientRate > volume ? Verdict.CONGESTED : Verdict.CALM;
-        verdicts = new Verdicts(verdict, verdict);
+        verdicts = new Verdicts(verdict, verdict, null);
       }
       run(1, clientRate);
       verdicts = Verdicts.UNKNOWN;
@@ -295,7 +297,7 @@ class BandwidthControllerTest {
 
   @Test
   void trustComesBackWhenAllIsWell() {
-    verdicts = new Verdicts(Verdict.CONGESTED, Verdict.CONGESTED);
+    verdicts = new Verdicts(Verdict.CONGESTED, Verdict.CONGESTED, null);
     run(1, 10 * MB);
     assertThat(controller.current().trustedRate()).as("too little for a volume").isEqualTo(T);
     run(20, 60 * MB);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
@@ -44,7 +45,13 @@ class ControllerFuzzTest {
       for (int i = 0; i < 300; i++) {
         time = random.nextInt(5) == 0 ? any(random) : time + TICK;
         EngineLoad load =
-            new EngineLoad(any(random), any(random), any(random), anyDouble(random), any(random));
+            new EngineLoad(
+                any(random),
+                any(random),
+                any(random),
+                anyDouble(random),
+                anyDouble(random),
+                any(random));
         demand.look(load, any(random), any(random), Math.abs(anyDouble(random)), time);
         check(options, demand, controller, anySample(random, time, demand));
       }
@@ -95,9 +102,20 @@ class ControllerFuzzTest {
         any(random),
         any(random),
         wild
-            ? new Needs(anyDouble(random), anyDouble(random), anyDouble(random))
-            : new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes()),
-        new Verdicts(anyVerdict(random), anyVerdict(random)));
+            ? new Needs(
+                anyDouble(random),
+                anyDouble(random),
+                anyDouble(random),
+                anyDouble(random),
+                anyDouble(random))
+            : new Needs(
+                demand.flushNeed(),
+                demand.l0Need(),
+                demand.dueBytes(),
+                demand.writeRate(),
+                demand.deferredFill()),
+        new Verdicts(anyVerdict(random), anyVerdict(random), null),
+        Turn.PLAIN);
   }
 
   private static long any(RandomGenerator random) {
@@ -156,11 +174,24 @@ class ControllerFuzzTest {
       read += perTick / 2;
       written += perTick / 2;
       cpu += TICK / 2;
-      demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0), 0, 0, 4, time);
-      Needs needs = new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes());
+      demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0, 0), 0, 0, 4, time);
+      Needs needs =
+          new Needs(
+              demand.flushNeed(),
+              demand.l0Need(),
+              demand.dueBytes(),
+              demand.writeRate(),
+              demand.deferredFill());
       controller.look(
           new Sample(
-              time, new Moved(read, written), Moved.NOTHING, 0, cpu, needs, Verdicts.UNKNOWN));
+              time,
+              new Moved(read, written),
+              Moved.NOTHING,
+              0,
+              cpu,
+              needs,
+              Verdicts.UNKNOWN,
+              Turn.PLAIN));
     }
     Allotment calm = controller.current();
     assertThat((double) calm.clientRate())

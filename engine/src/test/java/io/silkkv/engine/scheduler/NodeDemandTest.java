@@ -24,7 +24,7 @@ class NodeDemandTest {
           scheduler.forEngine(
               () -> {
                 asked++;
-                return new EngineLoad(0, 0, 1, 0, debts[number]);
+                return new EngineLoad(0, 0, 1, 0, 0, debts[number]);
               });
       engine.open();
       demand.changed(engine);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
@@ -130,7 +131,8 @@ class PrototypeFaultsTest {
                 0,
                 0,
                 BandwidthController.Needs.NONE,
-                BandwidthController.Verdicts.UNKNOWN));
+                BandwidthController.Verdicts.UNKNOWN,
+                Turn.PLAIN));
       }
       assertThat(other.current().internal().total() / (double) device)
           .as("device of %d", device)
@@ -199,7 +201,7 @@ class PrototypeFaultsTest {
       for (int i = 0; i < 50; i++) {
         // Each engine for itself has time: 1 MB waits, and 60 MB still fit.
         EngineIo engine =
-            unlimited.forEngine(() -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0));
+            unlimited.forEngine(() -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0, 0));
         engine.open();
         control.changed(engine);
       }

@@ -1,6 +1,7 @@
 package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.SilkOptions;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
@@ -114,6 +115,7 @@ final class VirtualTree {
             unflushed * MEMTABLE,
             (long) (MEMTABLE - active),
             (double) l0 / TRIGGER,
+            0,
             debt());
     long jobs =
         running.stream()
@@ -132,8 +134,14 @@ final class VirtualTree {
                 new Moved(0, (long) moved),
                 0,
                 0,
-                new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes()),
-                BandwidthController.Verdicts.UNKNOWN));
+                new Needs(
+                    demand.flushNeed(),
+                    demand.l0Need(),
+                    demand.dueBytes(),
+                    demand.writeRate(),
+                    demand.deferredFill()),
+                BandwidthController.Verdicts.UNKNOWN,
+                Turn.PLAIN));
     pauses += next.deepPaused() && !paused ? 1 : 0;
     ledger.setRates(next.internal(), now);
     ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);

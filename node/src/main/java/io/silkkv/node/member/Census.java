@@ -1,5 +1,7 @@
 package io.silkkv.node.member;
 
+import io.silkkv.engine.Turns.Standing;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.NodeInfo;
@@ -8,6 +10,7 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.TurnStatus;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -86,6 +89,36 @@ public final class Census {
   /** What a node said of its replica of a group; null when nothing. */
   @Nullable GroupStatus group(String nodeId, long number) {
     return groups.getOrDefault(number, Map.of()).get(nodeId);
+  }
+
+  /** What the nodes that take turns said, by node id. One with a slow disk is no help to others. */
+  Map<String, Standing> standings() {
+    Map<String, Standing> standings = new HashMap<>();
+    statuses.forEach(
+        (nodeId, status) -> {
+          for (Turn turn : Turn.values()) {
+            if (turn.name().equals(status.getTurn().getTurn()) && !status.getDisk().getSlow()) {
+              standings.put(nodeId, standing(status, turn));
+            }
+          }
+        });
+    return standings;
+  }
+
+  private static Standing standing(NodeStatus status, Turn turn) {
+    long leads =
+        status.getGroupsList().stream()
+            .filter(g -> g.getNumber() != ShardMap.META_SHARD_ID && g.getRole().equals("LEADER"))
+            .count();
+    TurnStatus said = status.getTurn();
+    return new Standing(
+        status.getNodeId(),
+        turn,
+        said.getMillis(),
+        (int) leads,
+        said.getFill(),
+        said.getDueBytes(),
+        said.getHarmSeconds());
   }
 
   /** Nodes that can take a new replica. */

@@ -1,5 +1,6 @@
 package io.silkkv.node.member;
 
+import io.silkkv.engine.Turns.Standing;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Draining;
@@ -172,7 +173,7 @@ public final class Coordinator {
     ShardMap noted = Progress.noted(map, census);
     return write(map, regrouped(noted, census))
         .thenCompose(none -> raise(map, census.statuses()))
-        .thenCompose(none -> balance(map, leaders(map, census), census.statuses()))
+        .thenCompose(none -> balance(map, leaders(map, census), census))
         .thenCompose(moved -> moved ? done() : moveReplicas(map, census, gone));
   }
 
@@ -265,23 +266,14 @@ public final class Coordinator {
 
   /** Completes with whether leaderships were moved, or are to be moved before anything else. */
   private CompletableFuture<Boolean> balance(
-      ShardMap map, Map<Long, String> leaders, Map<String, NodeStatus> statuses) {
+      ShardMap map, Map<Long, String> leaders, Census census) {
     long now = nanoTime.getAsLong();
     if (!leaders.equals(leadersBefore)) {
       leadersBefore = Map.copyOf(leaders);
       leadersSince = now;
     }
-    Set<String> able = new HashSet<>();
-    Set<String> slow = new HashSet<>();
-    statuses.forEach(
-        (nodeId, status) -> {
-          if (status.getReady()) {
-            able.add(nodeId);
-          }
-          if (status.getDisk().getSlow()) {
-            slow.add(nodeId);
-          }
-        });
+    Set<String> able = census.nodes(NodeStatus::getReady);
+    Set<String> slow = census.nodes(status -> status.getDisk().getSlow());
     boolean calm =
         now - leadersSince >= calmNanos
             && able.size() == map.nodes().size()
@@ -289,7 +281,11 @@ public final class Coordinator {
             && map.handovers().isEmpty();
     List<LeaderBalance.Move> moves = leaving(map, leaders, able, slow);
     if (moves.isEmpty() && calm) {
-      LeaderBalance.Move move = LeaderBalance.next(map, leaders, able, slow);
+      Set<String> rested = new HashSet<>(able);
+      census.standings().values().stream()
+          .filter(Standing::recovers)
+          .forEach(node -> rested.remove(node.node()));
+      LeaderBalance.Move move = LeaderBalance.next(map, leaders, rested, slow);
       moves = move == null ? List.of() : List.of(move);
     }
     if (moves.isEmpty()) {

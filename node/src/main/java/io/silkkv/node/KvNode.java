@@ -352,7 +352,11 @@ public final class KvNode implements AutoCloseable {
         "HTTP pages",
         http.show(
             new AdminHttp.Pages(
-                state::health, this::statusJson, () -> json(events.recent()), metrics::scrape)));
+                state::health,
+                this::statusJson,
+                () -> json(events.recent()),
+                services.counters().waits().slowLog()::recent,
+                metrics::scrape)));
   }
 
   private ShardMapHolder loadMap() throws IOException {

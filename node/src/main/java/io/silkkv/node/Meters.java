@@ -10,7 +10,6 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestFigures;
-import io.silkkv.node.rpc.LatencyHistogram;
 import io.silkkv.node.rpc.NodeServices;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.v1.Reason;
@@ -307,19 +306,7 @@ final class Meters {
   }
 
   static void add(NodeMetrics metrics, NodeServices services) {
-    metrics.histogram(
-        "silkkv_call_seconds",
-        "Times of calls from their arrival to their answer",
-        LatencyHistogram.boundsSeconds(),
-        () ->
-            services.counters().latencies().entrySet().stream()
-                .map(
-                    each ->
-                        new NodeMetrics.Distribution(
-                            each.getKey().label(),
-                            each.getValue().counts(),
-                            each.getValue().sumSeconds()))
-                .toList());
+    CallMeters.add(metrics, services.counters());
     metrics.counter(
         "silkkv.calls.served", "Calls that were answered", () -> services.counters().served());
     metrics.counter(

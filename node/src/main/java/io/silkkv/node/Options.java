@@ -94,7 +94,8 @@ final class Options {
         new ViewOptions(
             Duration.ofMillis(config.get(Setting.VIEWS_LEASE_MILLIS)),
             config.get(Setting.VIEWS_MAX),
-            config.get(Setting.VIEWS_HELD_BYTES)));
+            config.get(Setting.VIEWS_HELD_BYTES)),
+        Duration.ofMillis(config.get(Setting.REQUESTS_SLOW_MILLIS)));
   }
 
   private static RequestOptions requests(NodeConfig config) {

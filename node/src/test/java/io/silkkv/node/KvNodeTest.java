@@ -3,6 +3,9 @@ package io.silkkv.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.google.protobuf.ByteString;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
@@ -13,12 +16,20 @@ import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.router.Feature;
+import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.ShardMap;
+import io.silkkv.v1.WriteRequest;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +38,7 @@ class KvNodeTest {
   @TempDir private Path dir;
   private final FaultHandler faults = new FaultHandler(code -> {});
 
-  private NodeConfig configure(String id) throws IOException {
+  private NodeConfig configure(String id, String... settings) throws IOException {
     int port = TestPorts.inARow(3);
     String text =
         """
@@ -43,7 +54,9 @@ class KvNodeTest {
     return NodeConfigLoader.load(
         Files.writeString(dir.resolve(id + ".yaml"), text),
         Map.of(),
-        List.of("node.id=" + id, "node.data-dir=" + dir.resolve(id)),
+        Stream.concat(
+                Stream.of("node.id=" + id, "node.data-dir=" + dir.resolve(id)), Stream.of(settings))
+            .toList(),
         Capacity.SMALL);
   }
 
@@ -66,6 +79,42 @@ class KvNodeTest {
       other.ready().get();
     }
     assertThat(faults.fault()).isNull();
+  }
+
+  @Test
+  void showsWhereASlowWriteWaited() throws Exception {
+    NodeConfig config = configure("n1", "requests.slow-millis=1ms");
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(config.self().address().toString()).usePlaintext().build();
+    // Each look at this clock takes a step of time, so that the write is slow on any machine.
+    AtomicLong ahead = new AtomicLong();
+    AtomicLong step = new AtomicLong();
+    try (KvNode node =
+        KvNode.start(config, faults, () -> System.nanoTime() + ahead.addAndGet(step.get()))) {
+      node.ready().get();
+      step.set(200_000);
+      WriteRequest.Builder write = WriteRequest.newBuilder();
+      write.addMutationsBuilder().getPutBuilder().setKey(ByteString.copyFromUtf8("late"));
+      assertThat(KvGrpc.newBlockingStub(channel).write(write.build()).getApplied()).isTrue();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertThat(page(config, "/slow"))
+                      .containsPattern(
+                          "call=write class=short_write key=\"late\" .* log_sync_ms="));
+      assertThat(page(config, "/metrics"))
+          .contains("silkkv_call_wait_seconds_count{class=\"short_write\",stage=\"log_sync\"} 1");
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static String page(NodeConfig config, String route) throws IOException {
+    try (InputStream in =
+        URI.create("http://" + config.self().http() + route).toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   @Test

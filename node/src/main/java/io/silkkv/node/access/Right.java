@@ -23,6 +23,7 @@ enum Right {
   static {
     need(PUBLIC, "", "", "livez", "readyz");
     need(MONITOR, "", "status", "events", "metrics");
+    need(ADMIN, "", "slow");
     need(PUBLIC, "grpc.health.v1.Health", "Check", "Watch");
     need(PUBLIC, "grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");
     need(USER, "silkkv.v1.Kv", "Get", "BatchGet", "Write", "Scan", "Stream");

@@ -37,9 +37,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /livez}, {@code /readyz}, {@code /status}, {@code /events} and {@code /metrics} on
- * threads of its own. It listens before the node opens its data, which can take minutes: meanwhile
- * the node is alive but not ready. Thread-safe.
+ * Serves {@code /livez}, {@code /readyz}, {@code /status}, {@code /events}, {@code /slow} and
+ * {@code /metrics} on threads of its own. It listens before the node opens its data, which can take
+ * minutes: meanwhile the node is alive but not ready. Thread-safe.
  */
 public final class AdminHttp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminHttp.class);
@@ -72,12 +72,14 @@ public final class AdminHttp implements AutoCloseable {
    * @param health state of the node's checks
    * @param status the node's status as JSON
    * @param events what happened lately, as JSON
+   * @param slowCalls the newest lines of the slow log
    * @param metrics those with certain names, or all for none, in Prometheus' text format
    */
   public record Pages(
       Supplier<Health> health,
       Supplier<String> status,
       Supplier<String> events,
+      Supplier<String> slowCalls,
       Function<Set<String>, Scrape> metrics) {}
 
   /** Decides who may see a route. */
@@ -108,10 +110,12 @@ public final class AdminHttp implements AutoCloseable {
     serve("/readyz", query -> readiness(health(), query.contains("verbose")));
     serve("/status", query -> page(shown -> json(shown.status().get())));
     serve("/events", query -> page(shown -> json(shown.events().get())));
+    serve("/slow", query -> page(shown -> new Answer(200, TEXT, shown.slowCalls().get())));
     serve("/metrics", query -> page(shown -> new Metrics(shown.metrics().apply(names(query)))));
     serve(
         "/",
-        query -> new Answer(404, TEXT, "try /livez /readyz?verbose /status /events /metrics\n"));
+        query ->
+            new Answer(404, TEXT, "try /livez /readyz?verbose /status /events /slow /metrics\n"));
   }
 
   /**

@@ -18,6 +18,7 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.metrics.RaftMetrics;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
@@ -92,7 +93,7 @@ public final class NodeMetrics implements AutoCloseable {
               for (Distribution each : values.get()) {
                 all.dataPoint(
                     HistogramSnapshot.HistogramDataPointSnapshot.builder()
-                        .labels(Labels.of("class", each.kind()))
+                        .labels(labels(each))
                         .classicHistogramBuckets(ClassicHistogramBuckets.of(bounds, each.counts()))
                         .sum(each.sumSeconds())
                         .build());
@@ -101,12 +102,18 @@ public final class NodeMetrics implements AutoCloseable {
             });
   }
 
+  private static Labels labels(Distribution times) {
+    Labels.Builder labels = Labels.builder();
+    times.labels().forEach(labels::label);
+    return labels.build();
+  }
+
   /**
-   * Times of one class.
+   * Times of one series.
    *
    * @param counts in each bucket alone
    */
-  public record Distribution(String kind, List<Long> counts, double sumSeconds) {}
+  public record Distribution(Map<String, String> labels, List<Long> counts, double sumSeconds) {}
 
   /**
    * Metrics as of now.

@@ -437,6 +437,13 @@ public final class Setting<T> {
   public static final Setting<Integer> REQUESTS_SCAN_MICROS =
       of("requests.scan-micros", micros(1), "1ms", "A scan also yields after this time.");
 
+  public static final Setting<Integer> REQUESTS_SLOW_MILLIS =
+      of(
+          "requests.slow-millis",
+          millis(0),
+          "100ms",
+          "Time from which a call goes into the slow log, with its first key. 0: no slow log.");
+
   public static final Setting<Integer> VIEWS_LEASE_MILLIS =
       of(
           "views.lease-millis",

@@ -56,7 +56,7 @@ final class BatchGather {
       @Override
       void deliver(StreamReply.Builder reply) {
         try {
-          take(group.positions(), reply);
+          take(this, group.positions(), reply);
         } catch (CallRefusedException e) {
           whole.fail(e.error());
         }
@@ -64,9 +64,10 @@ final class BatchGather {
     };
   }
 
-  private void take(List<Integer> positions, StreamReply.Builder reply) {
+  private void take(PendingCall part, List<Integer> positions, StreamReply.Builder reply) {
     ErrorDetail fault = reply.hasError() ? reply.getError() : checkCount(positions.size(), reply);
     if (fault != null) {
+      whole.endsWith(part);
       whole.fail(fault);
       return;
     }
@@ -87,6 +88,7 @@ final class BatchGather {
       }
       all = values.clone();
     }
+    whole.endsWith(part);
     GetPath.answer(whole, all);
   }
 

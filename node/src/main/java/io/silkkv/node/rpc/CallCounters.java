@@ -12,11 +12,13 @@ import org.jspecify.annotations.Nullable;
 /** What became of the calls that clients and other nodes made here. Thread-safe. */
 public final class CallCounters {
   private final LongSupplier nanoTime;
+  private final CallWaits waits;
   private final LongAdder served = new LongAdder();
   private final Map<Reason, LongAdder> failed = new EnumMap<>(Reason.class);
   private final Map<CallKind, LatencyHistogram> latencies = new EnumMap<>(CallKind.class);
 
-  CallCounters(LongSupplier nanoTime) {
+  CallCounters(CallWaits waits, LongSupplier nanoTime) {
+    this.waits = waits;
     this.nanoTime = nanoTime;
     for (CallKind kind : CallKind.values()) {
       latencies.put(kind, new LatencyHistogram());
@@ -45,13 +47,20 @@ public final class CallCounters {
     return Collections.unmodifiableMap(latencies);
   }
 
+  /** Where the same calls waited. */
+  public CallWaits waits() {
+    return waits;
+  }
+
   void count(PendingCall call, StreamReply.Builder reply) {
     @Nullable Reason reason = reply.hasError() ? reply.getError().getReason() : null;
     if (reason == null || reason == Reason.DEADLINE_EXCEEDED) {
+      long now = nanoTime.getAsLong();
       LatencyHistogram latency = latencies.get(call.kind());
       if (latency != null) {
-        latency.record(nanoTime.getAsLong() - call.arrivalNanos());
+        latency.record(now - call.arrivalNanos());
       }
+      waits.answered(call, reason != null, now);
     }
     if (reason == null) {
       served.increment();

@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
@@ -81,6 +82,7 @@ final class Forwarder implements AutoCloseable {
     call.became(CallKind.FORWARDED);
     if (inFlight.admit(call)) {
       forwarded.increment();
+      call.timeline().enter(Stage.FORWARD, nanoTime.getAsLong());
       stream(node, call).send(call, shard);
     }
   }
@@ -106,6 +108,7 @@ final class Forwarder implements AutoCloseable {
     call.became(CallKind.FORWARDED);
     if (inFlight.admit(call)) {
       forwarded.increment();
+      call.timeline().enter(Stage.FORWARD, nanoTime.getAsLong());
       stream(node, call).send(call, null);
     }
   }

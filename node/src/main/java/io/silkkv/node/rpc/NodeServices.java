@@ -7,6 +7,8 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.node.latency.GcPauses;
+import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestQueues;
 import io.silkkv.node.shard.Group;
@@ -29,6 +31,7 @@ import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -120,7 +123,7 @@ public final class NodeServices implements AutoCloseable {
     this.nodeId = identity.nodeId();
     this.maps = maps;
     this.nanoTime = nanoTime;
-    this.counters = new CallCounters(nanoTime);
+    this.counters = counters(options, nanoTime);
     this.timer = Executors.newSingleThreadScheduledExecutor(NodeServices::timerThread);
     this.bootstrap =
         new MapBootstrap(
@@ -151,6 +154,7 @@ public final class NodeServices implements AutoCloseable {
             nodeId,
             maps,
             nanoTime,
+            counters.waits(),
             new GetPath(limits, locator, reads, work),
             new WritePath(limits, locator, replicas, forwarder, work, health),
             new ScanPath(
@@ -172,6 +176,12 @@ public final class NodeServices implements AutoCloseable {
     maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
     healthService.setStatus(
         "", maps.confirmed() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  }
+
+  private static CallCounters counters(RequestPathOptions options, LongSupplier nanoTime) {
+    SlowLog slowLog = new SlowLog(options.slowCall(), InstantSource.system());
+    return new CallCounters(
+        new CallWaits(GcPauses.ofThisProcess(nanoTime.getAsLong()), slowLog), nanoTime);
   }
 
   private static Thread timerThread(Runnable task) {
@@ -207,6 +217,7 @@ public final class NodeServices implements AutoCloseable {
   /** Begins to read the shard map and to end calls whose deadline passes. */
   public void start() {
     bootstrap.start();
+    counters.waits().slowLog().start();
     var unused =
         timer.scheduleWithFixedDelay(
             () -> {
@@ -295,6 +306,7 @@ public final class NodeServices implements AutoCloseable {
     forwarder.close();
     queues.close();
     views.close();
+    counters.waits().slowLog().close();
   }
 
   /**

@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
+import io.silkkv.node.latency.Timeline;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
@@ -57,6 +58,12 @@ abstract class PendingCall {
 
   /** Undone when the call is answered, by whoever answers it. */
   private volatile @Nullable Runnable onAnswered;
+
+  /** Null until the call waits for something. Written by the one thread that works on it. */
+  private volatile @Nullable Timeline timeline;
+
+  /** The collector's pauses up to the arrival; set before the call is shared with other threads. */
+  private long pausedBefore = Long.MAX_VALUE;
 
   /** A call that this node makes for itself. */
   PendingCall(StreamCall call, long arrivalNanos, long deadlineNanos) {
@@ -146,6 +153,32 @@ abstract class PendingCall {
 
   final long arrivalNanos() {
     return arrivalNanos;
+  }
+
+  final Timeline timeline() {
+    Timeline known = timeline;
+    if (known == null) {
+      known = new Timeline(arrivalNanos);
+      timeline = known;
+    }
+    return known;
+  }
+
+  final boolean hasTimeline() {
+    return timeline != null;
+  }
+
+  /** This call has waited for what its part did. */
+  final void endsWith(PendingCall part) {
+    timeline = part.timeline;
+  }
+
+  final long pausedBefore() {
+    return pausedBefore;
+  }
+
+  final void pausedBefore(long nanos) {
+    pausedBefore = nanos;
   }
 
   /** The connection that ends what it leaves behind here; null when none does. */

@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ProposalException;
@@ -118,12 +119,14 @@ final class ReadSites {
       return;
     }
     if (work.admit(call) && call.hold()) {
+      work.enter(call, Stage.REPLICATION);
       var unused =
           replica
               .readBarrier()
               .whenComplete(
                   (ok, failure) -> {
                     call.letGo();
+                    work.enter(call, Stage.OTHER);
                     if (failure == null) {
                       work.run(call, shard.shardId(), () -> read.accept(site));
                     } else {
@@ -163,11 +166,13 @@ final class ReadSites {
     if (fresh.isDone()) {
       proceed(call, shard, site, read, fresh.join());
     } else if (work.admit(call) && call.hold()) {
+      work.enter(call, Stage.REPLICATION);
       // On the loop that has the connection: not on the thread that applies the log.
       var unused =
           fresh.thenAcceptAsync(
               outcome -> {
                 call.letGo();
+                work.enter(call, Stage.OTHER);
                 proceed(call, shard, site, read, outcome);
               },
               threads.current());

@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.QueuedRequest;
 import io.silkkv.node.request.QueuedRequest.Next;
 import io.silkkv.node.request.RequestClass;
@@ -75,10 +76,24 @@ final class ReadWork {
   void submit(PendingCall call, long shardId, RequestClass kind, long bytes, Turns work) {
     call.became(CallKind.of(kind));
     if (inFlight.admit(call) && call.hold()) {
-      queues.submit(new Queued(call, shardId, bytes, work), kind);
+      enter(call, Stage.QUEUE);
+      queues.submit(new Queued(call, shardId, bytes, stageOf(kind), work), kind);
     } else {
       work.close();
     }
+  }
+
+  /** Short reads are queued only without separation, and then read files too. */
+  private static Stage stageOf(RequestClass turn) {
+    return switch (turn) {
+      case DISK_READ, SHORT_READ -> Stage.FILE_READ;
+      case LONG_READ, LONG_WRITE, SHORT_WRITE -> Stage.OTHER;
+    };
+  }
+
+  /** The call is in a stage from now on. */
+  void enter(PendingCall call, Stage stage) {
+    call.timeline().enter(stage, nanoTime.getAsLong());
   }
 
   /** Works on the calling thread and turns failures into answers. */
@@ -132,13 +147,15 @@ final class ReadWork {
     private final PendingCall call;
     private final long shardId;
     private final long bytes;
+    private final Stage stage;
     private final Turns work;
 
-    Queued(PendingCall call, long shardId, long bytes, Turns work) {
+    Queued(PendingCall call, long shardId, long bytes, Stage stage, Turns work) {
       super(call.arrivalNanos());
       this.call = call;
       this.shardId = shardId;
       this.bytes = bytes;
+      this.stage = stage;
       this.work = work;
     }
 
@@ -154,9 +171,12 @@ final class ReadWork {
 
     @Override
     protected Next run() {
+      enter(call, stage);
       Next next = attempt(call, shardId, work::turn);
       if (next instanceof Next.Done) {
         end();
+      } else {
+        enter(call, Stage.QUEUE);
       }
       return next;
     }

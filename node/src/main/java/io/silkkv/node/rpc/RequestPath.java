@@ -14,6 +14,7 @@ final class RequestPath {
   private final String nodeId;
   private final ShardMapHolder maps;
   private final LongSupplier nanoTime;
+  private final CallWaits waits;
   private final GetPath gets;
   private final WritePath writes;
   private final ScanPath scans;
@@ -23,12 +24,14 @@ final class RequestPath {
       String nodeId,
       ShardMapHolder maps,
       LongSupplier nanoTime,
+      CallWaits waits,
       GetPath gets,
       WritePath writes,
       ScanPath scans) {
     this.nodeId = nodeId;
     this.maps = maps;
     this.nanoTime = nanoTime;
+    this.waits = waits;
     this.gets = gets;
     this.writes = writes;
     this.scans = scans;
@@ -36,6 +39,8 @@ final class RequestPath {
 
   /** Answers the call now or later, exactly once. Does not block. */
   void handle(PendingCall call) {
+    long now = nanoTime.getAsLong();
+    waits.arrived(call, now);
     if (shuttingDown) {
       call.fail(
           call.call().getScan().getView().getNodeId().equals(nodeId)
@@ -43,7 +48,7 @@ final class RequestPath {
               : Failures.shuttingDown(nodeId));
     } else if (!maps.confirmed()) {
       call.fail(Failures.mapNotLoaded(nodeId));
-    } else if (call.deadlineNanos() - nanoTime.getAsLong() <= 0) {
+    } else if (call.deadlineNanos() - now <= 0) {
       call.fail(Failures.deadlineAlreadyPassed());
     } else {
       dispatch(call);

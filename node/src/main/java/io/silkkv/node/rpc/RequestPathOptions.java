@@ -24,6 +24,7 @@ import java.util.List;
  * @param maxPageEntries entries of a page
  * @param maxPageTime time that one page may take before it is sent as it is
  * @param mapRefresh how often the shard map is read again when nothing asks for it
+ * @param slowCall time from which a call goes into the slow log; zero: never
  */
 public record RequestPathOptions(
     Limits limits,
@@ -38,7 +39,8 @@ public record RequestPathOptions(
     int maxPageBytes,
     int maxPageEntries,
     Duration maxPageTime,
-    Duration mapRefresh) {
+    Duration mapRefresh,
+    Duration slowCall) {
 
   /** Checks that nothing is bounded by zero. */
   public RequestPathOptions {
@@ -56,7 +58,8 @@ public record RequestPathOptions(
   }
 
   /** What a node uses unless it is told otherwise. */
-  public static RequestPathOptions of(Limits limits, RequestOptions requests, ViewOptions views) {
+  public static RequestPathOptions of(
+      Limits limits, RequestOptions requests, ViewOptions views, Duration slowCall) {
     return new RequestPathOptions(
         limits,
         requests,
@@ -70,6 +73,7 @@ public record RequestPathOptions(
         1 << 20,
         8192,
         Duration.ofMillis(20),
-        Duration.ofSeconds(10));
+        Duration.ofSeconds(10),
+        slowCall);
   }
 }

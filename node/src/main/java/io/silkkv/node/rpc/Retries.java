@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.latency.Stage;
 import io.silkkv.v1.ErrorDetail;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -51,6 +52,7 @@ final class Retries {
       call.fail(refusal);
     } else if (inFlight.admit(call) && call.hold()) {
       call.startOver();
+      call.timeline().enter(Stage.OTHER, due - pause);
       try {
         var unused = loops.schedule(() -> resume(call), pause, TimeUnit.NANOSECONDS);
       } catch (RejectedExecutionException stopping) {

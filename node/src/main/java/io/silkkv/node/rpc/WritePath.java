@@ -4,10 +4,13 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
@@ -175,19 +178,24 @@ final class WritePath {
     if (!call.hold()) {
       return;
     }
+    work.enter(call, Stage.OTHER);
+    CompletableFuture<CommandResult> outcome = outcome(call, replica);
     var unused =
-        outcome(call, replica)
-            .whenComplete(
-                (result, failure) -> {
-                  call.letGo();
-                  if (failure != null) {
-                    refused(call, shard, Failures.unwrap(failure));
-                  } else if (missedSplit(call, shard, replica)) {
-                    locator.moved(call, shard.shardId());
-                  } else {
-                    answer(call, result, shard.shardId());
-                  }
-                });
+        outcome.whenComplete(
+            (result, failure) -> {
+              call.letGo();
+              EntryTimes times = outcome instanceof TimedOutcome timed ? timed.times() : null;
+              if (times != null) {
+                call.timeline().logged(times);
+              }
+              if (failure != null) {
+                refused(call, shard, Failures.unwrap(failure));
+              } else if (missedSplit(call, shard, replica)) {
+                locator.moved(call, shard.shardId());
+              } else {
+                answer(call, result, shard.shardId());
+              }
+            });
   }
 
   private static CompletableFuture<CommandResult> outcome(PendingCall call, Replica replica) {

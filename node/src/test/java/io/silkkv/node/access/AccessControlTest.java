@@ -67,6 +67,7 @@ class AccessControlTest {
       """
       nobody - / /livez /readyz
       watcher - /status /events /metrics
+      root - /slow
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
       ann silkkv.v1.Kv/ Get BatchGet Write Scan Stream

@@ -36,6 +36,7 @@ class AdminHttpTest {
                 health::get,
                 () -> "{\"nodeId\": \"n1\"}",
                 () -> "{\"events\": []}",
+                () -> "call=get\n",
                 names -> out -> out.write("asked for " + new TreeSet<>(names) + "\n")));
   }
 
@@ -59,6 +60,7 @@ class AdminHttpTest {
     assertThat(send("GET", "/readyz?verbose").body()).contains("[+] shard 2: ok");
     assertThat(send("GET", "/status").body()).contains("n1");
     assertThat(send("GET", "/events").body()).contains("events");
+    assertThat(send("GET", "/slow").body()).isEqualTo("call=get\n");
   }
 
   @Test
@@ -95,7 +97,7 @@ class AdminHttpTest {
   void withoutANodeItIsAliveButNotReady() throws Exception {
     shown.close();
     assertThat(send("GET", "/livez").statusCode()).isEqualTo(200);
-    for (String path : List.of("/readyz", "/status", "/events", "/metrics")) {
+    for (String path : List.of("/readyz", "/status", "/events", "/slow", "/metrics")) {
       assertThat(send("GET", path).statusCode()).as(path).isEqualTo(503);
     }
   }

@@ -55,7 +55,11 @@ class AdminHttpsTest {
                   : null);
       http.show(
           new AdminHttp.Pages(
-              () -> new Health(null, List.of()), () -> "{}", () -> "{}", names -> out -> {}));
+              () -> new Health(null, List.of()),
+              () -> "{}",
+              () -> "{}",
+              () -> "",
+              names -> out -> {}));
       assertThat(get(http, null, "/readyz")).startsWith("200");
       assertThat(get(http, clients.issue("ada"), "/status")).startsWith("200");
       assertThat(get(http, clients.issue("bob"), "/status")).startsWith("403 not /status");

@@ -176,7 +176,8 @@ class ScanViewTest {
                 RequestPathOptions.of(
                     options.limits(),
                     options.requests(),
-                    new ViewOptions(Duration.ofMillis(1), 1, 1 << 20))));
+                    new ViewOptions(Duration.ofMillis(1), 1, 1 << 20),
+                    Duration.ZERO)));
     ScanPage page = page(stream, pinned("k", "l"));
     await().until(() -> shard.engine.openViews.get() == 0);
     assertThat(refusal(stream, next(page, "l"))).isEqualTo(Reason.VIEW_EXPIRED);
@@ -192,7 +193,8 @@ class ScanViewTest {
                 RequestPathOptions.of(
                     options.limits(),
                     options.requests(),
-                    new ViewOptions(Duration.ofHours(1), 1, 1 << 20))));
+                    new ViewOptions(Duration.ofHours(1), 1, 1 << 20),
+                    Duration.ZERO)));
     ScanPage page = page(stream, pinned("k", "l"));
     assertThat(refusal(stream, pinned("k", "l"))).isEqualTo(Reason.OVERLOADED);
     assertThat(page(stream, pinned("k", "l").setPin(false)).getMore()).isTrue();

@@ -166,7 +166,9 @@ class SeparationTest {
         new RequestOptions(false, 64 << 10, 1, 1, 1, 16, 16 << 20, 1000, Duration.ofMillis(1));
     use(
         new TestCluster(
-            1, options -> RequestPathOptions.of(options.limits(), alike, options.views())));
+            1,
+            options ->
+                RequestPathOptions.of(options.limits(), alike, options.views(), Duration.ZERO)));
     CountDownLatch gate = new CountDownLatch(1);
     cluster.shard(2).engine.put("a", "1");
     cluster.shard(2).engine.readGate = gate;

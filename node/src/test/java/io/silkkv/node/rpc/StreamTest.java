@@ -50,7 +50,8 @@ class StreamTest {
                     options.maxPageBytes(),
                     options.maxPageEntries(),
                     options.maxPageTime(),
-                    options.mapRefresh()));
+                    options.mapRefresh(),
+                    options.slowCall()));
     node = cluster.node(1);
   }
 

@@ -86,7 +86,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   static RequestPathOptions options() {
-    return RequestPathOptions.of(Limits.DEFAULT, requests(2, 16), ViewOptions.DEFAULT);
+    return RequestPathOptions.of(
+        Limits.DEFAULT, requests(2, 16), ViewOptions.DEFAULT, Duration.ZERO);
   }
 
   /** With pages that end by their size, however slow the machine is. */
@@ -104,7 +105,8 @@ final class TestCluster implements AutoCloseable {
         options.maxPageBytes(),
         options.maxPageEntries(),
         Duration.ofMinutes(1),
-        options.mapRefresh());
+        options.mapRefresh(),
+        options.slowCall());
   }
 
   TestCluster(int count, UnaryOperator<RequestPathOptions> change) throws IOException {

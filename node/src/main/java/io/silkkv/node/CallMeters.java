@@ -1,0 +1,57 @@
+package io.silkkv.node;
+
+import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.admin.NodeMetrics.Distribution;
+import io.silkkv.node.latency.SlowLog;
+import io.silkkv.node.latency.Stage;
+import io.silkkv.node.rpc.CallCounters;
+import io.silkkv.node.rpc.CallKind;
+import io.silkkv.node.rpc.CallWaits;
+import io.silkkv.node.rpc.LatencyHistogram;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** The metrics that tell how long calls took, and where they waited. */
+final class CallMeters {
+  private CallMeters() {}
+
+  static void add(NodeMetrics metrics, CallCounters counters) {
+    metrics.histogram(
+        "silkkv_call_seconds",
+        "Times of calls from their arrival to their answer",
+        LatencyHistogram.boundsSeconds(),
+        () ->
+            counters.latencies().entrySet().stream()
+                .map(each -> distribution(Map.of("class", each.getKey().label()), each.getValue()))
+                .toList());
+    metrics.histogram(
+        "silkkv_call_wait_seconds",
+        "Times that calls spent in a stage",
+        LatencyHistogram.boundsSeconds(),
+        () -> byStage(counters.waits()));
+    SlowLog slowLog = counters.waits().slowLog();
+    metrics.counter(
+        "silkkv.calls.slow", "Calls that took requests.slow-millis or longer", slowLog::calls);
+    metrics.counter(
+        "silkkv.calls.slow.dropped", "Slow calls without a line in the slow log", slowLog::dropped);
+  }
+
+  /** Most pairs of kind and stage never occur, and each would be 34 series. */
+  private static List<Distribution> byStage(CallWaits waits) {
+    List<Distribution> seen = new ArrayList<>();
+    for (CallKind kind : CallKind.values()) {
+      for (Stage stage : Stage.ALL) {
+        LatencyHistogram times = waits.histogram(kind, stage);
+        if (times.sumSeconds() > 0) {
+          seen.add(distribution(Map.of("class", kind.label(), "stage", stage.label()), times));
+        }
+      }
+    }
+    return seen;
+  }
+
+  private static Distribution distribution(Map<String, String> labels, LatencyHistogram times) {
+    return new Distribution(labels, times.counts(), times.sumSeconds());
+  }
+}

@@ -1,0 +1,72 @@
+package io.silkkv.node.latency;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyText;
+import io.silkkv.router.Routing;
+import io.silkkv.v1.StreamCall;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A call for the {@link SlowLog}.
+ *
+ * @param kind what it turned out to be
+ * @param timedOut whether its deadline ended it
+ */
+record SlowCall(
+    Instant answered, StreamCall call, Enum<?> kind, boolean timedOut, Breakdown waits) {
+  private static final int KEY_BYTES = 64;
+
+  /** In logfmt. It has the call's first key, no value, and only the stages that took time. */
+  String line() {
+    List<ByteString> keys = keys();
+    StringBuilder line = new StringBuilder("time=").append(answered);
+    line.append(" call=").append(lowercase(call.getCallCase()));
+    line.append(" class=").append(lowercase(kind));
+    if (!keys.isEmpty()) {
+      line.append(" key=").append(quoted(keys.get(0)));
+    }
+    if (keys.size() > 1) {
+      line.append(" keys=").append(keys.size());
+    }
+    line.append(" request_bytes=").append(call.getSerializedSize());
+    line.append(" outcome=").append(timedOut ? "deadline_exceeded" : "ok");
+    long rest = TimeUnit.NANOSECONDS.toMicros(waits.totalNanos());
+    append(line, "total", rest);
+    for (Stage stage : Stage.ALL) {
+      long micros = TimeUnit.NANOSECONDS.toMicros(waits.nanos(stage));
+      if (stage != Stage.OTHER && micros > 0) {
+        append(line, stage.label(), micros);
+        rest -= micros;
+      }
+    }
+    append(line, Stage.OTHER.label(), rest);
+    return line.toString();
+  }
+
+  private List<ByteString> keys() {
+    return switch (call.getCallCase()) {
+      case GET -> List.of(call.getGet().getKey());
+      case BATCH_GET -> call.getBatchGet().getKeysList();
+      case WRITE -> call.getWrite().getMutationsList().stream().map(Routing::key).toList();
+      case SCAN -> List.of(call.getScan().getStart());
+      case READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> List.of();
+    };
+  }
+
+  private static String quoted(ByteString key) {
+    String text = KeyText.format(key.substring(0, Math.min(key.size(), KEY_BYTES)));
+    return '"' + text.replace("\"", "\\x22") + (key.size() > KEY_BYTES ? "...\"" : "\"");
+  }
+
+  private static String lowercase(Enum<?> constant) {
+    return constant.name().toLowerCase(Locale.ROOT);
+  }
+
+  private static void append(StringBuilder line, String name, long micros) {
+    line.append(' ').append(name).append("_ms=").append(BigDecimal.valueOf(micros, 3));
+  }
+}

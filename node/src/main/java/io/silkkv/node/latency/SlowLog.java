@@ -1,0 +1,158 @@
+package io.silkkv.node.latency;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.v1.StreamCall;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One line for each slow call, under the logger {@code silkkv.slow}; the newest can be asked for.
+ * Of each period only the slowest few get a line, and one more line counts the rest. Callers never
+ * wait: a thread of its own formats and writes. Thread-safe.
+ */
+public final class SlowLog implements AutoCloseable {
+  static final int CALLS_PER_PERIOD = 5;
+  static final int KEPT_LINES = 1_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger("silkkv.slow");
+  private static final long PERIOD_MILLIS = 250;
+
+  private final long thresholdNanos;
+  private final InstantSource clock;
+  private final LongAdder calls = new LongAdder();
+  private final LongAdder dropped = new LongAdder();
+
+  private final AtomicReferenceArray<@Nullable SlowCall> slowest =
+      new AtomicReferenceArray<>(CALLS_PER_PERIOD);
+
+  private final ScheduledExecutorService writer =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "silkkv-slow-log");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  @GuardedBy("newest")
+  private final Deque<String> newest = new ArrayDeque<>();
+
+  /** Confined to the writer. */
+  private long droppedBefore;
+
+  /**
+   * @param threshold from which a call is slow; zero: none is
+   */
+  public SlowLog(Duration threshold, InstantSource clock) {
+    this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
+    this.clock = clock;
+  }
+
+  /** Begins to write. */
+  public void start() {
+    var unused =
+        writer.scheduleWithFixedDelay(
+            this::endPeriod, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  public boolean isSlow(long nanos) {
+    return nanos >= thresholdNanos;
+  }
+
+  /**
+   * Takes note of a slow call that was answered now.
+   *
+   * @param kind what it turned out to be
+   * @param timedOut whether its deadline ended it
+   */
+  public void add(StreamCall call, Enum<?> kind, boolean timedOut, Breakdown waits) {
+    calls.increment();
+    SlowCall left = new SlowCall(now(), call, kind, timedOut, waits);
+    // The slots are sorted, slowest first: each keeps the slower call and passes the other on.
+    for (int slot = 0; slot < CALLS_PER_PERIOD && left != null; slot++) {
+      left = keepSlower(slot, left);
+    }
+    if (left != null) {
+      dropped.increment();
+    }
+  }
+
+  private @Nullable SlowCall keepSlower(int slot, SlowCall call) {
+    while (true) {
+      SlowCall held = slowest.get(slot);
+      if (held != null && held.waits().totalNanos() >= call.waits().totalNanos()) {
+        return call;
+      }
+      if (slowest.compareAndSet(slot, held, call)) {
+        return held;
+      }
+    }
+  }
+
+  void endPeriod() {
+    List<SlowCall> kept = new ArrayList<>();
+    for (int slot = 0; slot < CALLS_PER_PERIOD; slot++) {
+      SlowCall call = slowest.getAndSet(slot, null);
+      if (call != null) {
+        kept.add(call);
+      }
+    }
+    kept.sort(Comparator.comparing(SlowCall::answered));
+    kept.forEach(call -> write(call.line()));
+    long droppedNow = dropped.sum();
+    if (droppedNow > droppedBefore) {
+      write("time=" + now() + " dropped=" + (droppedNow - droppedBefore));
+      droppedBefore = droppedNow;
+    }
+  }
+
+  private Instant now() {
+    return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  private void write(String line) {
+    synchronized (newest) {
+      if (newest.size() == KEPT_LINES) {
+        newest.removeFirst();
+      }
+      newest.addLast(line + "\n");
+    }
+    LOG.info("{}", line);
+  }
+
+  /** The newest lines, oldest first. */
+  public String recent() {
+    synchronized (newest) {
+      return String.join("", newest);
+    }
+  }
+
+  /** Slow calls since the start. */
+  public long calls() {
+    return calls.sum();
+  }
+
+  /** Those of them that got no line. */
+  public long dropped() {
+    return dropped.sum();
+  }
+
+  @Override
+  public void close() {
+    writer.shutdown();
+  }
+}

@@ -65,6 +65,11 @@ final class Attempt {
     sinceNanos = nowNanos;
   }
 
+  /** Whether it has had its outcome, or needs none any more. */
+  boolean hasEnded() {
+    return operation.attempt() != this && operation.hedge() != this;
+  }
+
   /** Whether nobody waits for the reply any more. */
   boolean isAbandoned() {
     return abandoned;

@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
  * @param maxInFlightCalls calls that have started and not ended
  * @param maxInFlightBytes keys and values of those calls, and pages that scans wait for
  * @param bulk how scans and large calls travel
+ * @param hedgePercent most hedges per hundred reads
  * @param callbackExecutor where futures are completed
  * @param credentials plaintext, or TLS with any certificate and token
  */
@@ -23,6 +24,7 @@ record ClientOptions(
     int maxInFlightCalls,
     int maxInFlightBytes,
     Bulk bulk,
+    int hedgePercent,
     Executor callbackExecutor,
     ChannelCredentials credentials) {
 

@@ -43,6 +43,7 @@ final class Dispatcher implements NodeStream.Replies {
   private final WriteSessions sessions;
   private final NodeStreams streams;
   private final RouteCache routes;
+  private final Hedges hedges;
   private final Set<Operation<?>> active = new LinkedHashSet<>();
   private boolean ticking;
   private boolean closed;
@@ -65,6 +66,8 @@ final class Dispatcher implements NodeStream.Replies {
             retryPolicy,
             this::dispatch,
             sessions::retain);
+    this.hedges =
+        new Hedges(options.hedgePercent(), routes, sources.nanoTime(), loop::schedule, this::hedge);
   }
 
   /** Takes over a call whose room the caller acquired. */
@@ -136,6 +139,11 @@ final class Dispatcher implements NodeStream.Replies {
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.known(write.ticket());
     }
+    ErrorDetail last = operation.lastFailure();
+    if (last != null && last.getReason() == Reason.NO_LEADER) {
+      // There is a leader again. If it is another, the old one forwards and no error would say so.
+      routes.refresh();
+    }
     finish(operation, operation.completion(reply));
   }
 
@@ -148,6 +156,11 @@ final class Dispatcher implements NodeStream.Replies {
 
   private void attemptFailed(Attempt attempt, ErrorDetail failure) {
     Operation<?> operation = attempt.operation();
+    hedges.failed(attempt, failure);
+    if (attempt == operation.hedge()) {
+      operation.setHedge(null);
+      return;
+    }
     ShardMap map = routes.map();
     operation.endAttempt();
     if (operation.isObsolete() || map == null) {
@@ -220,21 +233,34 @@ final class Dispatcher implements NodeStream.Replies {
     if (operation instanceof WriteOperation<?> write && write.ticket() == null) {
       write.setTicket(sessions.open(shard));
     }
+    Attempt attempt =
+        attempt(operation, shard, routes.choose(map, shard, operation), operation.readMode());
+    operation.begin(attempt);
+    attempt.stream().send(attempt);
+    hedges.began(attempt);
+  }
+
+  /** Takes none of the application's room: its call has that, and the budget bounds the rest. */
+  private void hedge(Attempt slow, NodeInfo node) {
+    Operation<?> read = slow.operation();
+    Attempt hedge = attempt(read, slow.shard(), node, read.readMode().atAnyReplica());
+    read.setHedge(hedge);
+    hedge.stream().send(hedge);
+  }
+
+  private Attempt attempt(Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode) {
     RequestHeader.Builder header =
         RequestHeader.newBuilder().setTimeoutMillis(timeoutMillis(operation));
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
     }
-    operation.readMode().writeTo(header);
-    NodeInfo node = routes.choose(map, shard, operation);
+    mode.writeTo(header);
     StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);
     operation.fill(call, header.build());
     StreamCall request = call.build();
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
     NodeStream stream = streams.at(routes.address(node), link);
-    Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, now());
-    operation.begin(attempt);
-    attempt.stream().send(attempt);
+    return new Attempt(operation, shard, node.nodeId(), stream, request, now());
   }
 
   private boolean startParts(@Nullable List<? extends Operation<?>> parts) {
@@ -394,6 +420,11 @@ final class Dispatcher implements NodeStream.Replies {
     if (attempt != null) {
       attempt.stream().abandon(attempt);
       operation.endAttempt();
+    }
+    Attempt hedge = operation.hedge();
+    if (hedge != null) {
+      hedge.stream().abandon(hedge);
+      operation.setHedge(null);
     }
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.finish(write.ticket());

@@ -25,6 +25,7 @@ public final class KvClientBuilder {
   private int maxInFlightBytes = 64 << 20;
   private int largeWindowBytes = 1 << 20;
   private boolean bulkApart = true;
+  private int hedgePercent = 5;
   private Executor callbackExecutor = Runnable::run;
   private boolean tls;
   private @Nullable Path ca;
@@ -157,6 +158,20 @@ public final class KvClientBuilder {
   }
 
   /**
+   * The most gets and batch gets, in percent, that are also sent to a second replica because they
+   * take longer than the recent p95 and 5 ms; default 5, and 0 turns hedging off. The first answer
+   * counts, and is as fresh as the {@link ReadMode} promises.
+   */
+  public KvClientBuilder hedgePercent(int percent) {
+    if (percent < 0 || percent > 100) {
+      throw new IllegalArgumentException(
+          "the share of hedged reads must be 0 (off) to 100 percent but is " + percent);
+    }
+    hedgePercent = percent;
+    return this;
+  }
+
+  /**
    * Where the futures of {@link AsyncKvClient} are completed, and so where their dependent actions
    * run. By default that is the client's own I/O thread, which saves a hand-off: such actions must
    * be short and must not block. Give an executor when they may.
@@ -187,6 +202,7 @@ public final class KvClientBuilder {
         maxInFlightCalls,
         maxInFlightBytes,
         new ClientOptions.Bulk(largeWindowBytes, bulkApart),
+        hedgePercent,
         callbackExecutor,
         credentials());
   }

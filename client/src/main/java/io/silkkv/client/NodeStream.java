@@ -60,6 +60,10 @@ final class NodeStream {
   /** Why the last stream could not open, if for its credentials. */
   private @Nullable ErrorDetail denial;
 
+  /** Whether a call has come since the node was last heard, and when the first did. */
+  private boolean asked;
+
+  private long askedNanos;
   private String lastEnd = "";
   private int failures;
   private long retryAtNanos;
@@ -109,6 +113,11 @@ final class NodeStream {
     return connection != null && connection.heard;
   }
 
+  /** Whether it has left a call of before this moment without any sign of life. */
+  boolean isSilentSince(long nanos) {
+    return asked && askedNanos - nanos < 0;
+  }
+
   /** Calls without an answer. */
   int outstanding() {
     return inFlight.size() + pending.size() + pendingLarge.size();
@@ -118,6 +127,10 @@ final class NodeStream {
     if (!isUsable()) {
       loop.execute(() -> replies.failed(attempt, unreachable()));
       return;
+    }
+    if (!asked) {
+      asked = true;
+      askedNanos = attempt.sinceNanos();
     }
     (isLarge(attempt) ? pendingLarge : pending).add(attempt);
     flushSoon();
@@ -247,6 +260,7 @@ final class NodeStream {
       return;
     }
     connection = null;
+    asked = false;
     failures = ended.heard ? 0 : failures + 1;
     retryAtNanos = nanoTime.getAsLong() + (failures == 0 ? 0 : retryPolicy.jitterNanos(failures));
     List<Attempt> lost = new ArrayList<>(inFlight.values());
@@ -310,6 +324,7 @@ final class NodeStream {
       boolean established = heard;
       String revoked = null;
       heard = true;
+      asked = false;
       lastHeardNanos = nanoTime.getAsLong();
       for (StreamReply reply : message.getRepliesList()) {
         Attempt attempt = forget(reply.getCallId());

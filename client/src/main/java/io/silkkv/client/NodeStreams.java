@@ -47,6 +47,17 @@ final class NodeStreams {
     return true;
   }
 
+  /** Whether a stream to there has left a call of before this moment without any sign of life. */
+  boolean isSilentSince(String address, long nanos) {
+    for (Map<String, NodeStream> streams : all) {
+      NodeStream stream = streams.get(address);
+      if (stream != null && stream.isSilentSince(nanos)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Calls that wait there for an answer. */
   int outstanding(String address) {
     int calls = 0;

@@ -36,6 +36,7 @@ abstract sealed class Operation<T>
   private boolean maybeApplied;
   private @Nullable ErrorDetail lastFailure;
   private @Nullable Attempt attempt;
+  private @Nullable Attempt hedge;
   private @Nullable String avoidedNode;
   private ReadMode readMode = ReadMode.LEADER;
 
@@ -155,6 +156,15 @@ abstract sealed class Operation<T>
 
   final void endAttempt() {
     attempt = null;
+  }
+
+  /** The same read at a second replica, while it is under way. It outlasts a failed attempt. */
+  final @Nullable Attempt hedge() {
+    return hedge;
+  }
+
+  final void setHedge(@Nullable Attempt second) {
+    hedge = second;
   }
 
   /** Notes a failed attempt and what it may have done. */

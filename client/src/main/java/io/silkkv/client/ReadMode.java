@@ -6,7 +6,7 @@ import java.util.Objects;
 
 /** How fresh reads must be, and so who may answer them. See {@link KvClient#reading}. Immutable. */
 public final class ReadMode {
-  /** Linearizable, by the leader: the default. */
+  /** Linearizable, by the leader, unless a slow get is hedged: the default. */
   public static final ReadMode LEADER = new ReadMode(Kind.LEADER, Duration.ZERO);
 
   /**
@@ -15,7 +15,7 @@ public final class ReadMode {
    */
   public static final ReadMode ANY_REPLICA = new ReadMode(Kind.ANY_REPLICA, Duration.ZERO);
 
-  private enum Kind {
+  enum Kind {
     LEADER,
     ANY_REPLICA,
     STALE
@@ -43,6 +43,15 @@ public final class ReadMode {
           "the largest age must be 1 ms to 24 days but is " + maxAge);
     }
     return new ReadMode(Kind.STALE, maxAge);
+  }
+
+  Kind kind() {
+    return kind;
+  }
+
+  /** The same consistency from a replica that need not lead. */
+  ReadMode atAnyReplica() {
+    return spreads() ? this : ANY_REPLICA;
   }
 
   /** Whether replicas that do not lead may answer. */

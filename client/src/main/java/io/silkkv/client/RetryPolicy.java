@@ -15,6 +15,11 @@ final class RetryPolicy {
   private static final int MAX_DOUBLINGS = 6;
   private static final int MOST_AT_ONCE = 2;
 
+  /** Waits for a leader that do not grow: an ordered change of leaders ends within them. */
+  private static final int LEADER_POLLS = 5;
+
+  private static final long POLL_JITTER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
   private final RandomGenerator random;
 
   RetryPolicy(RandomGenerator random) {
@@ -83,9 +88,11 @@ final class RetryPolicy {
       return 0;
     }
     long asked = TimeUnit.MILLISECONDS.toNanos(failure.getRetryAfterMillis() & 0xFFFFFFFFL);
-    long delay = asked + jitterNanos(operation.delayed());
+    int doublings =
+        operation.delayed() - (failure.getReason() == Reason.NO_LEADER ? LEADER_POLLS : 0);
     operation.countDelayed();
-    return delay;
+    return asked
+        + (doublings < 0 ? 1 + random.nextLong(POLL_JITTER_NANOS) : jitterNanos(doublings));
   }
 
   /** A random wait after a number of earlier waits. */

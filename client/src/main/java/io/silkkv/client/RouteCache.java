@@ -46,6 +46,9 @@ final class RouteCache {
   private static final long LEAST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** A node that is silent for so long gets no hedges, which would pile up in its stream. */
+  private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
   private final List<Endpoint> endpoints;
   private final NodeAddresses addresses;
   private final NodeStreams streams;
@@ -67,6 +70,7 @@ final class RouteCache {
   private boolean closed;
   private int turn;
   private int readTurn;
+  private int hedgeTurn;
 
   /** A belief about who leads; a report with a lower term is older and does not replace it. */
   private record Leader(String nodeId, long term) {}
@@ -214,6 +218,32 @@ final class RouteCache {
       }
     }
     return best == null ? known.node(replicas.get(0).nodeId()) : best;
+  }
+
+  /**
+   * The node to send a hedge to: of the allowed replicas that answer, the one with the least calls
+   * in flight; between equals they take turns. Null when there is none.
+   */
+  @Nullable NodeInfo chooseSecond(Shard shard, Predicate<String> allowed) {
+    ShardMap known = map;
+    if (known == null) {
+      return null;
+    }
+    long silentSince = nanoTime.getAsLong() - SILENCE_NANOS;
+    List<NodeInfo> nodes = new ArrayList<>();
+    for (ReplicaRef replica : shard.replicas()) {
+      NodeInfo node = known.findNode(replica.nodeId());
+      if (node != null
+          && allowed.test(node.nodeId())
+          && streams.isUsable(address(node))
+          && !streams.isSilentSince(address(node), silentSince)) {
+        nodes.add(node);
+      }
+    }
+    Collections.rotate(nodes, hedgeTurn++);
+    return nodes.stream()
+        .min(Comparator.comparingInt(node -> streams.outstanding(address(node))))
+        .orElse(null);
   }
 
   /** What speaks against a node most is in the highest bits. */

@@ -84,15 +84,22 @@ final class FakeCluster implements AutoCloseable {
     map.shards().forEach(s -> leaders.put(s.shardId(), s.replicas().get(0).nodeId()));
   }
 
+  /** Without hedges, by which the machine's speed would decide who is asked. */
   KvClientBuilder client() {
-    return KvClient.builder().endpoints(nodes.stream().map(FakeNode::address).toList());
+    return KvClient.builder()
+        .hedgePercent(0)
+        .endpoints(nodes.stream().map(FakeNode::address).toList());
   }
 
   /** A client whose deadlines follow the given clock. */
   KvClient client(LongSupplier nanoTime) {
+    return client(client(), nanoTime);
+  }
+
+  KvClient client(KvClientBuilder builder, LongSupplier nanoTime) {
     SystemSources sources =
         new SystemSources(nanoTime, new Random(1), SystemSources.create().sessionIds());
-    return new KvClient(ClientCore.start(client().options(), sources));
+    return new KvClient(ClientCore.start(builder.options(), sources));
   }
 
   FakeNode node(String id) {

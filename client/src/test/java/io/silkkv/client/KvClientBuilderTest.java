@@ -41,6 +41,8 @@ class KvClientBuilderTest {
         .hasMessageContaining("attempt timeout");
     assertThatThrownBy(() -> builder.maxInFlightCalls(0)).hasMessageContaining("is 0");
     assertThatThrownBy(() -> builder.maxInFlightBytes(1024)).hasMessageContaining("is 1024");
+    assertThatThrownBy(() -> builder.hedgePercent(-1)).hasMessageContaining("is -1");
+    assertThatThrownBy(() -> builder.hedgePercent(101)).hasMessageContaining("is 101");
     assertThatThrownBy(() -> builder.largeWindowBytes(0)).hasMessageContaining("is 0");
   }
 }

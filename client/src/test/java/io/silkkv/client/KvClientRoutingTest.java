@@ -241,4 +241,28 @@ class KvClientRoutingTest {
   private static byte[] bytes(String text) {
     return text.getBytes(UTF_8);
   }
+
+  @Test
+  void afterAHandOverCallsGoToTheNewLeaderAlthoughTheOldOneForwards() {
+    // The clock stands still, so no periodic refresh helps.
+    try (KvClient stopped = cluster.client(() -> 0)) {
+      stopped.put("a", "1");
+      FakeNode old = cluster.leaderOf("a");
+      FakeNode next = cluster.node(old.id().equals("n1") ? "n2" : "n1");
+      cluster.forwarding(true);
+      cluster.script(
+          (node, call) -> {
+            cluster.script((anyNode, anyCall) -> null);
+            cluster.lead("a", next.id());
+            return FakeCluster.error(KvErrors.retryLater(Reason.NO_LEADER, 1, "handing over"));
+          });
+      long before = next.calls();
+      while (next.calls() == before) {
+        stopped.put("a", "2");
+      }
+      long atOld = old.calls();
+      stopped.put("a", "3");
+      assertThat(old.calls()).isEqualTo(atOld);
+    }
+  }
 }

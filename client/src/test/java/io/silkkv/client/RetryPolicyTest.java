@@ -66,6 +66,21 @@ class RetryPolicyTest {
   }
 
   @Test
+  void aChangeOfLeadersIsFollowedCloselyAndAnElectionLessAndLess() {
+    var failure = KvErrors.retryLater(Reason.NO_LEADER, 10, "leadership is being handed over");
+    long milli = TimeUnit.MILLISECONDS.toNanos(1);
+    for (int i = 0; i < 5; i++) {
+      assertThat(policy.delayNanos(operation, failure)).isBetween(10 * milli, 12 * milli);
+    }
+    assertThat(policy.delayNanos(operation, failure)).isBetween(10 * milli, 20 * milli);
+    long waited = 0;
+    for (int i = 0; i < 20; i++) {
+      waited += policy.delayNanos(operation, failure);
+    }
+    assertThat(waited).isGreaterThan(2000 * milli);
+  }
+
+  @Test
   void whatTheNodeAsksForIsAddedToTheWait() {
     var failure = KvErrors.retryLater(Reason.OVERLOADED, 250, "full");
     long delay = policy.delayNanos(operation, failure);

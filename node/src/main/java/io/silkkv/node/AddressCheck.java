@@ -15,6 +15,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
@@ -29,12 +30,17 @@ final class AddressCheck {
   /**
    * @throws StartException when the node is not where its cluster expects it
    */
-  static void run(NodeConfig config, FileSystem files, DataDirectory directory, ShardMapHolder maps)
+  static void run(
+      NodeConfig config,
+      FileSystem files,
+      DataDirectory directory,
+      Path logRoot,
+      ShardMapHolder maps)
       throws IOException {
     String peerId = directory.identity().peerId();
     Moves moves = directory.readMoves();
     ShardMap map = moves.shownIn(maps.map());
-    Set<String> expected = StoredAddresses.of(files, directory.root().resolve("raft"), peerId);
+    Set<String> expected = StoredAddresses.of(files, logRoot.resolve("raft"), peerId);
     Moves.Move move = moves.of(peerId);
     NodeInfo known = map.findNode(config.self().id());
     if (move != null) {

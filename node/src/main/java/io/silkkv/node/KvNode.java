@@ -6,6 +6,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.NativeLibraryException;
 import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.EngineException;
@@ -32,6 +33,7 @@ import io.silkkv.node.member.Peers;
 import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
 import io.silkkv.node.member.SoloSplitter;
+import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.rpc.AdminPeers;
 import io.silkkv.node.rpc.GrpcEndpoint;
 import io.silkkv.node.rpc.GrpcThreads;
@@ -42,6 +44,8 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.node.storage.DiskWatch;
+import io.silkkv.node.storage.LogVolume;
+import io.silkkv.node.storage.NodeDisks;
 import io.silkkv.node.tls.TlsWatch;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
@@ -54,6 +58,7 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -85,11 +90,13 @@ public final class KvNode implements AutoCloseable {
   private final Closers closers;
   private final NodeTls tls;
   private final DataDirectory directory;
+  private final LogVolume logs;
   private final EngineResources resources;
   private final ReplicaServer server;
   private final NodeState state;
   private final NodeServices services;
   private final AccessControl access;
+  private final TurnTaker turns;
   private final MemberTasks members;
   private final Departure departure;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -119,7 +126,9 @@ public final class KvNode implements AutoCloseable {
     } catch (AccessDeniedException e) {
       throw new StartException(
           StartException.BAD_INPUT,
-          "no permission for " + e.getFile() + "; node.data-dir must belong to the node's user",
+          "no permission for "
+              + e.getFile()
+              + "; node.data-dir and node.log-dir must belong to the node's user",
           e);
     } catch (LogDamagedException e) {
       throw new StartException(StartException.DAMAGED, String.valueOf(e.getMessage()), e);
@@ -154,24 +163,31 @@ public final class KvNode implements AutoCloseable {
     LocalFileSystem files = new LocalFileSystem(io, Options.directIo(config));
     directory = closers.add("data directory", openDirectory(files));
     AdminHttp http = closers.add("HTTP", startHttp());
+    logs =
+        closers.add(
+            "log directory",
+            LogVolume.open(files, directory, config.get(Setting.NODE_LOG_DIR).orElse(null)));
     Host.loadLibraries(directory.root());
     TlsWatch tlsWatch =
         closers.add("TLS watch", TlsWatch.start(tls, config.get(Setting.TLS_RELOAD_MILLIS)));
     String peerId = directory.identity().peerId();
     ShardMapHolder maps = loadMap();
-    AddressCheck.run(config, files, directory, maps);
+    AddressCheck.run(config, files, directory, logs.root(), maps);
     resources = closers.add("engine resources", resources(files, io, nanoTime));
     calibrate(files, resources, nanoTime);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
     NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, tls, nanoTime));
     closers.add("fence", Fence.start(config, directory, maps, channels, faults));
     EventLog events = new EventLog(InstantSource.system());
-    NodeListener listener = new NodeListener(faults, events);
+    // The scheduler can do nothing for logs on another volume.
+    boolean oneVolume = logs.sharesDataVolume();
+    NodeListener listener =
+        new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {});
     EngineSettings engine = new EngineSettings(config.engineOptions());
-    DiskWatch disk = watch(files, faults, nanoTime);
-    server =
-        closers.add("Raft server", startRaft(engine, channels, listener, disk::room, nanoTime));
-    resources.countTraffic(server::loggedBytes, () -> server.replication().appendBytesSent());
+    NodeDisks disks = watch(files, faults, nanoTime);
+    server = closers.add("Raft server", startRaft(engine, channels, listener, disks, nanoTime));
+    resources.countTraffic(
+        oneVolume ? server::loggedBytes : () -> 0, () -> server.replication().appendBytesSent());
     ReplicaDirectory replicas = new ServerReplicas(server, peerId, maps);
     ReplicaKeeper keeper =
         new ReplicaKeeper(
@@ -180,7 +196,8 @@ public final class KvNode implements AutoCloseable {
     Peers peers = new AdminPeers(channels);
     keeper.start(StartedGroups.of(peerId, maps, peers));
     CatchUp catchUp = new CatchUp(peerId, maps, replicas, new PeerCommits(channels));
-    DiskRoom room = new DiskRoom(self.id(), disk::figures, peers, maps, replicas, nanoTime);
+    DiskRoom room = new DiskRoom(self.id(), disks::figures, peers, maps, replicas, nanoTime);
+    turns = turns(maps, replicas, peers, nanoTime);
     state = new NodeState(faults, maps, catchUp, replicas, room);
     services =
         closers.add(
@@ -196,7 +213,7 @@ public final class KvNode implements AutoCloseable {
     access = closers.add("access control", accessControl(replicas, maps, channels));
     NodeMetrics metrics = metrics(io, replicas, resources);
     tlsWatch.bindTo(metrics.registry());
-    listen(threads, http, metrics, events, bulkServices(maps, disk, nanoTime));
+    listen(threads, http, metrics, events, bulkServices(maps, disks.data(), nanoTime));
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
@@ -213,8 +230,21 @@ public final class KvNode implements AutoCloseable {
         resources::io,
         () -> Volume.traffic(io, server),
         events::recent,
+        turns::status,
         engine,
         config.capacity().processors());
+  }
+
+  private TurnTaker turns(
+      ShardMapHolder maps, ReplicaDirectory replicas, Peers peers, LongSupplier nanoTime) {
+    return new TurnTaker(
+        directory.identity().peerId(),
+        maps,
+        replicas,
+        peers,
+        new TurnTaker.Scheduler(resources::strain, resources::take, resources::staggerFlushes),
+        config.get(Setting.IO_TURNS) && config.ioPolicy() instanceof IoPolicy.Silk,
+        nanoTime);
   }
 
   private AccessControl accessControl(
@@ -261,12 +291,13 @@ public final class KvNode implements AutoCloseable {
 
   private void logStart(NodeConfig.Member self) {
     LOG.info(
-        "node {} serves {}, Raft on {}, HTTP on {}, data in {}, I/O policy {}",
+        "node {} serves {}, Raft on {}, HTTP on {}, data in {}, logs in {}, I/O policy {}",
         self.id(),
         self.address(),
         self.raft(),
         self.http(),
         config.get(Setting.NODE_DATA_DIR),
+        logs.root(),
         config.ioPolicy());
   }
 
@@ -277,17 +308,32 @@ public final class KvNode implements AutoCloseable {
     Meters.add(metrics, io, server);
     Meters.add(metrics, server);
     Meters.add(metrics, services);
-    Meters.add(metrics, state, config.get(Setting.NODE_DATA_DIR));
+    Meters.add(metrics, turns);
+    Meters.add(metrics, state, List.of(directory.root(), logs.root()));
     access.bindTo(metrics.registry());
     return metrics;
   }
 
-  private DiskWatch watch(FileSystem files, FaultHandler faults, LongSupplier nanoTime)
+  private NodeDisks watch(FileSystem files, FaultHandler faults, LongSupplier nanoTime)
+      throws IOException {
+    DiskWatch data = watch(files, directory.root(), faults, nanoTime);
+    return new NodeDisks(
+        data,
+        logs.root().equals(directory.root())
+            ? data
+            : watch(
+                new LocalFileSystem(new IoCounters(), Options.directIo(config)),
+                logs.root(),
+                faults,
+                nanoTime));
+  }
+
+  private DiskWatch watch(FileSystem files, Path root, FaultHandler faults, LongSupplier nanoTime)
       throws IOException {
     DiskWatch watch =
         new DiskWatch(
             files,
-            config.get(Setting.NODE_DATA_DIR),
+            root,
             config.get(Setting.NODE_DISK_RESERVE_BYTES),
             config.get(Setting.NODE_DISK_SLOW_MILLIS),
             faults,
@@ -388,7 +434,7 @@ public final class KvNode implements AutoCloseable {
       EngineSettings engine,
       NodeChannels channels,
       ReplicaListener listener,
-      LongSupplier room,
+      NodeDisks disks,
       LongSupplier nanoTime)
       throws IOException {
     return Listening.on(
@@ -396,12 +442,12 @@ public final class KvNode implements AutoCloseable {
         config.listen().raft(),
         () ->
             ReplicaServer.start(
-                Options.server(config, directory.identity().peerId(), tls),
+                Options.server(config, directory.identity().peerId(), tls, logs.root()),
                 resources,
                 engine,
                 listener,
                 peerId -> channels.channelOfPeer(peerId, Link.BULK),
-                room,
+                disks.data()::room,
                 nanoTime));
   }
 
@@ -442,6 +488,7 @@ public final class KvNode implements AutoCloseable {
             LEADERS_CALM,
             config.get(Setting.CLUSTER_GROUPS),
             room.nanoTime()),
+        turns,
         room);
   }
 

@@ -6,6 +6,7 @@ import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
 import io.silkkv.node.member.SoloSplitter;
+import io.silkkv.node.member.TurnTaker;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -40,6 +41,7 @@ final class MemberTasks implements AutoCloseable {
   /**
    * @param rosters makes the changer from its executor for flushes and its way to ask for a tick
    */
+  @SuppressWarnings("checkstyle:ParameterNumber")
   MemberTasks(
       ReplicaKeeper keeper,
       Joiner joiner,
@@ -47,6 +49,7 @@ final class MemberTasks implements AutoCloseable {
       BiFunction<Executor, Runnable, RosterChanger> rosters,
       SoloSplitter splitter,
       Coordinator coordinator,
+      TurnTaker turns,
       DiskRoom room) {
     this.keep = new Task("replicas", keeper::follow);
     this.look =
@@ -60,6 +63,7 @@ final class MemberTasks implements AutoCloseable {
               if (joiner.joined()) {
                 // Its answers are looked at by the round itself.
                 var unused = coordinator.tick();
+                unused = turns.tick();
               }
             });
     this.hurry =

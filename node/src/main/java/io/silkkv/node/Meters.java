@@ -5,15 +5,19 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.rpc.NodeServices;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.TurnStatus;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
@@ -112,6 +116,27 @@ final class Meters {
     for (IoFigures.Requests requests : resources.io().requests()) {
       addRequests(metrics, resources, requests.why());
     }
+  }
+
+  /** The node's part while replicas take turns to compact. */
+  static void add(NodeMetrics metrics, TurnTaker turns) {
+    for (Turn turn : Turn.values()) {
+      Gauge.builder("silkkv.io.turn", () -> turnOf(turns.status()) == turn ? 1 : 0)
+          .description("1 for the node's present turn at compacting")
+          .tag("turn", turn.name().toLowerCase(Locale.ROOT))
+          .register(metrics.registry());
+    }
+    Gauge.builder("silkkv.io.deferred.fill", () -> turns.status().getFill())
+        .description("The fullest level 0, as a part of what may be deferred")
+        .register(metrics.registry());
+    metrics.gauge(
+        "silkkv.io.brake.rate",
+        "Limit of internal work that held up log syncs or reads; 0 for none",
+        () -> turns.status().getBrakeRate());
+  }
+
+  private static Turn turnOf(TurnStatus status) {
+    return status.getTurn().isEmpty() ? Turn.PLAIN : Turn.valueOf(status.getTurn());
   }
 
   private static void rate(
@@ -257,8 +282,8 @@ final class Meters {
         () -> server.replication().checkpointBytesReceived());
   }
 
-  /** The node as a whole, and the disk that its data is on. */
-  static void add(NodeMetrics metrics, NodeState state, Path dataDir) {
+  /** The node as a whole, and the disks that its directories are on. */
+  static void add(NodeMetrics metrics, NodeState state, List<Path> directories) {
     metrics.gauge(
         "silkkv.node.ready",
         "1 when the node has caught up since its start and nothing is wrong with it",
@@ -279,7 +304,9 @@ final class Meters {
             "silkkv.disk.probe.seconds", state, each -> each.disk().probeNanos() / NANOS_PER_SECOND)
         .description("How long the last small write with its sync and a read took")
         .register(metrics.registry());
-    new DiskSpaceMetrics(dataDir.toFile()).bindTo(metrics.registry());
+    directories.stream()
+        .distinct()
+        .forEach(each -> new DiskSpaceMetrics(each.toFile()).bindTo(metrics.registry()));
   }
 
   private static void addViews(NodeMetrics metrics, NodeServices services) {

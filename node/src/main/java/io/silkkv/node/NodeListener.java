@@ -4,18 +4,24 @@ import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
+import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
 /** Where the words of this node's replicas go. Thread-safe. */
 final class NodeListener implements ReplicaListener {
   private final FaultHandler faults;
   private final EventLog events;
+  private final LongConsumer logSyncs;
   private volatile LongPredicate expected = group -> false;
   private volatile Runnable whenChanged = () -> {};
 
-  NodeListener(FaultHandler faults, EventLog events) {
+  /**
+   * @param logSyncs told the nanoseconds of each sync of a log; must not block
+   */
+  NodeListener(FaultHandler faults, EventLog events, LongConsumer logSyncs) {
     this.faults = faults;
     this.events = events;
+    this.logSyncs = logSyncs;
   }
 
   /** From now on this tells whether the end of a group is to be expected. */
@@ -36,6 +42,11 @@ final class NodeListener implements ReplicaListener {
   @Override
   public boolean mayEnd(long group) {
     return expected.test(group);
+  }
+
+  @Override
+  public void logSynced(long nanos) {
+    logSyncs.accept(nanos);
   }
 
   @Override

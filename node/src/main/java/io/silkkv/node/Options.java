@@ -24,6 +24,7 @@ import io.silkkv.router.SplitPoints;
 import io.silkkv.router.tls.CredentialFileException;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.TlsMode;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -155,7 +156,7 @@ final class Options {
     }
   }
 
-  static ReplicaServerOptions server(NodeConfig config, String peerId, NodeTls tls) {
+  static ReplicaServerOptions server(NodeConfig config, String peerId, NodeTls tls, Path logRoot) {
     RaftSettings defaults = RaftSettings.defaults();
     return new ReplicaServerOptions(
         peerId,
@@ -177,6 +178,7 @@ final class Options {
         TransferOptions.DEFAULT.withRates(
             config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),
         initialMap(config).groups().size(),
-        tls);
+        tls,
+        logRoot);
   }
 }

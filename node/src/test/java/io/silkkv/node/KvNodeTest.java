@@ -118,6 +118,19 @@ class KvNodeTest {
   }
 
   @Test
+  void anOnlyReplicaNoticesThatItsLogVolumeWasGivenUp() throws Exception {
+    runUntilReady(configure("n1", "node.log-dir=" + Files.createDirectory(dir.resolve("logs"))));
+    assertThat(dir.resolve("n1/raft")).doesNotExist();
+    Files.delete(dir.resolve("n1/LOG_DIR"));
+    NodeConfig onANewVolume =
+        configure("n1", "node.log-dir=" + Files.createDirectory(dir.resolve("new")));
+    assertThatExceptionOfType(StartException.class)
+        .isThrownBy(() -> start(onANewVolume))
+        .withMessageContaining("is missing or empty")
+        .returns(StartException.DAMAGED, StartException::exitCode);
+  }
+
+  @Test
   void refusesTheDataOfANewerRelease() throws Exception {
     NodeConfig config = configure("n1");
     runUntilReady(config);

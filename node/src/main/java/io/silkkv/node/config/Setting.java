@@ -106,6 +106,14 @@ public final class Setting<T> {
           directory(),
           "",
           "Directory of all data of this node. A leading `~/` is the home directory.");
+  public static final Setting<Optional<Path>> NODE_LOG_DIR =
+      of(
+          "node.log-dir",
+          optionalFile(),
+          "",
+          "Existing directory for the Raft logs, on a volume of their own. A start with a new value"
+              + " moves them. Empty: node.data-dir.");
+
   public static final Setting<String> NODE_LISTEN_HOST =
       of(
           "node.listen-host",
@@ -297,6 +305,14 @@ public final class Setting<T> {
           "I/O scheduler for flushes and compactions: `none`, `fixed:RATE`,"
               + " `auto-tuned:RATE` or `silk:OPTIONS`. `auto` is `silk` with io.device-rate as its"
               + " budget.");
+
+  public static final Setting<Boolean> IO_TURNS =
+      of(
+          "io.turns",
+          flag(),
+          "true",
+          "Replicas take turns to compact, and flush at different entries. Needs `silk` on all"
+              + " nodes of a group.");
 
   public static final Setting<Integer> RAFT_ELECTION_TIMEOUT_MIN_MILLIS =
       of(

@@ -4,6 +4,7 @@ import io.silkkv.engine.EngineResources;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.Identity;
+import io.silkkv.node.storage.LogVolume;
 import io.silkkv.raftsm.recover.RecoveryFiles;
 import io.silkkv.raftsm.recover.Salvage;
 import io.silkkv.router.NodeInfo;
@@ -22,13 +23,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class SurvivingDisk implements AutoCloseable {
   private final DataDirectory directory;
+  private final LogVolume logs;
   private final RecoveryFiles files;
   private final Salvage salvage;
   private @Nullable Survivor surveyed;
 
   SurvivingDisk(Path root, EngineResources resources) throws IOException {
     directory = DataDirectory.openStopped(resources.files(), root);
-    files = new RecoveryFiles(resources.files(), root);
+    try {
+      logs = LogVolume.openStopped(resources.files(), directory);
+    } catch (IOException | RuntimeException e) {
+      directory.close();
+      throw e;
+    }
+    files = new RecoveryFiles(resources.files(), root, logs.root());
     salvage = new Salvage(files, resources, MapBootstrap.MAP_KEY);
   }
 
@@ -97,7 +105,8 @@ final class SurvivingDisk implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    try (directory) {
+    try (directory;
+        logs) {
       if (directory.readRecovery() == null) {
         files.discardScratch();
       }

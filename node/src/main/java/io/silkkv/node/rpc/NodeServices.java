@@ -30,6 +30,7 @@ import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.TurnStatus;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -87,6 +88,7 @@ public final class NodeServices implements AutoCloseable {
    * @param io what the I/O scheduler of its volume does now, for the status
    * @param traffic what has moved so far, for the status
    * @param events what happened to its replicas lately
+   * @param turn its part while replicas take turns to compact
    * @param processors how many it may use, for the status
    */
   public record Identity(
@@ -97,6 +99,7 @@ public final class NodeServices implements AutoCloseable {
       Supplier<IoFigures> io,
       Supplier<List<Traffic>> traffic,
       Supplier<GetEventsResponse> events,
+      Supplier<TurnStatus> turn,
       EngineSettings engine,
       int processors) {}
 

@@ -84,6 +84,7 @@ final class StatusReport {
             .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)
             .setFault(health.fault())
+            .setTurn(identity.turn().get())
             .setDisk(diskStatus(health.disk()));
     replicas.groups().forEach(group -> status.addGroups(groupStatus(map, group)));
     return status.build();

@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
  *   MOVES           addresses that the map lacks (protobuf silkkv.v1.NodeMoves)
  *   RECOVERY        while a recovery replaces the replicas: the reports that its plan follows from
  *   FENCED          once the cluster was recovered without this directory; empty
+ *   LOG_DIR         where the next two are, if elsewhere; see {@link LogVolume}
  *   raft/           Raft logs, one directory per shard
  *   raft-removed/   Raft logs of replicas that were removed
  *   shards/ID/      engine files of each shard
@@ -50,7 +51,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
-  private static final String LOCK_FILE = "LOCK";
+  static final String LOCK_FILE = "LOCK";
   private static final String IDENTITY_FILE = "IDENTITY";
   private static final String SHARD_MAP_FILE = "SHARD_MAP";
   private static final String VOLUME_FILE = "VOLUME";
@@ -62,7 +63,7 @@ public final class DataDirectory implements AutoCloseable {
       Set.of("raft", "raft-removed", "shards", "witness");
 
   /** What file systems, storage appliances and desktops put on a fresh volume. */
-  private static final Pattern OF_THE_VOLUME =
+  static final Pattern OF_THE_VOLUME =
       Pattern.compile(
           "lost\\+found|\\..*|a?quota\\.(user|group)|@eaDir|[#~](recycle|snapshot)"
               + "|\\$RECYCLE\\.BIN|System Volume Information|Thumbs\\.db|desktop\\.ini");
@@ -112,7 +113,8 @@ public final class DataDirectory implements AutoCloseable {
   public static DataDirectory open(FileSystem fileSystem, Path root, Owner owner, Claim claim)
       throws IOException {
     fileSystem.createDirectories(root);
-    FileChannel lockChannel = lock(root, "stop that node, or give this one its own node.data-dir");
+    FileChannel lockChannel =
+        lock("data", root, "stop that node, or give this one its own node.data-dir");
     boolean opened = false;
     try {
       Identity identity = checkOwner(fileSystem, root, owner, claim);
@@ -138,7 +140,7 @@ public final class DataDirectory implements AutoCloseable {
           DataDirectoryException.Kind.FOREIGN,
           root + " is no data directory: it has no file " + IDENTITY_FILE);
     }
-    FileChannel lockChannel = lock(root, "stop that node first");
+    FileChannel lockChannel = lock("data", root, "stop that node first");
     boolean opened = false;
     try {
       DataDirectory directory =
@@ -152,7 +154,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private static FileChannel lock(Path root, String remedy) throws IOException {
+  static FileChannel lock(String kind, Path root, String remedy) throws IOException {
     FileChannel channel =
         FileChannel.open(
             root.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -170,7 +172,7 @@ public final class DataDirectory implements AutoCloseable {
     if (lock == null) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.LOCKED,
-          "data directory " + root + " is in use by another process; " + remedy);
+          kind + " directory " + root + " is in use by another process; " + remedy);
     }
     return channel;
   }
@@ -424,7 +426,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  private void remove(String name) throws IOException {
+  synchronized void remove(String name) throws IOException {
     if (fileSystem.exists(root.resolve(name))) {
       fileSystem.delete(root.resolve(name));
       fileSystem.syncDirectory(root);
@@ -448,7 +450,7 @@ public final class DataDirectory implements AutoCloseable {
     replace(fileSystem, root, VOLUME_FILE, facts.format().getBytes(StandardCharsets.UTF_8));
   }
 
-  private static byte[] read(FileSystem fileSystem, Path file) throws IOException {
+  static byte[] read(FileSystem fileSystem, Path file) throws IOException {
     try (ReadableFile readable = fileSystem.open(file)) {
       ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(readable.size()));
       readable.read(0, bytes, IoClass.RECOVERY);
@@ -457,7 +459,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Write beside, sync, rename over, sync the directory: the old or the new, never a mixture. */
-  private static void replace(FileSystem fileSystem, Path root, String name, byte[] bytes)
+  static void replace(FileSystem fileSystem, Path root, String name, byte[] bytes)
       throws IOException {
     Path draft = root.resolve(name + ".new");
     if (fileSystem.exists(draft)) {

@@ -15,14 +15,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the volume of the data directory: ten times a second how much is free, because a fast
- * disk fills in a second, and every second how long a small write takes. A disk that takes no write
- * any more ends the node, also when nobody else writes: it would stand for election, lead, and find
- * out with the first write of a client. A thread of its own does it, so that a disk that hangs
- * holds up nobody who asks. Thread-safe; the lock is a leaf and not held during I/O.
+ * Looks at the volume of a directory: ten times a second how much is free, because a fast disk
+ * fills in a second, and every second how long a small write takes. A disk that takes no write any
+ * more ends the node, also when nobody else writes: it would stand for election, lead, and find out
+ * with the first write of a client. A thread of its own does it, so that a disk that hangs holds up
+ * nobody who asks. Thread-safe; the lock is a leaf and not held during I/O.
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
+  static final String PROBE_FILE = "DISK_PROBE";
+
   private static final long PERIOD_MILLIS = 100;
 
   /** One look in so many is followed by a probe. */
@@ -74,7 +76,7 @@ public final class DiskWatch implements AutoCloseable {
     this.directory = directory;
     this.faults = faults;
     this.nanoTime = nanoTime;
-    this.probe = new DiskProbe(files, directory.resolve("DISK_PROBE"));
+    this.probe = new DiskProbe(files, directory.resolve(PROBE_FILE));
     this.space = new FreeSpace(reserveBytes);
     this.slowDisk = new SlowDisk(TimeUnit.MILLISECONDS.toNanos(slowMillis));
     this.thread =

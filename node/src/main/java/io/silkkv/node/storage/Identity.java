@@ -1,7 +1,6 @@
 package io.silkkv.node.storage;
 
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
@@ -46,13 +45,7 @@ public record Identity(UUID clusterId, String nodeId, String peerId) {
    * @throws DataDirectoryException when the text is damaged or of a newer format
    */
   static Identity parse(Path file, String text) {
-    Map<String, String> fields = new HashMap<>();
-    for (String line : text.split("\n", -1)) {
-      int space = line.indexOf(' ');
-      if (space > 0) {
-        fields.put(line.substring(0, space), line.substring(space + 1));
-      }
-    }
+    Map<String, String> fields = Fields.parse(text);
     try {
       int version = Integer.parseInt(fields.getOrDefault(MAGIC, ""));
       if (version > FORMAT_VERSION) {

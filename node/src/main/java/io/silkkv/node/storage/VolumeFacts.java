@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.Map;
 
 /**
@@ -82,13 +81,7 @@ public record VolumeFacts(String device, Instant measuredAt, VolumeProbe.Result 
     if (!lines[0].equals(HEAD)) {
       throw new IllegalArgumentException("it does not begin with '" + HEAD + "'");
     }
-    Map<String, String> fields = new HashMap<>();
-    for (String line : lines) {
-      int space = line.indexOf(' ');
-      if (space > 0) {
-        fields.put(line.substring(0, space), line.substring(space + 1));
-      }
-    }
+    Map<String, String> fields = Fields.parse(text);
     try {
       return new VolumeFacts(
           field(fields, "device"),

@@ -25,6 +25,7 @@ import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.TurnStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -193,6 +194,7 @@ final class TestCluster implements AutoCloseable {
                   () -> IO,
                   () -> List.of(TRAFFIC),
                   GetEventsResponse::getDefaultInstance,
+                  TurnStatus::getDefaultInstance,
                   engine,
                   2),
               replicas,

@@ -75,6 +75,20 @@ class DiskWatchTest {
   }
 
   @Test
+  void aNodeIsFullWhenEitherVolumeIs() throws Exception {
+    try (DiskWatch roomy = watch(0);
+        DiskWatch full = watch(Long.MAX_VALUE / 4)) {
+      roomy.start();
+      full.start();
+      assertThat(new NodeDisks(roomy, roomy).figures().full()).isFalse();
+      assertThat(new NodeDisks(full, roomy).figures().full()).isTrue();
+      assertThat(new NodeDisks(roomy, full).figures())
+          .returns(true, DiskFigures::full)
+          .returns(Long.MAX_VALUE / 4, DiskFigures::reserveBytes);
+    }
+  }
+
+  @Test
   void aProbeWritesToItsFileAndBeginsItAnewWhenItIsLarge() throws Exception {
     Path path = directory.resolve("DISK_PROBE");
     try (DiskProbe probe = new DiskProbe(new LocalFileSystem(new IoCounters()), path)) {

@@ -35,7 +35,7 @@ public final class StartingGroups {
 
   public void prepareAll() throws IOException {
     // What a killed survey left would keep deleted tables on the disk.
-    new RecoveryFiles(files, options.dataDirectory()).discardScratch();
+    new RecoveryFiles(files, options.dataDirectory(), options.logDirectory()).discardScratch();
     for (UUID group : onDisk()) {
       ReplicaFiles own = ReplicaFiles.of(files, options, group);
       LogDirectory log = log(group);

@@ -26,8 +26,10 @@ import java.util.UUID;
  * shards/recovery/new/ID            the shards of the recovered cluster, until they are installed
  * DIR/before-recovery-N             what recovery number N replaced, in each of the three
  * </pre>
+ *
+ * @param logRoot holds {@code raft}, and {@code shards} with segments that left the logs
  */
-public record RecoveryFiles(FileSystem files, Path root) {
+public record RecoveryFiles(FileSystem files, Path root, Path logRoot) {
   /** Where the shards of a new group are flushed. Its log begins behind it. */
   static final Position START = new Position(1, 1);
 
@@ -35,7 +37,7 @@ public record RecoveryFiles(FileSystem files, Path root) {
   private static final String OURS = SHARD + "|staged|[-0-9a-f]{36}";
 
   Path logs() {
-    return root.resolve("raft");
+    return logRoot.resolve("raft");
   }
 
   Path witnesses() {
@@ -127,6 +129,10 @@ public record RecoveryFiles(FileSystem files, Path root) {
     String aside = "before-recovery-" + recovery;
     for (Path directory : List.of(logs(), witnesses(), shards())) {
       move(directory, OURS, directory.resolve(aside));
+    }
+    if (!logRoot.equals(root)) {
+      Path besideLogs = logRoot.resolve("shards");
+      move(besideLogs, SHARD, besideLogs.resolve(aside));
     }
     return shards().resolve(aside);
   }

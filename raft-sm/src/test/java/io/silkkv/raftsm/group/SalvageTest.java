@@ -92,7 +92,7 @@ class SalvageTest {
               SplitPoints.parse(List.of("k12", "k120")));
 
       Survivor found =
-          new Salvage(new RecoveryFiles(files, dir), resources, ByteString.copyFromUtf8("map"))
+          new Salvage(new RecoveryFiles(files, dir, dir), resources, ByteString.copyFromUtf8("map"))
               .survey(first)
               .build();
 
@@ -185,7 +185,7 @@ class SalvageTest {
     FileSystem files = new LocalFileSystem(new IoCounters());
     try (EngineResources resources =
         EngineResources.create(files, 16L << 20, 1L << 20, System::nanoTime, 1)) {
-      return new Salvage(new RecoveryFiles(files, dir), resources, ByteString.EMPTY)
+      return new Salvage(new RecoveryFiles(files, dir, dir), resources, ByteString.EMPTY)
           .survey(null)
           .build();
     }

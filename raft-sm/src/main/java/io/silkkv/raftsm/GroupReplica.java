@@ -2,6 +2,7 @@ package io.silkkv.raftsm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -87,7 +89,14 @@ public final class GroupReplica {
             clock,
             threads);
     this.log = new HoldingSink(watched, threads);
-    this.batcher = new ProposalBatcher(number(), options, this::overloaded, log, clock, threads);
+    this.batcher =
+        new ProposalBatcher(
+            number(),
+            options,
+            shardId -> overloaded(shardId, StorageEngine::admitWrite),
+            log,
+            clock,
+            threads);
   }
 
   public long number() {
@@ -453,13 +462,13 @@ public final class GroupReplica {
   }
 
   /** A shard that is behind refuses its own writes, before they could stall the group. */
-  @Nullable ProposalException overloaded(long shardId) {
+  @Nullable ProposalException overloaded(long shardId, Predicate<StorageEngine> admits) {
     ReplicaStore store = state.stores().find(shardId);
     if (store == null || !state.serves(shardId)) {
       return notServed(shardId);
     }
     try {
-      return store.engine().acceptsWrites()
+      return admits.test(store.engine())
           ? null
           : ProposalException.retryAfter(
               Reason.OVERLOADED,

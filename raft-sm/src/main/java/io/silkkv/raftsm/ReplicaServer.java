@@ -82,12 +82,13 @@ public final class ReplicaServer implements AutoCloseable {
       ReplicaListener listener,
       PeerChannels channels,
       LongSupplier room,
+      LongSupplier logRoom,
       LongSupplier nanoTime) {
     this.options = options;
     this.files = engines.resources().files();
     this.listener = listener;
     this.nanoTime = nanoTime;
-    this.logBudget = options.raft().logBudget(room, nanoTime);
+    this.logBudget = options.raft().logBudget(logRoom, nanoTime);
     this.transport = RaftHost.transport(options, files, listener, nanoTime);
     this.threads = new ReplicaThreads(options.peerId());
 
@@ -147,9 +148,29 @@ public final class ReplicaServer implements AutoCloseable {
       LongSupplier room,
       LongSupplier nanoTime)
       throws IOException {
+    return start(options, resources, engineSettings, listener, channels, room, room, nanoTime);
+  }
+
+  /**
+   * Starts a node's replicas, whose logs may have a volume of their own.
+   *
+   * @param logRoom bytes of the logs' volume that may be kept for lagging members; must not wait
+   */
+  @SuppressWarnings("checkstyle:ParameterNumber") // Follows the other overload.
+  public static ReplicaServer start(
+      ReplicaServerOptions options,
+      EngineResources resources,
+      EngineSettings engineSettings,
+      ReplicaListener listener,
+      PeerChannels channels,
+      LongSupplier room,
+      LongSupplier logRoom,
+      LongSupplier nanoTime)
+      throws IOException {
     LsmOpener engines =
         new LsmOpener(engineSettings, resources, options.shardDirectory(ShardMap.META_SHARD_ID));
-    ReplicaServer server = new ReplicaServer(options, engines, listener, channels, room, nanoTime);
+    ReplicaServer server =
+        new ReplicaServer(options, engines, listener, channels, room, logRoom, nanoTime);
     boolean started = false;
     try {
       server.start();

@@ -124,7 +124,7 @@ public final class ShardReplica implements AutoCloseable {
 
   private @Nullable ProposalException admitIngest(GroupReplica now) {
     ProposalException refusal = notLeading(now);
-    refusal = refusal == null ? now.overloaded(shardId()) : refusal;
+    refusal = refusal == null ? now.overloaded(shardId(), StorageEngine::acceptsWrites) : refusal;
     if (refusal != null) {
       return refusal;
     }

@@ -69,6 +69,11 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public boolean admitWrite() {
+    return ask(StorageEngine::admitWrite);
+  }
+
+  @Override
   public boolean acceptsIngest() {
     return ask(StorageEngine::acceptsIngest);
   }

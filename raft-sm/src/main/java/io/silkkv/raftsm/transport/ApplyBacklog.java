@@ -68,6 +68,17 @@ final class ApplyBacklog implements ServerInterceptor {
     };
   }
 
+  /** Whether the group has started, and its next request passes without a wait. */
+  boolean hasRoom(RaftGroupId group) {
+    Window window = windows.get(group);
+    return window != null && window.mustBeApplied(windowBytes()) < 0;
+  }
+
+  private long windowBytes() {
+    long share = heapBytes / PART_OF_HEAP / Math.max(1, windows.size());
+    return Math.max(LEAST_WINDOW_BYTES, Math.min(MOST_WINDOW_BYTES, share));
+  }
+
   /** False when the stream ended first. */
   private boolean awaitRoom(AppendEntriesRequestProto request) {
     RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
@@ -75,8 +86,7 @@ final class ApplyBacklog implements ServerInterceptor {
     if (window == null) {
       return true;
     }
-    long share = heapBytes / PART_OF_HEAP / Math.max(1, windows.size());
-    long limit = Math.max(LEAST_WINDOW_BYTES, Math.min(MOST_WINDOW_BYTES, share));
+    long limit = windowBytes();
     long due = window.mustBeApplied(limit);
     while (due >= 0 && stillApplies(group, due)) {
       if (Context.current().isCancelled()) {

@@ -1,7 +1,5 @@
 package io.silkkv.raftsm.transport;
 
-import io.silkkv.router.SuppressForbidden;
-import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import org.apache.ratis.protocol.RaftPeer;
@@ -32,28 +30,17 @@ public final class PeerAddresses {
   }
 
   private static boolean replace(PeerProxyMap<?> proxies, RaftPeer peer) {
-    try {
-      synchronized (field(proxies, "resetLock").get(proxies)) {
-        Object entry = ((Map<?, ?>) field(proxies, "peers").get(proxies)).get(peer.getId());
-        if (entry == null) {
-          return false;
-        }
-        Field known = field(entry, "peer");
-        if (peer.getAddress().equals(((RaftPeer) known.get(entry)).getAddress())) {
-          return false;
-        }
-        known.set(entry, peer);
-        return true;
+    synchronized (PrivateField.of(proxies, "resetLock").get()) {
+      Object entry = ((Map<?, ?>) PrivateField.of(proxies, "peers").get()).get(peer.getId());
+      if (entry == null) {
+        return false;
       }
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("this Ratis release keeps the addresses of peers elsewhere", e);
+      PrivateField known = PrivateField.of(entry, "peer");
+      if (peer.getAddress().equals(((RaftPeer) known.get()).getAddress())) {
+        return false;
+      }
+      known.set(peer);
+      return true;
     }
-  }
-
-  @SuppressForbidden(reason = "Ratis offers no other way")
-  private static Field field(Object owner, String name) throws NoSuchFieldException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field;
   }
 }

@@ -12,6 +12,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -26,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RaftTransport {
   private static final String PARAMETER = "silkkv.raft.transport";
+  private static final long IDLE_THREAD_SECONDS = 10;
 
   private final String peerId;
   private final Duration electionTimeout;
@@ -42,6 +46,12 @@ public final class RaftTransport {
   private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
   private volatile @Nullable RaftServer server;
+
+  /**
+   * Runs the callbacks of streams that may block, on at most one thread for each. It needs no
+   * shutdown: the last callback may come after the server has closed, and idle threads end.
+   */
+  private final Executor streams;
 
   /**
    * @param peerId this node's Raft peer id
@@ -70,6 +80,18 @@ public final class RaftTransport {
     this.votes = votes;
     this.tls = tls;
     this.nanoTime = nanoTime;
+    this.streams =
+        new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_THREAD_SECONDS,
+            TimeUnit.SECONDS,
+            new SynchronousQueue<>(),
+            task -> {
+              Thread thread = new Thread(task, peerId + "-raft-stream");
+              thread.setDaemon(true);
+              return thread;
+            });
   }
 
   /** The parameters to build the Raft server with. */
@@ -83,6 +105,7 @@ public final class RaftTransport {
             new VoteGuard.Groups(this::refusesAll, this::votesForbidden, this::ledTerm),
             votes,
             nanoTime);
+    QuickAppends quick = new QuickAppends(this::division, backlog::hasRoom, streams);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
@@ -91,17 +114,26 @@ public final class RaftTransport {
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new AckGuard(this::durableIndex))
                 .intercept(guard)
-                .intercept(backlog));
+                .intercept(backlog)
+                .intercept(quick)
+                .callExecutor(quick));
     return parameters;
+  }
+
+  private boolean readsWait(RaftGroupId group) {
+    ReadGate gate = gates.get(group);
+    return gate != null && gate.hasWaiting();
   }
 
   static RaftTransport in(Parameters parameters) {
     return parameters.getNonNull(PARAMETER, RaftTransport.class);
   }
 
-  /** Tells which server the parameters were used for. */
+  /** Tells which server the parameters were used for. Call it before the server starts. */
   public void attach(RaftServer raftServer) {
     server = raftServer;
+    new QuickReplies(this::readsWait, streams)
+        .install(CandidateServices.grpc(raftServer).getProxies());
   }
 
   /** The gate of a group; created when it is asked for the first time. */

@@ -221,6 +221,13 @@ public final class ReadGate {
     }
   }
 
+  /**
+   * Whether a reply that has arrived may release callers. Those who come later need a newer one.
+   */
+  synchronized boolean hasWaiting() {
+    return !waiting.isEmpty();
+  }
+
   /** A follower answered. */
   void onReply(FollowerAcks acks, AppendEntriesReplyProto reply) {
     // A follower that misses entries accepts the leader, too; one that follows another does not.

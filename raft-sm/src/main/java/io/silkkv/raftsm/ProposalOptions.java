@@ -17,8 +17,8 @@ package io.silkkv.raftsm;
  * @param queuedCommands most commands of one group that wait for an entry, for the small and for
  *     the large ones each
  * @param queuedBytes most bytes of such commands, encoded, for each of both too
- * @param returnWaitMicros how long an entry may wait for callers that were just answered, 0 to
- *     10,000
+ * @param returnWaitMicros how long an entry may wait for many callers that were just answered, 0 to
+ *     10,000; for a few it waits a quarter of that
  * @param retryMillis what refused callers are told to wait
  */
 public record ProposalOptions(
@@ -33,11 +33,11 @@ public record ProposalOptions(
     int retryMillis) {
   /**
    * 4 entries of 256 KiB and one large one, large from 64 KiB on, commands of 3 MiB less 64 KiB,
-   * 8,192 commands or 16 MiB waiting, 2 ms.
+   * 8,192 commands or 16 MiB waiting, 8 ms.
    */
   public static final ProposalOptions DEFAULT =
       new ProposalOptions(
-          4, 1, 64 << 10, 256 << 10, (3 << 20) - (64 << 10), 8_192, 16L << 20, 2_000, 20);
+          4, 1, 64 << 10, 256 << 10, (3 << 20) - (64 << 10), 8_192, 16L << 20, 8_000, 20);
 
   /**
    * @throws IllegalArgumentException when a bound is not positive, or a command of the largest size

@@ -372,9 +372,10 @@ public final class Setting<T> {
       of(
           "raft.return-wait-micros",
           micros(1, 10_000),
-          "2ms",
-          "Longest time that an entry waits to batch the next writes of clients that were"
-              + " just answered. A lone client never waits.");
+          "8ms",
+          "Longest time that an entry waits to batch the next writes of 32 or more clients that"
+              + " were just answered. It waits less for fewer, down to a quarter. A lone client"
+              + " never waits.");
   public static final Setting<Long> RAFT_TRANSFER_RATE =
       of(
           "raft.transfer-rate",

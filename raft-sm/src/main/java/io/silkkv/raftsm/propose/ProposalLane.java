@@ -48,6 +48,9 @@ final class ProposalLane implements AutoCloseable {
   private final InstantSource clock;
   private final ProposalThreads threads;
 
+  /** The shortest wait. A timer armed for longer would be late for one that begins meanwhile. */
+  private final int timerMicros;
+
   private final Object lock = new Object();
 
   @GuardedBy("lock")
@@ -118,6 +121,7 @@ final class ProposalLane implements AutoCloseable {
     this.sink = sink;
     this.clock = clock;
     this.threads = threads;
+    this.timerMicros = ReturnWait.micros(options.returnWaitMicros(), 1);
     this.waits = new WaitMeter(threads.now());
   }
 
@@ -296,7 +300,9 @@ final class ProposalLane implements AutoCloseable {
           && inFlight == 0
           && !closed
           && wait.begin(answered, queue.size())) {
-        waitEndNanos = threads.now() + options.returnWaitMicros() * NANOS_PER_MICRO;
+        waitEndNanos =
+            threads.now()
+                + ReturnWait.micros(options.returnWaitMicros(), answered) * NANOS_PER_MICRO;
         waitedSince = true;
         arm = !timerArmed;
         timerArmed = true;
@@ -308,7 +314,7 @@ final class ProposalLane implements AutoCloseable {
       schedule();
     }
     if (arm) {
-      arm(options.returnWaitMicros());
+      arm(timerMicros);
     }
   }
 
@@ -334,9 +340,11 @@ final class ProposalLane implements AutoCloseable {
     int again = 0;
     synchronized (lock) {
       if (!wait.isWaiting()) {
-        again = waitedSince ? options.returnWaitMicros() : 0;
+        again = waitedSince ? timerMicros : 0;
       } else if (now - waitEndNanos < 0) {
-        again = (int) ((waitEndNanos - now + NANOS_PER_MICRO - 1) / NANOS_PER_MICRO);
+        again =
+            (int)
+                Math.min(timerMicros, (waitEndNanos - now + NANOS_PER_MICRO - 1) / NANOS_PER_MICRO);
       } else {
         wake = endWait();
       }

@@ -4,7 +4,8 @@ package io.silkkv.raftsm.propose;
  * Whether the next entry waits a moment for the callers that the last one answered. Under steady
  * load callers come back with their next command at once; without the wait they find the next entry
  * gone and wait for it as a second group, so that two half-full entries take turns, each at the
- * full price of an entry. The wait ends when most of them are back, and after a bound.
+ * full price of an entry. The wait ends when most of them are back, and after a bound. Many callers
+ * take longer to return than few, so the bound grows with their number.
  *
  * <p>Callers that do not come back (an open loop, a burst that is over) make waiting useless: after
  * a wait in vain the next entries leave at once, more of them each time. A caller that is alone
@@ -15,6 +16,12 @@ package io.silkkv.raftsm.propose;
 final class ReturnWait {
   /** One caller in so many may be missing: nobody waits for stragglers. */
   private static final int STRAGGLERS = 8;
+
+  /** So many callers are given the longest wait. */
+  private static final int MANY = 32;
+
+  /** Fewer callers than this are given as long as this many. */
+  private static final int FEW = 8;
 
   private static final int FIRST_PAUSE = 8;
   private static final int LONGEST_PAUSE = 512;
@@ -27,6 +34,11 @@ final class ReturnWait {
 
   /** Entries that still leave at once. */
   private int pause;
+
+  /** How long to wait for so many callers. */
+  static int micros(int longestMicros, int answered) {
+    return Math.max(1, longestMicros * Math.max(FEW, Math.min(MANY, answered)) / MANY);
+  }
 
   /**
    * An entry has ended and none is in flight.

@@ -7,6 +7,7 @@ import io.silkkv.raftsm.ProposalOptions;
 import io.silkkv.raftsm.Waits;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,31 @@ class ProposalWaitTest extends BatcherFixture {
     timer.removeLast().run();
 
     assertThat(keys(log)).containsExactly(List.of("b", "c"));
+  }
+
+  @Test
+  void manyCallersAreGivenLongerThanAFew() {
+    assertThat(microsWaitedFor(2)).isEqualTo(125);
+    assertThat(microsWaitedFor(16)).isEqualTo(250);
+    assertThat(microsWaitedFor(64)).isEqualTo(500);
+  }
+
+  private long microsWaitedFor(int callers) {
+    timer.clear();
+    ProposalBatcher waiting =
+        batcher(new ProposalOptions(2, 1, ALL_SMALL, 9_000, 9_000, 99, 9_000, 500, 7), log::add);
+    propose(waiting, "first");
+    propose(waiting, Collections.nCopies(callers - 1, "k").toArray(String[]::new));
+    complete(log.remove(), 1);
+    propose(waiting, "first");
+    complete(log.remove(), 2);
+    long answeredAt = nanos;
+    propose(waiting, "early");
+    while (log.isEmpty()) {
+      timer.remove().run();
+    }
+    log.clear();
+    return (nanos - answeredAt) / 1_000;
   }
 
   @Test

@@ -32,9 +32,9 @@ import org.apache.ratis.server.RaftServerConfigKeys;
  *   <tr><td>raft.server.log.segment.cache.num.max</td><td>6</td><td>1</td><td>heap</td></tr>
  *   <tr><td>raft.server.log.segment.cache.size.max</td><td>200MB</td><td>2 segments</td>
  *       <td>heap</td></tr>
- *   <tr><td>raft.server.log.preallocated.size</td><td>4MB</td><td>128 KiB</td>
- *       <td>zeros are written, and synced, by the thread that everybody waits for: 1 MiB of them
- *       takes 3 to 8 ms</td></tr>
+ *   <tr><td>raft.server.log.preallocated.size</td><td>4MB</td><td>0</td>
+ *       <td>zeros double the bytes written; {@link io.silkkv.raftsm.log.LogWatch} adds them while
+ *       entries are small</td></tr>
  *   <tr><td>raft.server.log.appender.buffer.byte-limit</td><td>4MB</td><td>entryBytes (3 MiB)</td>
  *       <td>the largest entry: a value of 2 MiB, its key and its frame. A larger entry would make
  *       the leader step down, so it is refused before it gets here</td></tr>
@@ -127,9 +127,6 @@ public record RaftSettings(
 
   /** Frame of an entry in the library's write buffer. */
   private static final int ENTRY_FRAME_BYTES = 8;
-
-  /** Zeros written ahead of the entries, in one go. */
-  private static final int PREALLOCATED_BYTES = 128 * KIB;
 
   /** What a message may carry besides its entries. */
   private static final int MESSAGE_EXTRA_BYTES = 2 * MIB;
@@ -263,7 +260,7 @@ public record RaftSettings(
     to.put(RaftServerConfigKeys.Log.SEGMENT_SIZE_MAX_KEY, Integer.toString(segmentBytes));
     to.put(RaftServerConfigKeys.Log.SEGMENT_CACHE_NUM_MAX_KEY, "1");
     to.put(RaftServerConfigKeys.Log.SEGMENT_CACHE_SIZE_MAX_KEY, Long.toString(2L * segmentBytes));
-    to.put(RaftServerConfigKeys.Log.PREALLOCATED_SIZE_KEY, Integer.toString(PREALLOCATED_BYTES));
+    to.put(RaftServerConfigKeys.Log.PREALLOCATED_SIZE_KEY, "0");
     to.put(RaftServerConfigKeys.Log.Appender.BUFFER_BYTE_LIMIT_KEY, Integer.toString(entryBytes));
     to.put(
         RaftServerConfigKeys.Log.WRITE_BUFFER_SIZE_KEY,

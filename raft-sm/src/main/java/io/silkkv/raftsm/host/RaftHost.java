@@ -172,7 +172,8 @@ public final class RaftHost implements AutoCloseable {
             properties,
             options.raft().segmentBytes(),
             Runtime.getRuntime().maxMemory(),
-            options.expectedShards());
+            options.expectedShards(),
+            options.peerId());
     logHeap.shareAmong(groupsOnDisk(options));
     RaftServer server =
         RaftServer.newBuilder()

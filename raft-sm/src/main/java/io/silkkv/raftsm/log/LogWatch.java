@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs between an fsync of the log and its acknowledgement. It syncs the directory for a new
- * segment, which Ratis leaves out, and moves the {@link Witness}.
+ * segment, which Ratis leaves out, moves the {@link Witness}, and preallocates ({@link
+ * ZerosAhead}).
  *
  * <p>Ratis has no callback for that moment. But its log thread asks for a future before an fsync or
  * a truncation, and calls {@code get()} on it right after. That call does the work. When it fails,
@@ -31,7 +32,7 @@ public final class LogWatch implements StateMachine.DataApi {
 
   /** The segment that is being written, once its name is durable. */
   @GuardedBy("this")
-  private @Nullable Path segment;
+  private @Nullable ZerosAhead segment;
 
   /** Of all entries in that segment: Ratis rolls when the term changes. */
   @GuardedBy("this")
@@ -73,14 +74,14 @@ public final class LogWatch implements StateMachine.DataApi {
   }
 
   private synchronized void synced(long index) throws IOException {
-    if (segment == null || !files.exists(segment)) {
+    if (segment == null || !segment.synced()) {
       Path open = Segment.open(files, log);
       if (open == null) {
         throw new IOException("the open segment in " + log + " was deleted");
       }
       files.syncDirectory(log);
       term = SegmentScan.firstTerm(files, open);
-      segment = open;
+      segment = new ZerosAhead(files, open);
     }
     if (truncation == null) {
       witness.advance(new LogEnd(term, index));

@@ -1,7 +1,9 @@
 package io.silkkv.raftsm.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
+import java.util.List;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.junit.jupiter.api.Test;
@@ -12,7 +14,7 @@ class LogHeapTest {
   private final RaftProperties properties = new RaftProperties();
 
   private LogHeap heap(long bytes, int expectedGroups) {
-    return new LogHeap(properties, 8 * MIB, bytes, expectedGroups);
+    return new LogHeap(properties, 8 * MIB, bytes, expectedGroups, "n1");
   }
 
   private long fileBytes() {
@@ -35,9 +37,20 @@ class LogHeapTest {
   void groupsThatWillComeAreCountedFromTheStart() {
     LogHeap heap = heap(256L * MIB, 32);
     heap.shareAmong(1);
-    assertThat(fileBytes()).isEqualTo(MIB);
+    assertThat(fileBytes()).isBetween(MIB * 7L / 8, (long) MIB);
     heap.shareAmong(64);
-    assertThat(fileBytes()).isEqualTo(MIB / 2);
-    assertThat(RaftServerConfigKeys.Log.segmentCacheSizeMax(properties).getSize()).isEqualTo(MIB);
+    assertThat(fileBytes()).isBetween(MIB * 7L / 16, MIB / 2L);
+    assertThat(RaftServerConfigKeys.Log.segmentCacheSizeMax(properties).getSize())
+        .isEqualTo(2 * fileBytes());
+  }
+
+  @Test
+  void nodesBeginNewFilesAtDifferentEntries() {
+    long before = 0;
+    for (String peer : List.of("n1", "n2", "n3")) {
+      new LogHeap(properties, 8 * MIB, 256L * MIB, 1, peer).shareAmong(1);
+      assertThat(fileBytes()).isBetween(7L * MIB, 8L * MIB).isNotCloseTo(before, within(16L << 10));
+      before = fileBytes();
+    }
   }
 }

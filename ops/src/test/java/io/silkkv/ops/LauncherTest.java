@@ -294,6 +294,13 @@ class LauncherTest {
     }
 
     @Test
+    void onlyFewCpusLimitWhatTheCompilerInlines() throws Exception {
+      assertThat(node()).noneMatch(flag -> flag.contains("Inline"));
+      tool("nproc", "echo 2");
+      assertThat(node()).contains("-XX:MaxInlineLevel=6");
+    }
+
+    @Test
     void fewCpusOrTheUserChooseAnotherCollector() throws Exception {
       assertThat(node("SILKKV_JAVA_OPTS", "-XX:+UseG1GC")).doesNotContain("-XX:+UseZGC");
       tool("nproc", "echo 2");

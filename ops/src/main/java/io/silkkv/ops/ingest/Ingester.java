@@ -101,7 +101,7 @@ public final class Ingester implements AutoCloseable {
     this.options = options;
     this.client = new IngestClient(admin, threads);
     this.limits = client.prepare();
-    this.scratch = new Scratch(options.scratch());
+    this.scratch = Scratch.inUsersDirectory(options.scratch());
     this.cutter = cutter(options.replaced());
   }
 

@@ -10,16 +10,31 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A private directory for tables. It goes when it is closed, or when a signal ends the JVM. */
+/** A private directory for temporary files. It goes when it is closed, or when a signal ends the JVM. */
 public final class Scratch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scratch.class);
+
+  /** After a signal, the command goes on making files until the directory is gone. */
+  private static final int PASSES = 10;
 
   private final Path directory;
   private final Thread hook = new Thread(this::delete, "ingest-cleanup");
 
-  public Scratch(Path parent) {
+  private Scratch(Path directory) {
+    this.directory = directory;
+    Runtime.getRuntime().addShutdownHook(hook);
+  }
+
+  static Scratch in(Path parent) throws IOException {
+    return new Scratch(Files.createTempDirectory(parent, "silkkv-ingest-"));
+  }
+
+  /**
+   * @throws OpsException when the parent takes no files
+   */
+  public static Scratch inUsersDirectory(Path parent) {
     try {
-      directory = Files.createTempDirectory(parent, "silkkv-ingest-");
+      return in(parent);
     } catch (IOException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
@@ -30,7 +45,6 @@ public final class Scratch implements AutoCloseable {
               + "; name another directory",
           e);
     }
-    Runtime.getRuntime().addShutdownHook(hook);
   }
 
   public Path directory() {
@@ -38,13 +52,15 @@ public final class Scratch implements AutoCloseable {
   }
 
   private void delete() {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-      for (Path file : files) {
-        Files.deleteIfExists(file);
+    for (int pass = 0; pass < PASSES && Files.exists(directory); pass++) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+        for (Path file : files) {
+          Files.deleteIfExists(file);
+        }
+        Files.delete(directory);
+      } catch (IOException e) {
+        LOG.debug("cannot delete {}", directory, e);
       }
-      Files.delete(directory);
-    } catch (IOException e) {
-      LOG.debug("cannot delete {}", directory, e);
     }
   }
 

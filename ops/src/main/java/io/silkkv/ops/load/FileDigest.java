@@ -3,6 +3,7 @@ package io.silkkv.ops.load;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.SortedRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,9 +50,9 @@ public final class FileDigest {
         }
       }
       RecordDigest digest = new RecordDigest();
-      SortedRecords.Source records = sorted.sorted();
-      for (KeyValue record = records.next(); record != null; record = records.next()) {
-        digest.add(record.key(), record.value());
+      SortedRecords.Cursor records = sorted.sorted();
+      while (records.next()) {
+        digest.add(records.copyKey(), records.copyValue());
       }
       if (skipped && digest.count() == 0) {
         throw new OpsException(

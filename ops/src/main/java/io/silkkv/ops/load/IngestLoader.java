@@ -2,6 +2,7 @@ package io.silkkv.ops.load;
 
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.ingest.Ingester;
+import io.silkkv.ops.ingest.SortedRecords;
 import io.silkkv.router.Limits;
 import java.io.Closeable;
 import java.io.IOException;
@@ -58,7 +59,7 @@ public final class IngestLoader implements Closeable {
       lines = line.number();
       if (line instanceof LoadLine.Entry entry) {
         sorter.put(entry.key(), entry.value());
-        pace(entry.key(), entry.value());
+        pace(entry.key().length + entry.value().length);
         records.incrementAndGet();
         recordBytes += entry.key().length + entry.value().length;
       } else if (line instanceof LoadLine.Unreadable bad) {
@@ -103,16 +104,15 @@ public final class IngestLoader implements Closeable {
 
   /** Returns when all that was sorted is committed. */
   public void ingest() throws IOException, InterruptedException {
-    SortedRecords.Source sorted = sorter.sorted();
-    for (KeyValue record = sorted.next(); record != null; record = sorted.next()) {
-      ingester.add(record.key(), record.value());
-      pace(record.key(), record.value());
+    SortedRecords.Cursor sorted = sorter.sorted();
+    while (sorted.next()) {
+      pace(sorted.addTo(ingester));
     }
     ingester.finish();
   }
 
-  private void pace(byte[] key, byte[] value) {
-    unpaced += key.length + value.length;
+  private void pace(int bytes) {
+    unpaced += bytes;
     if (unpaced >= PACE_BYTES) {
       long due = pacedAt + TimeUnit.SECONDS.toNanos(unpaced) / bytesPerSecond;
       LockSupport.parkNanos(due - nanoClock.getAsLong());

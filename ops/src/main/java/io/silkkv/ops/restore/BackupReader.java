@@ -46,7 +46,7 @@ public final class BackupReader {
    */
   public void read(ByteString start, ByteString end, ImageReader.Sink sink)
       throws IOException, InterruptedException {
-    try (Scratch downloads = new Scratch(scratch)) {
+    try (Scratch downloads = Scratch.inUsersDirectory(scratch)) {
       ImageReader reader = new ImageReader(downloads.directory());
       for (Backup.Shard shard : backup.shards()) {
         Slice from = Collections.max(List.of(slice(start), slice(shard.start())));

@@ -1,4 +1,4 @@
-package io.silkkv.ops.load;
+package io.silkkv.ops.ingest;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -29,11 +29,11 @@ class SortedRecordsTest {
         model.put(key, value);
         sorted.put(key.getBytes(ISO_8859_1), value.getBytes(ISO_8859_1));
       }
-      SortedRecords.Source records = sorted.sorted();
-      for (KeyValue record = records.next(); record != null; record = records.next()) {
+      SortedRecords.Cursor records = sorted.sorted();
+      while (records.next()) {
         found.add(
             Map.entry(
-                new String(record.key(), ISO_8859_1), new String(record.value(), ISO_8859_1)));
+                new String(records.copyKey(), ISO_8859_1), new String(records.copyValue(), ISO_8859_1)));
       }
     }
     assertThat(dir).isEmptyDirectory();

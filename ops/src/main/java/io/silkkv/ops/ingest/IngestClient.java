@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
 /** Calls {@code silkkv.v1.Ingest} of the nodes of a cluster. Thread-safe. */
 final class IngestClient implements IngestCalls {
   private static final Logger LOG = LoggerFactory.getLogger(IngestClient.class);
-  private static final int CHUNK_BYTES = 1 << 20;
+  private static final int CHUNK_BYTES = 256 << 10;
   private static final long CALL_SECONDS = 10;
   private static final long MAP_MILLIS = 250;
 

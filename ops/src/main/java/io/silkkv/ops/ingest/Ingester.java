@@ -21,18 +21,18 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Brings sorted records into a cluster as tables. Each table appears atomically and once; the
- * ingest as a whole is not atomic. The caller builds one table while three are delivered.
+ * ingest as a whole is not atomic. The caller builds one table while two are delivered.
  *
  * <p>For one thread, but any may ask for {@link #done}. A failure of the cluster is an {@link
  * OpsException}, one of the scratch directory an {@link IOException}.
  */
 public final class Ingester implements AutoCloseable {
-  private static final int DELIVERIES = 3;
+  private static final int DELIVERIES = 2;
 
   /**
    * @param floor the versions in each shard that is touched are above this afterwards
    * @param replaced ends up with the given records and no others; null to keep other keys
-   * @param scratch has room for seven tables
+   * @param scratch has room for five tables
    * @param patience how long a table is retried after a failure
    */
   public record Options(

@@ -32,6 +32,7 @@ import io.silkkv.v1.RenewCutRequest;
 import io.silkkv.v1.RenewCutResponse;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +66,13 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   private static final int MAX_READ_BYTES = 1 << 20;
   private static final int FILE_THREADS = 4;
   private static final int QUEUED_CALLS = 256;
+
+  /**
+   * Of each file thread. gRPC has copied a reply when it takes it, and an array for each reply
+   * would cost a collection every second.
+   */
+  private static final ThreadLocal<byte[]> CHUNK =
+      ThreadLocal.withInitial(() -> new byte[MAX_READ_BYTES]);
 
   private final UUID clusterId;
   private final LongSupplier nanoTime;
@@ -225,9 +233,10 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
         () -> {
           int length = atMost("length", request.getLength(), MAX_READ_BYTES);
           Image image = cut(request.getCutId()).image(request.getShardId());
-          byte[] data = image.read(request.getName(), request.getOffset(), length);
+          byte[] data = CHUNK.get();
+          image.read(request.getName(), request.getOffset(), ByteBuffer.wrap(data, 0, length));
           return ReadImageFileResponse.newBuilder()
-              .setData(UnsafeByteOperations.unsafeWrap(data))
+              .setData(UnsafeByteOperations.unsafeWrap(data, 0, length))
               .build();
         });
   }

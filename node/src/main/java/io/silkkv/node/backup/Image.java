@@ -78,15 +78,14 @@ final class Image implements AutoCloseable {
     return directory.resolve(name);
   }
 
-  byte[] read(String name, long offset, int length) throws IOException {
+  /** Fills the rest of a buffer. */
+  void read(String name, long offset, ByteBuffer target) throws IOException {
     try (ReadableFile file = files.openUncached(file(name))) {
-      if (offset < 0 || offset > file.size() - length) {
+      if (offset < 0 || offset > file.size() - target.remaining()) {
         throw new IllegalArgumentException(
             "offset and length must be within the " + file.size() + " bytes of " + name);
       }
-      byte[] bytes = new byte[length];
-      file.read(offset, ByteBuffer.wrap(bytes), IoClass.TRANSFER);
-      return bytes;
+      file.read(offset, target, IoClass.TRANSFER);
     }
   }
 

@@ -25,7 +25,7 @@ public final class DirectoryStore implements ObjectStore {
   private static final String DRAFT_SUFFIX = ".silkkv-draft";
 
   /** One large fsync would delay the log of a node on the same disk. */
-  private static final int SYNC_BYTES = 4 << 20;
+  private static final int SYNC_BYTES = 512 << 10;
 
   private final Path root;
 

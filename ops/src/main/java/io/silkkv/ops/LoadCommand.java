@@ -10,6 +10,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.Background;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.load.BulkLoader;
 import io.silkkv.ops.load.IngestLoader;
@@ -187,7 +188,8 @@ final class LoadCommand implements Callable<Integer> {
   private int ingest(boolean isFile) throws IOException, InterruptedException {
     long began = console.nanoClock().getAsLong();
     try (LoadReader reader = fileOptions.open(file, console)) {
-      BulkLoader.Totals totals = sortAndIngest(reader, isFile ? Files.size(file) : 0);
+      long size = isFile ? Files.size(file) : 0;
+      BulkLoader.Totals totals = Background.call(() -> sortAndIngest(reader, size));
       if (isFile) {
         deleteState();
       }

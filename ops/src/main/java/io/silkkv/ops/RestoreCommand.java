@@ -12,6 +12,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.ops.ingest.Background;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.load.Progress;
 import io.silkkv.ops.restore.BackupReader;
@@ -76,6 +77,10 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     checkOptions();
+    return Background.call(this::restore);
+  }
+
+  private int restore() throws InterruptedException {
     ByteString start = prefix == null ? ByteString.EMPTY : ByteString.copyFrom(prefix.bytes(hex));
     Path scratch = destination.scratch(console);
     try (Catalog catalog = destination.open(console);

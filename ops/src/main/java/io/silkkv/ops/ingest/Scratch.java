@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A private directory for temporary files. It goes when it is closed, or when a signal ends the JVM. */
+/**
+ * A private directory for temporary files. It goes when it is closed, or when a signal ends the
+ * JVM.
+ */
 public final class Scratch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Scratch.class);
 

@@ -33,7 +33,8 @@ class SortedRecordsTest {
       while (records.next()) {
         found.add(
             Map.entry(
-                new String(records.copyKey(), ISO_8859_1), new String(records.copyValue(), ISO_8859_1)));
+                new String(records.copyKey(), ISO_8859_1),
+                new String(records.copyValue(), ISO_8859_1)));
       }
     }
     assertThat(dir).isEmptyDirectory();

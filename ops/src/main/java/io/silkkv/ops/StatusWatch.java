@@ -1,5 +1,6 @@
 package io.silkkv.ops;
 
+import io.silkkv.v1.TurnStatus;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
@@ -78,7 +79,7 @@ final class StatusWatch {
             text.append(answer.failure()).append('\n');
             node.last = null;
           } else {
-            text.append(head(status.getIo())).append('\n');
+            text.append(head(status.getIo())).append(turn(status.getTurn())).append('\n');
             NodeStatus last = node.last;
             // A node that has started again counts from zero.
             if (last != null && last.getUptimeMillis() <= status.getUptimeMillis()) {
@@ -92,6 +93,11 @@ final class StatusWatch {
           text.append('\n');
         });
     return text.toString();
+  }
+
+  private static String turn(TurnStatus turn) {
+    return (turn.getBrakeRate() > 0 ? "  braked to " + rate(turn.getBrakeRate()) : "")
+        + (turn.getTurn().isEmpty() ? "" : "  turn " + turn.getTurn().toLowerCase(Locale.ROOT));
   }
 
   private static String head(IoStatus io) {

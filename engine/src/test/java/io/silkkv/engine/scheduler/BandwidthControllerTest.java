@@ -33,6 +33,9 @@ class BandwidthControllerTest {
   private double flushNeed;
   private double l0Need;
   private double due;
+  private double writeRate;
+  private double fill;
+  private Turn turn = Turn.PLAIN;
 
   private static SilkOptions with(double replicationWeight, SilkOptions.Parts parts) {
     return new SilkOptions(
@@ -58,9 +61,29 @@ class BandwidthControllerTest {
             new Moved(ownRead, ownWritten),
             replicationBytes,
             cpuNanos,
-            new Needs(flushNeed, l0Need, due, 0, 0),
+            new Needs(flushNeed, l0Need, due, writeRate, fill),
             verdicts,
-            Turn.PLAIN));
+            turn));
+  }
+
+  @Test
+  void aNodeThatDefersCompactsSlowlyUntilLevelZeroFillsOrAValleyComes() {
+    due = 1_200 * MB;
+    l0Need = 40 * MB;
+    flushNeed = 30 * MB;
+    writeRate = 20 * MB;
+    Allotment plain = run(2, 0);
+    turn = Turn.DEFER;
+    Allotment deferring = run(2, 0);
+    assertThat(deferring.pace()).isEqualTo(10 * MB).isEqualTo(deferring.l0Floor());
+    assertThat(deferring.flushFloor()).isEqualTo(plain.flushFloor());
+    fill = 0.8;
+    assertThat(run(2, 0).pace()).isBetween(20 * MB, plain.pace() / 2);
+    fill = 1;
+    assertThat(run(2, 0).pace()).isEqualTo(plain.pace());
+    fill = 0.2;
+    writeRate = 2 * MB;
+    assertThat(run(2, 0).pace()).isEqualTo(plain.pace());
   }
 
   @Test

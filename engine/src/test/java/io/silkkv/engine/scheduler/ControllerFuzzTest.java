@@ -114,8 +114,8 @@ class ControllerFuzzTest {
                 demand.dueBytes(),
                 demand.writeRate(),
                 demand.deferredFill()),
-        new Verdicts(anyVerdict(random), anyVerdict(random), null),
-        Turn.PLAIN);
+        new Verdicts(anyVerdict(random), anyVerdict(random), wild ? new ClientWaits.Window(any(random), random.nextDouble()) : null),
+ List.of(Turn.values()).get(random.nextInt(3)));
   }
 
   private static long any(RandomGenerator random) {

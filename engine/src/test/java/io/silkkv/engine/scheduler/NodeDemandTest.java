@@ -34,6 +34,22 @@ class NodeDemandTest {
   }
 
   @Test
+  void theFullestEngineCounts() {
+    NodeDemand node = new NodeDemand();
+    double[] fills = {0.2, 0.9};
+    IoScheduler scheduler = IoScheduler.unlimited("none", new MemFileSystem());
+    for (int i = 0; i < fills.length; i++) {
+      int number = i;
+      EngineIo engine = scheduler.forEngine(() -> new EngineLoad(0, 0, 1, 0, fills[number], 0));
+      engine.open();
+      node.changed(engine);
+    }
+    assertThat(node.look(0, Long.MAX_VALUE).fill()).isEqualTo(0.9);
+    fills[1] = 0;
+    assertThat(node.look(1, Long.MAX_VALUE).fill()).isEqualTo(0.2);
+  }
+
+  @Test
   void aLookAsksFewEnginesAndARoundAll() {
     debts[500] = 7;
     double due = 0;

@@ -15,12 +15,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class VirtualDayTest {
   private static final long SECOND = 1_000_000_000;
 
+  private static final long HOUR = 3_600 * SECOND;
+
   @RegisterExtension final Seeded seeded = new Seeded();
 
   @Test
   void compactionsKeepUpAndFlushesWaitForNobody() {
-    VirtualTree tree = new VirtualTree();
-    long day = 24 * 3_600 * SECOND;
+    VirtualTree tree = new VirtualTree(10_000_000);
+    long day = 24 * HOUR;
     boolean peak = false;
     while (tree.now() < day) {
       peak = !peak;
@@ -38,6 +40,29 @@ class VirtualDayTest {
         .as("memtables that wait or are being flushed")
         .isLessThanOrEqualTo(1);
     assertThat(tree.grantsPastFlush).as("deep requests granted while a flush waited").isZero();
+  }
+
+  /** Turns are taken twice a second. One replica is cut off for every sixth hour. */
+  @Test
+  void replicasThatTakeTurnsKeepTheirDebtBounded() {
+    VirtualGroup group = new VirtualGroup();
+    boolean peak = false;
+    while (group.now() < 24 * HOUR) {
+      peak = !peak;
+      group.cutOff(group.now() / HOUR % 6 == 5);
+      group.load(peak ? 6_000_000 : 1_500_000, peak ? 400_000 : 130_000);
+      group.runUntil(group.now() + phase(peak) * SECOND);
+    }
+    assertThat(group.turns).as("turns").isGreaterThan(500);
+    assertThat(group.handOvers).as("leader transfers").isBetween(5, 24 * 12);
+    assertThat(group.longestClash).as("looks with two turns at once").isLessThanOrEqualTo(1);
+    assertThat(group.replicas)
+        .allSatisfy(
+            tree -> {
+              assertThat(tree.mostTables).as("tables in level 0").isBetween(8, 20);
+              assertThat(tree.mostDebt).as("debt, of 2.8 GB of data").isLessThan(3_000_000_000L);
+              assertThat(tree.mostUnflushed).as("memtables that wait").isLessThanOrEqualTo(1);
+            });
   }
 
   private int phase(boolean peak) {

@@ -17,7 +17,6 @@ import java.util.List;
  */
 final class VirtualTree {
   private static final long SECOND = 1_000_000_000;
-  private static final long PERIOD = 10_000_000;
   private static final long DEVICE = 20_000_000;
   private static final long MEMTABLE = 6_400_000;
   private static final int TRIGGER = 4;
@@ -30,7 +29,11 @@ final class VirtualTree {
   int mostPending;
   int mostUnflushed;
   int grantsPastFlush;
+  int mostTables;
+  long mostDebt;
+  Turn turn = Turn.PLAIN;
 
+  private final long period;
   private long now;
   private final PriorityLedger ledger = new PriorityLedger(true, 0);
   private final BandwidthController controller =
@@ -62,8 +65,19 @@ final class VirtualTree {
     }
   }
 
+  /**
+   * @param period between two looks of the controller, in nanoseconds
+   */
+  VirtualTree(long period) {
+    this.period = period;
+  }
+
   long now() {
     return now;
+  }
+
+  Allotment allotment() {
+    return controller.current();
   }
 
   /** What clients do from now on, in bytes per second. */
@@ -76,7 +90,7 @@ final class VirtualTree {
     while (now < end) {
       write();
       control();
-      long tick = now + PERIOD;
+      long tick = now + period;
       schedule();
       progress();
       while (now < tick) {
@@ -92,12 +106,12 @@ final class VirtualTree {
   }
 
   private long wait(Work work) {
-    return Math.min(ledger.nanosUntilDue(work.request, now), PERIOD);
+    return Math.min(ledger.nanosUntilDue(work.request, now), period);
   }
 
   private void write() {
-    double bytes = writeRate * PERIOD / SECOND;
-    clientRead += readRate * PERIOD / SECOND;
+    double bytes = writeRate * period / SECOND;
+    clientRead += readRate * period / SECOND;
     written += bytes;
     active += bytes;
     if (active >= MEMTABLE) {
@@ -115,7 +129,7 @@ final class VirtualTree {
             unflushed * MEMTABLE,
             (long) (MEMTABLE - active),
             (double) l0 / TRIGGER,
-            0,
+ l0 / (4.0 * TRIGGER),
             debt());
     long jobs =
         running.stream()
@@ -141,7 +155,7 @@ final class VirtualTree {
                     demand.writeRate(),
                     demand.deferredFill()),
                 BandwidthController.Verdicts.UNKNOWN,
-                Turn.PLAIN));
+                turn));
     pauses += next.deepPaused() && !paused ? 1 : 0;
     ledger.setRates(next.internal(), now);
     ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
@@ -160,10 +174,12 @@ final class VirtualTree {
   }
 
   private Work running(IoClass why) {
-    return running.stream()
-        .filter(work -> work.job.description().why() == why)
-        .findFirst()
-        .orElse(null);
+    for (Work work : running) {
+      if (work.job.description().why() == why) {
+        return work;
+      }
+    }
+    return null;
   }
 
   private void schedule() {
@@ -205,6 +221,8 @@ final class VirtualTree {
           });
     }
     mostPending = Math.max(mostPending, pending());
+    mostTables = Math.max(mostTables, l0);
+    mostDebt = Math.max(mostDebt, debt());
   }
 
   private int pending() {

@@ -1,5 +1,6 @@
 package io.silkkv.node.member;
 
+import io.silkkv.v1.TurnStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
@@ -99,6 +100,15 @@ class CoordinatorTest {
     }
     assertThat(cluster.transfers).hasSize(2);
     assertThat(cluster.leaders.values()).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aFollowerGetsNoLeadWhileItHasTheTurnToCompact() {
+    cluster.turns.put("n2", () -> TurnStatus.newBuilder().setTurn("COMPACT").setDueBytes(1).build());
+    for (int i = 0; i < 40; i++) {
+      round();
+    }
+    assertThat(cluster.leaders.values()).contains("n3").doesNotContain("n2");
   }
 
   @Test

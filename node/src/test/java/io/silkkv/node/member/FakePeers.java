@@ -1,5 +1,7 @@
 package io.silkkv.node.member;
 
+import io.silkkv.v1.TurnStatus;
+import java.util.function.Supplier;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -31,6 +33,8 @@ public final class FakePeers implements Peers {
   /** Nodes whose replicas lack a shard. */
   final Set<String> lacking = new TreeSet<>();
 
+  final Map<String, Supplier<TurnStatus>> turns = new HashMap<>();
+  boolean founded;
   long haltedAt;
   long mapVersion;
 
@@ -49,6 +53,7 @@ public final class FakePeers implements Peers {
         NodeStatus.newBuilder()
             .setNodeId(node.nodeId())
             .setReady(true)
+.setTurn(turns.getOrDefault(node.nodeId(), TurnStatus::getDefaultInstance).get())
             .setShardMapVersion(mapVersion)
             .setPeerId(node.peerId())
             .setSupportedFeatureLevel(old.contains(node.nodeId()) ? 0 : 1)
@@ -60,7 +65,7 @@ public final class FakePeers implements Peers {
         (group, leader) ->
             status.addGroups(
                 GroupStatus.newBuilder()
-                    .setNumber(group)
+                    .setNumber(group).setFounded(founded)
                     .addAllHeld(lacking.contains(node.nodeId()) ? List.of() : List.of(group))
                     .setWhole(!lacking.contains(node.nodeId()))
                     .setRole(leader.equals(node.nodeId()) ? "LEADER" : "FOLLOWER")

@@ -7,6 +7,7 @@
     "us": time,
     "op/s": value => Math.round(value).toLocaleString("en") + " op/s",
     "MB/s": value => value.toFixed(1) + " MB/s",
+    "MiB": value => value.toFixed(0) + " MiB",
   };
 
   document.querySelectorAll(".keys button").forEach(button =>

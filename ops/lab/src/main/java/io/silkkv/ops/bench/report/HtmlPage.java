@@ -42,7 +42,7 @@ public final class HtmlPage {
     StringBuilder lede = new StringBuilder();
     int rounds = report.rows().stream().mapToInt(Row::rounds).max().orElse(1);
     lede.append(systems.size() == 1 ? "One system" : systems.size() + " systems")
-        .append(rounds > 1 ? ", in turns for " + rounds + " rounds" : "")
+        .append(rounds > 1 ? ", " + rounds + " rounds" : "")
         .append(rounds == 1 && systems.size() > 1 ? ", one after the other" : "")
         .append(", on ")
         .append(report.machine().cores())
@@ -106,6 +106,7 @@ public final class HtmlPage {
       view.operations().forEach(op -> page.raw(charts.latency(op)));
       page.raw(charts.rate());
       page.raw(charts.bandwidths(device == null ? Double.NaN : device.limitBytesPerSecond()));
+      page.raw(BacklogChart.of(view));
     }
     page.element("h3", "What it cost");
     page.raw(HtmlTables.costs(view));

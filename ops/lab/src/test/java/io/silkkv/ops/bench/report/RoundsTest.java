@@ -161,7 +161,7 @@ class RoundsTest {
         "bench", "2026-11-30T00:00:00Z", SyntheticRun.machine(null), List.of(measurements));
   }
 
-  private static Measurement measurement(
+  static Measurement measurement(
       String system, String mode, int round, long p99, long errors, List<String> invalid) {
     return new Measurement(
         system,

@@ -1,0 +1,34 @@
+package io.silkkv.ops.bench.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import io.silkkv.ops.bench.load.Schedule;
+import org.junit.jupiter.api.Test;
+
+class PeaksTest {
+  private static Peaks burst(int warmUpSeconds) {
+    return new Peaks("burst", 500, 50, 25, 10, warmUpSeconds, 3);
+  }
+
+  @Test
+  void aWarmUpHasItsLengthAndEndsWithAValley() {
+    assertThat(burst(0).warmUp()).isEmpty();
+    assertThat(burst(4).warmUp()).containsExactly(new Stretch(0, 4));
+    assertThat(burst(60).warmUp()).containsExactly(new Stretch(50, 10));
+    assertThat(burst(90).warmUp()).containsExactly(new Stretch(20, 10), new Stretch(50, 10));
+  }
+
+  @Test
+  void aRoundSendsItsPeakAndThenItsValley() {
+    Schedule schedule = burst(0).round().schedule(500, 25);
+
+    assertThat(schedule.countBefore(50_000_000_000L)).isEqualTo(25_000);
+    assertThat(schedule.count()).isEqualTo(25_250);
+    assertThat(burst(60).puts()).isEqualTo(4 * 25_250 / 2.0);
+  }
+
+  @Test
+  void aFollowerReturnsInThePeak() {
+    assertThat(burst(0).absence()).isEqualTo(new Stretch(20, 0));
+    assertThat(burst(0).afterAbsence()).isEqualTo(new Stretch(30, 10));
+  }
+}

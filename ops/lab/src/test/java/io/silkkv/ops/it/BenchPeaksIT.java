@@ -1,0 +1,63 @@
+package io.silkkv.ops.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import java.util.ArrayList;
+import java.nio.file.Files;
+import java.util.List;
+import io.silkkv.ops.bench.report.Metric;
+import java.nio.file.Path;
+import io.silkkv.ops.bench.report.ReportJson;
+import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.bench.report.Series;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+
+/** A cluster under peaks as a user types it, but tiny. No figure is judged: machines differ. */
+@Tag("long")
+@Tag("root")
+class BenchPeaksIT {
+  @TempDir private Path dir;
+
+  @Test
+  void aFollowerReturnsInAPeakAndTheDevicesAreTakenAway() throws Exception {
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                ("bench cluster --workload burst --fault catch-up --prefill 8MB --rate 100 --rounds 1"
+                        + " --peak-seconds 5 --valley-seconds 1 --warm-up-seconds 2"
+                        + " --device-size 256MB --systems silkkv-floor"
+                        + " --variant floor:engine.memtable-bytes=512KiB")
+                    .split(" ")));
+    command.addAll(List.of("--json=" + dir.resolve("a.json"), "--dir=" + dir.resolve("kept")));
+    Process process =
+        TestCluster.launcher()
+            .command(command)
+            .redirectErrorStream(true)
+            .redirectOutput(dir.resolve("out").toFile())
+            .start();
+    try {
+      assertThat(process.waitFor(200, TimeUnit.SECONDS)).isTrue();
+    } finally {
+      process.destroy();
+      process.waitFor();
+    }
+
+    assertThat(process.exitValue()).as(Files.readString(dir.resolve("out"))).isZero();
+    RunReport report = ReportJson.read(dir.resolve("a.json"));
+    assertThat(report.series())
+        .extracting(series -> series.workload().replace("burst-100/s-16384B-", ""))
+        .containsExactly("catch-up", "catch-up-warm-up", "catch-up-away");
+    Series round = report.series().get(0);
+    assertThat(round.readsChecked()).isPositive();
+    assertThat(round.io()).containsKey("flush").doesNotContainKey("l0");
+    assertThat(round.backlog().levelZero()).containsKeys("n1", "n2", "n3");
+    assertThat(report.rows().get(0).figure(Metric.CATCH_UP_S).value()).isPositive();
+    assertThat(report.rows().get(0).figure(Metric.LEVEL0_BYTES_END).value()).isPositive();
+    assertThat(dir.resolve("kept/silkkv-floor/n1/log/metrics.txt")).content().contains("silkkv_engine_debt_bytes");
+    assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(dir.toString());
+    assertThat(Path.of("/sys/fs/cgroup/blkio/silkkv-bench-" + process.pid() + "-0")).doesNotExist();
+  }
+}

@@ -448,6 +448,7 @@ public final class KvNode implements AutoCloseable {
                 listener,
                 peerId -> channels.channelOfPeer(peerId, Link.BULK),
                 disks.data()::room,
+                disks.logs()::room,
                 nanoTime));
   }
 

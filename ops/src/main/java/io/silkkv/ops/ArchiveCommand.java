@@ -53,6 +53,15 @@ final class ArchiveCommand implements Callable<Integer> {
 
   private static final String VALUE = "v".repeat(200);
 
+  /** Puts and gets one after the other, once as the leader and once as a follower. */
+  private static final int LONE_CALLS = 700;
+
+  /**
+   * Since Java 25 the archive holds the profiles of optimized methods, and a node skips the slow
+   * code that collects them. With these, the code of a log entry is optimized within the run.
+   */
+  private static final String EAGER_JIT = " -XX:Tier4InvocationThreshold=600 -XX:Tier4CompileThreshold=2000";
+
   /** Generous, because machines that build are busy. */
   private static final Duration LIMIT = Duration.ofMinutes(5);
 
@@ -145,7 +154,7 @@ final class ArchiveCommand implements Callable<Integer> {
       node.setEnvironment(
           Map.of(
               "SILKKV_JAVA_OPTS",
-              "-XX:" + making + "=" + draft,
+              "-XX:" + making + "=" + draft + (hasProfiles() ? EAGER_JIT : ""),
               "SILKKV_NODE_SHUTDOWN_MILLIS",
               String.valueOf(LIMIT.toMillis())));
       cluster.start(List.of(), LIMIT);
@@ -184,11 +193,22 @@ final class ArchiveCommand implements Callable<Integer> {
         puts.join();
         together(i -> client.async().get(prefix + i)).join();
       }
+      for (int role = 0; hasProfiles() && role < 2; role++) {
+        handOver(cluster, admin);
+        for (int i = 0; i < LONE_CALLS; i++) {
+          client.put("lone/" + i, VALUE);
+          var unused = client.get("lone/" + i);
+        }
+      }
       client.delete("0/0");
       try (KvScan scan = client.scan(ScanOptions.all())) {
         scan.forEachRemaining(entry -> {});
       }
     }
+  }
+
+  private static boolean hasProfiles() {
+    return Runtime.version().feature() >= 25;
   }
 
   /** The first node leads, or leads no longer. */

@@ -60,7 +60,8 @@ final class ArchiveCommand implements Callable<Integer> {
    * Since Java 25 the archive holds the profiles of optimized methods, and a node skips the slow
    * code that collects them. With these, the code of a log entry is optimized within the run.
    */
-  private static final String EAGER_JIT = " -XX:Tier4InvocationThreshold=600 -XX:Tier4CompileThreshold=2000";
+  private static final String EAGER_JIT =
+      " -XX:Tier4InvocationThreshold=600 -XX:Tier4CompileThreshold=2000";
 
   /** Generous, because machines that build are busy. */
   private static final Duration LIMIT = Duration.ofMinutes(5);

@@ -1,6 +1,5 @@
 package io.silkkv.ops;
 
-import io.silkkv.v1.TurnStatus;
 import io.silkkv.ops.admin.AdminClient.StatusOrFailure;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Table;
@@ -10,6 +9,7 @@ import io.silkkv.v1.IoStatus;
 import io.silkkv.v1.IoTraffic;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.RequestClassStatus;
+import io.silkkv.v1.TurnStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

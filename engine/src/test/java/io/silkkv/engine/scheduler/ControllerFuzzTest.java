@@ -114,8 +114,11 @@ class ControllerFuzzTest {
                 demand.dueBytes(),
                 demand.writeRate(),
                 demand.deferredFill()),
-        new Verdicts(anyVerdict(random), anyVerdict(random), wild ? new ClientWaits.Window(any(random), random.nextDouble()) : null),
- List.of(Turn.values()).get(random.nextInt(3)));
+        new Verdicts(
+            anyVerdict(random),
+            anyVerdict(random),
+            wild ? new ClientWaits.Window(any(random), random.nextDouble()) : null),
+        List.of(Turn.values()).get(random.nextInt(3)));
   }
 
   private static long any(RandomGenerator random) {

@@ -1,12 +1,12 @@
 package io.silkkv.engine.scheduler;
 
-import java.util.stream.Stream;
 import io.silkkv.engine.Turns;
 import io.silkkv.engine.Turns.Standing;
 import io.silkkv.engine.api.Strain;
 import io.silkkv.engine.api.Turn;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Three {@link VirtualTree}s with the same writes, which take turns by the real rule. All decide at
@@ -20,7 +20,8 @@ final class VirtualGroup {
 
   private static final double RATE = 10e6;
 
-  final List<VirtualTree> replicas = Stream.generate(() -> new VirtualTree(ROUND / 2)).limit(3).toList();
+  final List<VirtualTree> replicas =
+      Stream.generate(() -> new VirtualTree(ROUND / 2)).limit(3).toList();
   int turns;
   int handOvers;
   int longestClash;

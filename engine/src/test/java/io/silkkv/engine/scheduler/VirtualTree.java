@@ -129,7 +129,7 @@ final class VirtualTree {
             unflushed * MEMTABLE,
             (long) (MEMTABLE - active),
             (double) l0 / TRIGGER,
- l0 / (4.0 * TRIGGER),
+            l0 / (4.0 * TRIGGER),
             debt());
     long jobs =
         running.stream()

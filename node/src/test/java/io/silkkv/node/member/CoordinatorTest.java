@@ -1,6 +1,5 @@
 package io.silkkv.node.member;
 
-import io.silkkv.v1.TurnStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
@@ -16,6 +15,7 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
+import io.silkkv.v1.TurnStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -104,7 +104,8 @@ class CoordinatorTest {
 
   @Test
   void aFollowerGetsNoLeadWhileItHasTheTurnToCompact() {
-    cluster.turns.put("n2", () -> TurnStatus.newBuilder().setTurn("COMPACT").setDueBytes(1).build());
+    cluster.turns.put(
+        "n2", () -> TurnStatus.newBuilder().setTurn("COMPACT").setDueBytes(1).build());
     for (int i = 0; i < 40; i++) {
       round();
     }

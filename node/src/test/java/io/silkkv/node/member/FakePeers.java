@@ -1,7 +1,5 @@
 package io.silkkv.node.member;
 
-import io.silkkv.v1.TurnStatus;
-import java.util.function.Supplier;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -9,6 +7,7 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.TurnStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Leaders and voters of the groups; every node answers unless it is down. */
@@ -53,7 +53,7 @@ public final class FakePeers implements Peers {
         NodeStatus.newBuilder()
             .setNodeId(node.nodeId())
             .setReady(true)
-.setTurn(turns.getOrDefault(node.nodeId(), TurnStatus::getDefaultInstance).get())
+            .setTurn(turns.getOrDefault(node.nodeId(), TurnStatus::getDefaultInstance).get())
             .setShardMapVersion(mapVersion)
             .setPeerId(node.peerId())
             .setSupportedFeatureLevel(old.contains(node.nodeId()) ? 0 : 1)
@@ -65,7 +65,8 @@ public final class FakePeers implements Peers {
         (group, leader) ->
             status.addGroups(
                 GroupStatus.newBuilder()
-                    .setNumber(group).setFounded(founded)
+                    .setNumber(group)
+                    .setFounded(founded)
                     .addAllHeld(lacking.contains(node.nodeId()) ? List.of() : List.of(group))
                     .setWhole(!lacking.contains(node.nodeId()))
                     .setRole(leader.equals(node.nodeId()) ? "LEADER" : "FOLLOWER")

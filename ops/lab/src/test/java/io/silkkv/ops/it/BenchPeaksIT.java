@@ -2,18 +2,18 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import java.util.List;
 import io.silkkv.ops.bench.report.Metric;
-import java.nio.file.Path;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.report.Series;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster under peaks as a user types it, but tiny. No figure is judged: machines differ. */
 @Tag("long")
@@ -56,7 +56,9 @@ class BenchPeaksIT {
     assertThat(round.backlog().levelZero()).containsKeys("n1", "n2", "n3");
     assertThat(report.rows().get(0).figure(Metric.CATCH_UP_S).value()).isPositive();
     assertThat(report.rows().get(0).figure(Metric.LEVEL0_BYTES_END).value()).isPositive();
-    assertThat(dir.resolve("kept/silkkv-floor/n1/log/metrics.txt")).content().contains("silkkv_engine_debt_bytes");
+    assertThat(dir.resolve("kept/silkkv-floor/n1/log/metrics.txt"))
+        .content()
+        .contains("silkkv_engine_debt_bytes");
     assertThat(Files.readString(Path.of("/proc/mounts"))).doesNotContain(dir.toString());
     assertThat(Path.of("/sys/fs/cgroup/blkio/silkkv-bench-" + process.pid() + "-0")).doesNotExist();
   }

@@ -3,14 +3,14 @@ package io.silkkv.ops.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.OpsMain;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import java.util.Map;
 
 class PeakOptionsTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();

@@ -1,18 +1,18 @@
 package io.silkkv.ops.bench.report;
 
-import io.silkkv.ops.page.HoverFigure.Hover;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.function.Function;
 import io.silkkv.ops.page.HoverFigure;
+import io.silkkv.ops.page.HoverFigure.Hover;
 import io.silkkv.ops.page.Line;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import io.silkkv.ops.page.Markup;
 import io.silkkv.ops.page.Plot;
 import io.silkkv.ops.page.Scale;
 import io.silkkv.ops.page.Seconds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 
 /** What the largest replica had left to do, through all rounds: growth shows from peak to peak. */
 final class BacklogChart {

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -9,13 +10,15 @@ class PeakSettingsTest {
 
   private static PeakPlan plan(String... variants) {
     Peaks peaks = new Peaks("burst", 500, 50, 25, 10, 60, 3);
-    return new PeakPlan(List.of(), SilkVariants.of(List.of(variants)), peaks, 1, 1, 40, 0, Fault.NONE);
+    return new PeakPlan(
+        List.of(), SilkVariants.of(List.of(variants)), peaks, 1, 1, 40, 0, Fault.NONE);
   }
 
   @Test
   void everyKindOfSilkIsToldTheLimitOfEachDirection() {
     assertThat(PeakSettings.measured(plan(), "silkkv")).contains(SILK);
-    assertThat(PeakSettings.measured(plan(), "silkkv-weight0")).contains(SILK + ",replication-weight=0");
+    assertThat(PeakSettings.measured(plan(), "silkkv-weight0"))
+        .contains(SILK + ",replication-weight=0");
     assertThat(PeakSettings.measured(plan(), "silkkv-none")).contains("io.policy=none");
   }
 
@@ -27,7 +30,9 @@ class PeakSettingsTest {
     assertThat(PeakSettings.measured(plan, "silkkv-a"))
         .containsExactlyInAnyOrder(
             "engine.memtable-bytes=8MiB", "io.policy=silk:budget=9MB", "io.probe-millis=0");
-    assertThat(PeakSettings.measured(plan, "silkkv-b")).contains("io.device-rate=9MB").doesNotContain(SILK);
+    assertThat(PeakSettings.measured(plan, "silkkv-b"))
+        .contains("io.device-rate=9MB")
+        .doesNotContain(SILK);
   }
 
   @Test
@@ -38,7 +43,9 @@ class PeakSettingsTest {
 
   @Test
   void thePreFillIsNotHeldUpByAVariant() {
-    assertThat(PeakSettings.filling(plan("a:io.policy=fixed:1MB", "a:engine.bloom-bits=0"), "silkkv-a"))
+    assertThat(
+            PeakSettings.filling(
+                plan("a:io.policy=fixed:1MB", "a:engine.bloom-bits=0"), "silkkv-a"))
         .contains("io.policy=none", "engine.bloom-bits=0")
         .doesNotContain("io.policy=fixed:1MB");
   }

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.silkkv.ops.bench.load.Schedule;
 import org.junit.jupiter.api.Test;
 

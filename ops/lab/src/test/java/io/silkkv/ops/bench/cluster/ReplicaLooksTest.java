@@ -10,7 +10,8 @@ import org.junit.jupiter.api.Test;
 class ReplicaLooksTest {
   /** Debt and traffic grow with what is applied. */
   private static Replica at(long term, long applied) {
-    return new Replica(term, applied, 2 * applied, 0, 0, Map.of("log", applied, "l0", 7L), Map.of());
+    return new Replica(
+        term, applied, 2 * applied, 0, 0, Map.of("log", applied, "l0", 7L), Map.of());
   }
 
   private final ReplicaLooks looks =

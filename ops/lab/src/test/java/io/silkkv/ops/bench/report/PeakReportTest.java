@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import io.silkkv.ops.page.Figure;
 import java.util.List;
 import java.util.Map;

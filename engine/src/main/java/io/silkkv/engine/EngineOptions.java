@@ -166,11 +166,6 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
     return (int) number(EngineOption.L0_STOP_WRITES);
   }
 
-  /** Most tables of level 0 whose compaction a node defers: well below any backpressure. */
-  double deferredTables() {
-    return Math.min(4.0 * l0CompactionTrigger(), l0StopWrites() / 2.0);
-  }
-
   @Override
   public long levelBaseBytes() {
     return number(EngineOption.LEVEL_BASE_BYTES);

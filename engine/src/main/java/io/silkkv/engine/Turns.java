@@ -17,8 +17,8 @@ public final class Turns {
   /** A leader this full hands over, if that pays: deferring ends soon after. */
   private static final double TIRED_FILL = 0.6;
 
-  /** A node below this can lead for a while without compacting. */
-  private static final double RESTED_FILL = 0.35;
+  /** A successor is so much emptier: it can lead for a while, and does not hand back at once. */
+  private static final double RESTED_BY = 0.25;
 
   /** How long a leader transfer holds up the calls of a group. */
   private static final double TRANSFER_SECONDS = 0.1;
@@ -55,7 +55,7 @@ public final class Turns {
 
     /** Whether it should get no lead for now: it compacts as a follower, or is about to. */
     public boolean recovers() {
-      return hasTurn() || (waits() && fill >= RESTED_FILL);
+      return hasTurn() || (waits() && fill >= TIRED_FILL - RESTED_BY);
     }
   }
 
@@ -87,7 +87,7 @@ public final class Turns {
       return Optional.empty();
     }
     return followers.stream()
-        .filter(n -> n.turn() == Turn.DEFER && n.fill() < RESTED_FILL)
+        .filter(n -> n.turn() == Turn.DEFER && n.fill() < self.fill() - RESTED_BY)
         .min(Comparator.comparingInt(Standing::leads).thenComparingLong(Standing::dueBytes));
   }
 }

@@ -4,7 +4,8 @@ package io.silkkv.engine.api;
  * What compactions are due on a node, and what they would cost its clients.
  *
  * @param writing whether the node gets writes now
- * @param fill the fullest level 0, as a part of what may be deferred; from 1 on nothing is
+ * @param fill level 0 or debt of the fullest engine, as a part of what may be deferred; from 1 on
+ *     nothing is
  * @param dueBytes what compactions have to read and write until none is due
  * @param harmSeconds for how long they would hold up log fsyncs and client reads, going by what
  *     background I/O did to those lately

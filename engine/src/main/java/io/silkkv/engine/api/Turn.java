@@ -7,7 +7,7 @@ package io.silkkv.engine.api;
 public enum Turn {
   /** No turns are taken: the scheduler goes by this node's load alone. */
   PLAIN,
-  /** Commits may depend on this node: it compacts slowly, and faster as level 0 fills. */
+  /** Commits may depend on this node: it compacts slowly, and faster as work piles up. */
   DEFER,
   /** No commit depends on this node: it compacts with all that its log leaves. */
   COMPACT

@@ -90,10 +90,10 @@ public final class CompactionScheduler {
   /** What had been written at the last heartbeat. Used by its thread only. */
   private long notedBytes;
 
-  /** The last answer of {@link #debtBytes}: the I/O scheduler asks a hundred times a second. */
+  /** Figures of the last tree asked for: the I/O scheduler asks a hundred times a second. */
   private volatile @Nullable Known known;
 
-  private record Known(Levels levels, CompactionOptions options, long debtBytes) {}
+  private record Known(Levels levels, CompactionOptions options, long debtBytes, long treeBytes) {}
 
   /** What jobs have written to each level. */
   @GuardedBy("lock")
@@ -226,13 +226,27 @@ public final class CompactionScheduler {
 
   /** Bytes that compaction has to write until a tree has its target shape; an estimate. */
   public long debtBytes(Levels levels) {
+    return known(levels).debtBytes;
+  }
+
+  /** Size of all tables of a tree. */
+  public long treeBytes(Levels levels) {
+    return known(levels).treeBytes;
+  }
+
+  private Known known(Levels levels) {
     CompactionOptions now = options.get();
     Known last = known;
     if (last == null || !last.levels.equals(levels) || !last.options.equals(now)) {
-      last = new Known(levels, now, Debt.bytes(levels, LevelTargets.of(levels, now), now));
+      last =
+          new Known(
+              levels,
+              now,
+              Debt.bytes(levels, LevelTargets.of(levels, now), now),
+              levels.byLevel().stream().mapToLong(Levels::bytes).sum());
       known = last;
     }
-    return last.debtBytes;
+    return last;
   }
 
   /** Bytes of {@link #debtBytes} kind that are only worked off while nothing is written. */

@@ -4,7 +4,7 @@ import io.silkkv.engine.api.Turn;
 
 /**
  * How slowly a node compacts while it is not its {@link Turn}. It never stops: what is due is
- * spread over minutes, and over ever less time as level 0 fills. So debt stays bounded even if the
+ * spread over minutes, and over ever less time as work piles up. So debt stays bounded even if the
  * turn never comes. Nothing is deferred in a valley, which is the best time to compact. Not
  * thread-safe.
  */
@@ -19,7 +19,7 @@ final class Deferral {
 
   private static final double LONGEST_SECONDS = 600;
 
-  /** From this fill on, the time shrinks by a constant factor per table. */
+  /** From this fill on, the time shrinks geometrically. */
   private static final double HURRY_FILL = 0.5;
 
   private double rate;

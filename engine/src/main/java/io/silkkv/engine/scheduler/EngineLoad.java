@@ -7,7 +7,7 @@ package io.silkkv.engine.scheduler;
  * @param unflushedBytes size of the memtables that are closed and not yet durable
  * @param roomBytes what still fits into the active memtable before it wants to be flushed
  * @param l0Fill tables of level 0, as a multiple of the number that starts a compaction
- * @param deferredFill the same as a part of the most that may pile up while the node defers
+ * @param deferredFill those tables or the debt, as a part of the most that may be deferred
  * @param debtBytes what compactions have to write until the tree has its shape
  */
 public record EngineLoad(

@@ -26,7 +26,7 @@ final class NodeDemand {
 
   private Share total = Share.NONE;
 
-  /** The fills of those engines whose level 0 is not empty. */
+  /** The fills of those engines that have any. */
   private final Map<EngineIo, Double> fills = new HashMap<>();
 
   private double fullest;

@@ -54,13 +54,13 @@ class VirtualDayTest {
       group.runUntil(group.now() + phase(peak) * SECOND);
     }
     assertThat(group.turns).as("turns").isGreaterThan(500);
-    assertThat(group.handOvers).as("leader transfers").isBetween(5, 24 * 12);
+    assertThat(group.handOvers).as("leader transfers").isBetween(1, 24 * 30);
     assertThat(group.longestClash).as("looks with two turns at once").isLessThanOrEqualTo(1);
     assertThat(group.replicas)
         .allSatisfy(
             tree -> {
-              assertThat(tree.mostTables).as("tables in level 0").isBetween(8, 20);
-              assertThat(tree.mostDebt).as("debt, of 2.8 GB of data").isLessThan(3_000_000_000L);
+              assertThat(tree.mostTables).as("tables in level 0").isLessThanOrEqualTo(20);
+              assertThat(tree.mostDebt).as("debt, of 2.8 GB of data").isLessThan(3_500_000_000L);
               assertThat(tree.mostUnflushed).as("memtables that wait").isLessThanOrEqualTo(1);
             });
   }

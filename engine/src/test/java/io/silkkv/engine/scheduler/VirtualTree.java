@@ -129,7 +129,7 @@ final class VirtualTree {
             unflushed * MEMTABLE,
             (long) (MEMTABLE - active),
             (double) l0 / TRIGGER,
-            l0 / (4.0 * TRIGGER),
+            Math.max(l0 / (4.0 * TRIGGER), debt() / (level[1] + level[2] + level[3])),
             debt());
     long jobs =
         running.stream()

@@ -211,7 +211,7 @@ public final class KvClientBuilder {
     if (!tls) {
       return InsecureChannelCredentials.create();
     }
-    ChannelCredentials encrypted = BatchingTls.credentials(ClientTls.load(ca, cert, key));
+    ChannelCredentials encrypted = ClientTls.load(ca, cert, key).credentials();
     return token == null ? encrypted : CompositeChannelCredentials.create(encrypted, token);
   }
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** A client's side of TLS. Each handshake reads the files again. Thread-safe. */
@@ -45,16 +44,6 @@ public final class ClientTls {
   public ChannelCredentials credentials() {
     TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder().trustManager(trust);
     return (keys.length == 0 ? tls : tls.keyManager(keys)).build();
-  }
-
-  /** For a TLS library that is set up by hand, with {@link #keyManager}. */
-  public TrustManager trustManager() {
-    return trust;
-  }
-
-  /** Null without a certificate. */
-  public @Nullable KeyManager keyManager() {
-    return keys.length == 0 ? null : keys[0];
   }
 
   /** For HTTPS. */

@@ -26,10 +26,18 @@ public enum Feature {
   INGEST(3),
 
   /** Nodes follow the Raft addresses in the map, and keep its record of recoveries. */
-  RECOVERY(3);
+  RECOVERY(3),
+  /** Keys with a lifetime: in log entries, in the shard's state and in tables. */
+  EXPIRY(4),
+  /** Log entries that increment a counter, and its outcome in the session table. */
+  COUNTERS(4),
+  /** Every replica keeps the changes of watched shards. */
+  WATCH(4),
+  /** Zones and the placement policy in the map. */
+  PLACEMENT(4);
 
   /** The highest level that this build understands. */
-  public static final int SUPPORTED_LEVEL = 3;
+  public static final int SUPPORTED_LEVEL = 4;
 
   private final int level;
 

@@ -10,6 +10,7 @@ data:
       # Another one for each cluster, e.g. from uuidgen.
       id: 0c1d2e3f-5111-4b1b-8000-000000000003
       shards: 4
+      # The founders; later pods need no entry.
       # Names that resolve in all namespaces: clients connect to the leader of a shard directly.
       nodes:
         - id: silkkv-0

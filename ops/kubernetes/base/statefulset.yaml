@@ -6,7 +6,8 @@ metadata:
     app.kubernetes.io/name: silkkv
 spec:
   serviceName: silkkv-nodes
-  # As many as config.yaml names.
+  # At least the three founders of config.yaml. Further pods join by themselves. An apply returns to
+  # this number, so raise it here after a kubectl scale.
   replicas: 3
   # All at once: the first node is not ready before a second one is there. Updates still take one
   # after the other, and wait until it is ready again.
@@ -59,7 +60,13 @@ spec:
             - name: SILKKV_NODE_ID
               valueFrom:
                 fieldRef: {fieldPath: metadata.name}
-            # first-start says "true".
+            - name: POD_NAMESPACE
+              valueFrom:
+                fieldRef: {fieldPath: metadata.namespace}
+            # With it, a pod that config.yaml does not list joins through those that it does.
+            - name: SILKKV_NODE_ADDRESS
+              value: $(SILKKV_NODE_ID).silkkv-nodes.$(POD_NAMESPACE).svc:7400
+            # first-start says "true", which only the founders heed.
             - name: SILKKV_CLUSTER_BOOTSTRAP
               value: "false"
           ports:

@@ -112,7 +112,7 @@ public final class KvNode implements AutoCloseable {
     Closers closers = new Closers();
     boolean started = false;
     try {
-      KvNode node = new KvNode(config, faults, nanoTime, closers);
+      KvNode node = new KvNode(Introduction.complete(config, nanoTime), faults, nanoTime, closers);
       started = true;
       return node;
     } catch (DataDirectoryException e) {
@@ -537,6 +537,11 @@ public final class KvNode implements AutoCloseable {
             0,
             READY_POLL_MILLIS,
             TimeUnit.MILLISECONDS);
+  }
+
+  /** Its name and addresses, also where its settings left them open. */
+  public NodeConfig.Member self() {
+    return config.self();
   }
 
   /** Completes when the node has caught up since its start. */

@@ -10,6 +10,7 @@ import io.silkkv.router.SuppressForbidden;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,18 +18,31 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
 /**
- * The process: {@code --config FILE [--set key=value]...}. Prints one line on standard output when
- * the node is ready, and one when its cluster has forgotten it; logs to standard error. Exit codes:
- * 0 clean stop, 2 bad configuration or a data directory that is not this node's, 65 damaged data
- * that only this node had, 70 fail-stop, 75 an address or the data directory is in use.
+ * The process: {@code [--config FILE] [--set key=value]...}. Prints one line on standard output
+ * when the node is ready, and one when its cluster has forgotten it; logs to standard error. Exit
+ * codes: 0 clean stop, 2 bad configuration or a data directory that is not this node's, 65 damaged
+ * data that only this node had, 70 fail-stop, 75 an address or the data directory is in use, or no
+ * seed answers.
  */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
-  private static final String USAGE = "usage: --config FILE [--set key=value]...";
+  private static final String USAGE =
+      "usage: [--config FILE] [--data-dir DIR] [--address HOST:PORT] [--join HOST:PORT]"
+          + " [--set key=value]...";
+
+  /** Options that stand for a setting. */
+  private static final Map<String, Setting<?>> SHORTHANDS =
+      Map.of(
+          "--data-dir",
+          Setting.NODE_DATA_DIR,
+          "--address",
+          Setting.NODE_ADDRESS,
+          "--join",
+          Setting.CLUSTER_SEEDS);
 
   private NodeMain() {}
 
-  private record Arguments(Path config, List<String> overrides) {}
+  private record Arguments(@Nullable Path config, List<String> overrides) {}
 
   /** Runs until the process is told to stop. */
   @SuppressForbidden(reason = "the border of the process: arguments, output and exit codes")
@@ -43,10 +57,9 @@ public final class NodeMain {
       FaultHandler faults = new FaultHandler(Runtime.getRuntime()::halt);
       KvNode node = KvNode.start(config, faults, System::nanoTime);
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, config), "silkkv-stop"));
-      var unused = node.ready().thenRun(() -> System.out.println(readyLine(config)));
+      var unused = node.ready().thenRun(() -> System.out.println(readyLine(node.self())));
       unused =
-          node.forgotten()
-              .thenRun(() -> System.out.println("forgotten node=" + config.self().id()));
+          node.forgotten().thenRun(() -> System.out.println("forgotten node=" + node.self().id()));
     } catch (ConfigException e) {
       fail(StartException.BAD_INPUT, e.getMessage());
     } catch (StartException e) {
@@ -69,19 +82,19 @@ public final class NodeMain {
         config = Path.of(args[i + 1]);
       } else if (args[i].equals("--set")) {
         overrides.add(args[i + 1]);
+      } else if (SHORTHANDS.containsKey(args[i])) {
+        overrides.add(SHORTHANDS.get(args[i]) + "=" + args[i + 1]);
       } else {
         fail(StartException.BAD_INPUT, "unknown option " + args[i] + "; " + USAGE);
       }
     }
-    if (config == null) {
-      fail(StartException.BAD_INPUT, "no configuration file; " + USAGE);
-      throw new IllegalStateException("the process has ended");
+    if (args.length == 0) {
+      fail(StartException.BAD_INPUT, "no configuration; " + USAGE);
     }
     return new Arguments(config, overrides);
   }
 
-  private static String readyLine(NodeConfig config) {
-    NodeConfig.Member self = config.self();
+  private static String readyLine(NodeConfig.Member self) {
     return "ready node="
         + self.id()
         + " address="

@@ -28,11 +28,12 @@ public final class Readdress {
    * @throws IllegalArgumentException when the cluster could not follow
    * @throws DataDirectoryException when the directory is in use, or no data directory
    */
-  public static void run(NodeConfig config, Consumer<Moves> confirm) throws IOException {
+  public static void run(NodeConfig given, Consumer<Moves> confirm) throws IOException {
     try (DataDirectory directory =
         DataDirectory.openStopped(
-            new LocalFileSystem(new IoCounters()), config.get(Setting.NODE_DATA_DIR))) {
+            new LocalFileSystem(new IoCounters()), given.get(Setting.NODE_DATA_DIR))) {
       Identity self = directory.identity();
+      NodeConfig config = given.completed(self.clusterId(), self.nodeId(), List.of());
       if (!self.sameNode(config.get(Setting.CLUSTER_ID), config.self().id())) {
         throw new IllegalArgumentException(
             directory.root()

@@ -19,10 +19,28 @@ import picocli.CommandLine.Option;
 final class NodeCommand implements Runnable {
   @Option(
       names = "--config",
-      required = true,
       paramLabel = "FILE",
       description = "The node's configuration file; its keys are listed in docs/configuration.md.")
   private @Nullable Path config;
+
+  @Option(
+      names = "--data-dir",
+      paramLabel = "DIR",
+      description = "Directory of all data of this node (node.data-dir).")
+  private @Nullable Path dataDirectory;
+
+  @Option(
+      names = "--address",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where others reach this node (node.address). Raft and HTTP take the next two ports.")
+  private @Nullable String address;
+
+  @Option(
+      names = "--join",
+      paramLabel = "HOST:PORT",
+      description = "A member of the cluster to join, or several with commas (cluster.seeds).")
+  private @Nullable String seeds;
 
   @Option(
       names = "--set",
@@ -34,8 +52,15 @@ final class NodeCommand implements Runnable {
   public void run() {
     throw new OpsException(
         ExitCode.BAD_INPUT,
-        "start a node through bin/silkkv, which chooses its JVM flags: silkkv node --config "
-            + config
+        "start a node through bin/silkkv, which chooses its JVM flags: silkkv node"
+            + option("--config", config)
+            + option("--data-dir", dataDirectory)
+            + option("--address", address)
+            + option("--join", seeds)
             + (settings == null ? "" : " --set " + String.join(" --set ", settings)));
+  }
+
+  private static String option(String name, @Nullable Object value) {
+    return value == null ? "" : " " + name + " " + value;
   }
 }

@@ -6,11 +6,15 @@ import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.TierCompression;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The checked configuration of one node: a value for each {@link Setting}. Immutable. */
 public final class NodeConfig {
@@ -48,12 +52,78 @@ public final class NodeConfig {
     return warnings;
   }
 
-  /** The entry of {@code cluster.nodes} that is this process. */
+  /** This process: its entry of {@code cluster.nodes}, or else what {@code node.address} says. */
   public Member self() {
+    return listed().orElseGet(this::addressed);
+  }
+
+  Optional<Member> listed() {
+    String id = get(Setting.NODE_ID);
+    return get(Setting.CLUSTER_NODES).stream().filter(member -> member.id().equals(id)).findFirst();
+  }
+
+  private Member addressed() {
+    NodeAddress address = get(Setting.NODE_ADDRESS).orElseThrow();
+    return new Member(
+        get(Setting.NODE_ID),
+        address,
+        get(Setting.NODE_RAFT_ADDRESS).orElse(address.plus(1)),
+        get(Setting.NODE_HTTP_ADDRESS).orElse(address.plus(2)));
+  }
+
+  /** The default of {@code node.id}; empty without {@code node.address}. */
+  String nameByAddress() {
+    NodeAddress address = get(Setting.NODE_ADDRESS).orElse(null);
+    if (address == null) {
+      return "";
+    }
     return get(Setting.CLUSTER_NODES).stream()
-        .filter(member -> member.id().equals(get(Setting.NODE_ID)))
+        .filter(member -> member.address().equals(address))
+        .map(Member::id)
         .findFirst()
-        .orElseThrow();
+        .orElse(address.toString().replaceAll("[^A-Za-z0-9.]+", "-").replaceFirst("^-", ""));
+  }
+
+  /** The members to join through; none for a founder. */
+  public List<NodeAddress> seeds() {
+    return get(Setting.CLUSTER_SEEDS).isEmpty() && listed().isEmpty()
+        ? get(Setting.CLUSTER_NODES).stream().map(Member::address).toList()
+        : get(Setting.CLUSTER_SEEDS);
+  }
+
+  /** Whether it says all that a start needs, without a look at the disk or at a member. */
+  public boolean isComplete() {
+    return listed().isPresent() && seeds().isEmpty();
+  }
+
+  /**
+   * The same with what it left open. What was given stays.
+   *
+   * @param members where the shard map can be read
+   */
+  public NodeConfig completed(UUID clusterId, String nodeId, List<Member> members) {
+    if (isComplete()) {
+      return this;
+    }
+    Member at = self();
+    Member self =
+        isAuto(Setting.NODE_ID) ? new Member(nodeId, at.address(), at.raft(), at.http()) : at;
+    List<Member> nodes =
+        Stream.concat(members.stream().filter(one -> !one.id().equals(self.id())), Stream.of(self))
+            .toList();
+    Map<Setting<?>, Function<NodeConfig, ?>> all = new HashMap<>(values);
+    all.put(Setting.NODE_ID, config -> self.id());
+    all.put(Setting.CLUSTER_NODES, config -> nodes);
+    if (isAuto(Setting.CLUSTER_ID)) {
+      all.put(Setting.CLUSTER_ID, config -> clusterId);
+    }
+    if (!seeds().isEmpty()) {
+      all.put(Setting.CLUSTER_SEEDS, config -> List.of());
+      all.put(Setting.CLUSTER_JOIN, config -> true);
+      // It may share its settings with the founders, as pods do.
+      all.put(Setting.CLUSTER_BOOTSTRAP, config -> false);
+    }
+    return new NodeConfig(all, capacity, warnings);
   }
 
   /** Where this process listens: {@link #self} with the host that it binds. */

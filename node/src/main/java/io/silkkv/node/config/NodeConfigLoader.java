@@ -7,9 +7,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes a {@link NodeConfig}, or says everything that is wrong. Each {@link Setting} checks its own
@@ -24,16 +26,21 @@ public final class NodeConfigLoader {
   /**
    * Reads the configuration of a node.
    *
-   * @param file the YAML file
+   * @param file the YAML file; null for none
    * @param environment variables of the process; those that begin with SILKKV_ override the file
    * @param overrides {@code key=value}, strongest
    * @throws ConfigException naming every problem and its remedy
    */
   public static NodeConfig load(
-      Path file, Map<String, String> environment, List<String> overrides, Capacity capacity) {
+      @Nullable Path file,
+      Map<String, String> environment,
+      List<String> overrides,
+      Capacity capacity) {
     NodeConfigLoader loader = new NodeConfigLoader();
     ConfigSource source = new ConfigSource(loader.violations, loader.warnings);
-    source.readFile(file);
+    if (file != null) {
+      source.readFile(file);
+    }
     source.readEnvironment(environment);
     overrides.forEach(source::readOverride);
     loader.refuseViolations();
@@ -95,9 +102,21 @@ public final class NodeConfigLoader {
     String id = config.get(Setting.NODE_ID);
     List<String> ids =
         config.get(Setting.CLUSTER_NODES).stream().map(NodeConfig.Member::id).toList();
-    if (!ids.contains(id)) {
-      violations.add("node.id '" + id + "' is not one of cluster.nodes " + ids + "; add it there");
-    } else if (!config.get(Setting.NODE_ALLOW_NON_LOOPBACK) && !config.authenticatesAll()) {
+    if (!ids.contains(id) && config.get(Setting.NODE_ADDRESS).isEmpty()) {
+      violations.add(
+          id.isEmpty() || ids.isEmpty()
+              ? "this node has no address; give --address HOST:PORT (node.address), or a node.id"
+                  + " that cluster.nodes lists"
+              : "node.id '"
+                  + id
+                  + "' is not one of cluster.nodes "
+                  + ids
+                  + "; add it there, or give node.address");
+      return;
+    }
+    checkAddresses(config);
+    checkSeeds(config);
+    if (!config.get(Setting.NODE_ALLOW_NON_LOOPBACK) && !config.authenticatesAll()) {
       NodeConfig.Member listen = config.listen();
       for (NodeAddress address : List.of(listen.address(), listen.raft(), listen.http())) {
         if (!address.isLoopback()) {
@@ -110,6 +129,54 @@ public final class NodeConfigLoader {
                   + " or, if the network is trusted, set node.allow-non-loopback=true");
         }
       }
+    }
+  }
+
+  private void checkAddresses(NodeConfig config) {
+    NodeConfig.Member self = config.self();
+    checkAddress(config, Setting.NODE_ADDRESS, self.address());
+    checkAddress(config, Setting.NODE_RAFT_ADDRESS, self.raft());
+    checkAddress(config, Setting.NODE_HTTP_ADDRESS, self.http());
+    if (Stream.of(self.address(), self.raft(), self.http()).distinct().count() < 3) {
+      violations.add("node.address, node.raft-address and node.http-address must all differ");
+    }
+  }
+
+  private void checkAddress(
+      NodeConfig config, Setting<Optional<NodeAddress>> setting, NodeAddress used) {
+    NodeAddress given = config.get(setting).orElse(null);
+    if (given != null && !given.equals(used)) {
+      violations.add(
+          setting + " is " + given + ", but cluster.nodes says " + used + "; make the two agree");
+    } else if (given != null && given.isWildcard()) {
+      violations.add(
+          setting
+              + " "
+              + given
+              + " is no address that others can connect to; name this machine there, and set"
+              + " node.listen-host to listen everywhere");
+    } else if (used.port() > 65535) {
+      violations.add(setting + " would be " + used + "; give it, or a lower port in node.address");
+    }
+  }
+
+  private void checkSeeds(NodeConfig config) {
+    List<NodeAddress> seeds = config.get(Setting.CLUSTER_SEEDS);
+    if (seeds.equals(List.of(config.self().address()))) {
+      violations.add(
+          "cluster.seeds (--join) names only this node, "
+              + seeds.get(0)
+              + "; name a running member");
+    }
+    if (!seeds.isEmpty() && config.get(Setting.CLUSTER_BOOTSTRAP)) {
+      violations.add(
+          "cluster.bootstrap founds a cluster, and cluster.seeds (--join) joins one; leave one of"
+              + " the two out");
+    }
+    if (config.isComplete() && config.isAuto(Setting.CLUSTER_ID)) {
+      violations.add(
+          "cluster.id must be given for a node of cluster.nodes: a UUID, e.g. from uuidgen, the"
+              + " same on all nodes");
     }
   }
 

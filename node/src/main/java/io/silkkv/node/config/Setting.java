@@ -1,5 +1,6 @@
 package io.silkkv.node.config;
 
+import static io.silkkv.node.config.ValueType.addresses;
 import static io.silkkv.node.config.ValueType.clientAuth;
 import static io.silkkv.node.config.ValueType.compression;
 import static io.silkkv.node.config.ValueType.count;
@@ -8,6 +9,7 @@ import static io.silkkv.node.config.ValueType.flag;
 import static io.silkkv.node.config.ValueType.micros;
 import static io.silkkv.node.config.ValueType.millis;
 import static io.silkkv.node.config.ValueType.nodes;
+import static io.silkkv.node.config.ValueType.optionalAddress;
 import static io.silkkv.node.config.ValueType.optionalFile;
 import static io.silkkv.node.config.ValueType.prefixRule;
 import static io.silkkv.node.config.ValueType.rate;
@@ -55,7 +57,12 @@ public final class Setting<T> {
   private static final List<Setting<?>> ALL = new ArrayList<>();
 
   public static final Setting<UUID> CLUSTER_ID =
-      of("cluster.id", uuid(), "", "Identity of the cluster, the same on all its nodes.");
+      auto(
+          "cluster.id",
+          uuid(),
+          config -> new UUID(0, 0),
+          "Identity of the cluster, the same on all its nodes. Founders in cluster.nodes need it."
+              + " `auto`: that of the data directory or the seeds, or a new one.");
   public static final Setting<Boolean> CLUSTER_BOOTSTRAP =
       of(
           "cluster.bootstrap",
@@ -68,8 +75,23 @@ public final class Setting<T> {
           "cluster.join",
           flag(),
           "false",
-          "Lets an empty data directory join an existing cluster as a new peer: a new node,"
-              + " or one that lost its disk.");
+          "Lets an empty data directory join as a new peer: for a node that lost its disk, or a"
+              + " new one that lists itself in cluster.nodes.");
+
+  public static final Setting<List<NodeAddress>> CLUSTER_SEEDS =
+      of(
+          "cluster.seeds",
+          addresses(),
+          "",
+          "Members to join through, as with `--join`. Unused once the node has joined. Empty: those"
+              + " of cluster.nodes, if it lacks this node.");
+
+  public static final Setting<Integer> CLUSTER_SEED_WAIT_MILLIS =
+      of(
+          "cluster.seed-wait-millis",
+          millis(0),
+          "30s",
+          "How long a joining node tries its seeds before it exits with code 75.");
   public static final Setting<Integer> CLUSTER_SHARDS =
       of("cluster.shards", count(1, 1000), "1", "Data shards of a new cluster.");
 
@@ -96,10 +118,33 @@ public final class Setting<T> {
           nodes(),
           "",
           "The founding nodes: id, address, raft-address and http-address (host:port) of"
-              + " each. A joining node lists itself and some members.");
+              + " each. A joining node needs none.");
 
   public static final Setting<String> NODE_ID =
-      of("node.id", text(), "", "Which of cluster.nodes this process is.");
+      auto(
+          "node.id",
+          text(),
+          NodeConfig::nameByAddress,
+          "Name of this node. `auto`: the one in the data directory, else the one known at"
+              + " node.address, else HOST-PORT.");
+
+  public static final Setting<Optional<NodeAddress>> NODE_ADDRESS =
+      of(
+          "node.address",
+          optionalAddress(),
+          "",
+          "Where clients and other nodes reach this node, as with `--address`. Empty: its entry in"
+              + " cluster.nodes.");
+
+  public static final Setting<Optional<NodeAddress>> NODE_RAFT_ADDRESS =
+      of("node.raft-address", optionalAddress(), "", "The same for Raft. Empty: the next port.");
+
+  public static final Setting<Optional<NodeAddress>> NODE_HTTP_ADDRESS =
+      of(
+          "node.http-address",
+          optionalAddress(),
+          "",
+          "The same for HTTP. Empty: the port after the next.");
   public static final Setting<Path> NODE_DATA_DIR =
       of(
           "node.data-dir",
@@ -119,8 +164,8 @@ public final class Setting<T> {
           "node.listen-host",
           text(),
           "advertised",
-          "Host to bind, with this node's ports in cluster.nodes. `advertised`: the hosts"
-              + " given there. Use `0.0.0.0` in a container.");
+          "Host to bind, with the ports of this node's addresses. `advertised`: their hosts."
+              + " Use `0.0.0.0` in a container.");
   public static final Setting<Boolean> NODE_ALLOW_NON_LOOPBACK =
       of(
           "node.allow-non-loopback",

@@ -40,6 +40,18 @@ record ValueType<T>(String description, Function<Object, T> parser) {
     return new ValueType<>("list of nodes", ValueType::parseNodes);
   }
 
+  static ValueType<List<NodeAddress>> addresses() {
+    return new ValueType<>(
+        "list of host:port",
+        raw -> parseTexts(raw).stream().map(text -> NodeAddress.parse(text.strip())).toList());
+  }
+
+  static ValueType<Optional<NodeAddress>> optionalAddress() {
+    return new ValueType<>(
+        "host:port",
+        raw -> raw.equals("") ? Optional.empty() : Optional.of(NodeAddress.parse(raw.toString())));
+  }
+
   static ValueType<Path> directory() {
     return scalar("path", text -> expandHome(text).toAbsolutePath().normalize());
   }
@@ -234,6 +246,9 @@ record ValueType<T>(String description, Function<Object, T> parser) {
   }
 
   private static List<NodeConfig.Member> parseNodes(Object raw) {
+    if (raw.equals("")) {
+      return List.of();
+    }
     if (!(raw instanceof List<?> list) || list.isEmpty()) {
       throw mustBe(raw, "a list with id, address, raft-address and http-address of each node");
     }

@@ -135,7 +135,7 @@ public final class DataDirectory implements AutoCloseable {
    * @throws IOException when the disk fails
    */
   public static DataDirectory openStopped(FileSystem fileSystem, Path root) throws IOException {
-    if (!fileSystem.exists(root.resolve(IDENTITY_FILE))) {
+    if (!isClaimed(fileSystem, root)) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.FOREIGN,
           root + " is no data directory: it has no file " + IDENTITY_FILE);
@@ -152,6 +152,11 @@ public final class DataDirectory implements AutoCloseable {
         lockChannel.close();
       }
     }
+  }
+
+  /** Whether a node has ever started in a directory. */
+  public static boolean isClaimed(FileSystem fileSystem, Path root) throws IOException {
+    return fileSystem.exists(root.resolve(IDENTITY_FILE));
   }
 
   static FileChannel lock(String kind, Path root, String remedy) throws IOException {

@@ -188,6 +188,18 @@ class KubernetesManifestsTest {
   }
 
   @Test
+  void laterPodsJoinThroughTheFoundersWithTheSameSettings() throws IOException {
+    Map<String, String> environment = new HashMap<>(environment(manifest("StatefulSet", "silkkv")));
+    environment.put("SILKKV_CLUSTER_BOOTSTRAP", "true");
+    NodeConfig founder = load(configFile(), "silkkv-0", environment);
+    NodeConfig later = load(configFile(), "silkkv-3", environment);
+
+    assertThat(later.self().http()).hasToString("silkkv-3.silkkv-nodes.silkkv.svc:7402");
+    assertThat(later.seeds()).hasSize(3).contains(founder.self().address());
+    assertThat(founder.seeds()).isEmpty();
+  }
+
+  @Test
   void theFirstStartFoundsTheCluster() throws IOException {
     String patch = text(YamlFiles.one(FIRST_START), "patches.0.patch");
     Path file = Files.writeString(dir.resolve("patch.yaml"), patch);
@@ -250,6 +262,9 @@ class KubernetesManifestsTest {
   /** As in a pod, with what the image and the pod's name add. */
   private static NodeConfig load(Path file, String pod, Map<String, String> environment) {
     Map<String, String> all = new HashMap<>(environment);
+    all.replaceAll(
+        (name, value) ->
+            value.replace("$(SILKKV_NODE_ID)", pod).replace("$(POD_NAMESPACE)", "silkkv"));
     all.put("SILKKV_NODE_ID", pod);
     all.put("SILKKV_NODE_DATA_DIR", "/var/lib/silkkv/data");
     all.put("SILKKV_NODE_LISTEN_HOST", "0.0.0.0");

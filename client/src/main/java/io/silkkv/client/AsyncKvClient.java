@@ -1,13 +1,12 @@
 package io.silkkv.client;
 
-import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Flow;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The asynchronous view of a {@link KvClient}. No method blocks and none throws for a bad request:
@@ -15,8 +14,9 @@ import org.jspecify.annotations.Nullable;
  * When too much is in flight it is {@link KvException.Overloaded}, at once. Cancelling a future
  * gives the call up; a write may be applied all the same. Thread-safe.
  *
- * <p>Dependent actions run on the client's I/O thread unless the builder was given a callback
- * executor: keep them short, and do not block in them.
+ * <p>Writes to one key take effect in the order of their calls. A read may overtake them.
+ *
+ * <p>Dependent actions run on the client's callback threads, and may block.
  */
 public final class AsyncKvClient {
   private final ClientCore core;
@@ -79,17 +79,8 @@ public final class AsyncKvClient {
 
   /** See {@link KvClient#deleteRange}. */
   public CompletableFuture<Void> deleteRange(byte[] start, byte[] end) {
-    ByteString bound = end.length == 0 ? null : ByteString.copyFrom(end);
-    return deleteFrom(ByteString.copyFrom(start), bound);
-  }
-
-  private CompletableFuture<Void> deleteFrom(ByteString start, @Nullable ByteString end) {
-    return submit(() -> Requests.deleteRange(start, end, deadline()))
-        .thenCompose(
-            rest ->
-                rest.isPresent()
-                    ? deleteFrom(rest.get(), end)
-                    : CompletableFuture.<Void>completedFuture(null));
+    return submit(() -> Requests.deleteRange(start, end, deadline(), deadlineNanos))
+        .thenAccept(done -> {});
   }
 
   /** See {@link KvClient#write}. */
@@ -97,11 +88,17 @@ public final class AsyncKvClient {
     return submit(() -> Requests.write(batch, deadline()));
   }
 
+  /**
+   * The entries of a range, in order. Each subscriber gets a scan of its own, which reads one page
+   * ahead of its demand. See {@link KvScan}.
+   */
+  public Flow.Publisher<KvEntry> scan(ScanOptions options) {
+    return subscriber -> ScanSubscription.start(core, options, readMode, deadlineNanos, subscriber);
+  }
+
   private <T> CompletableFuture<T> submit(Supplier<Operation<T>> request) {
     try {
-      Operation<T> operation = request.get();
-      operation.callbacksOn(core.options().callbackExecutor());
-      return core.submit(operation);
+      return core.callAsync(request.get());
     } catch (KvException.InvalidRequest refused) {
       return CompletableFuture.failedFuture(refused);
     }

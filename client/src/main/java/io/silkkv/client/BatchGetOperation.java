@@ -73,6 +73,11 @@ final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
   }
 
   @Override
+  String name() {
+    return "batch-get";
+  }
+
+  @Override
   String what() {
     return "batch get of " + keys.size() + " keys";
   }

@@ -2,6 +2,7 @@ package io.silkkv.client;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -15,10 +16,13 @@ final class ClientCore {
   /** How long a blocked caller trusts the I/O thread to end its call after the deadline. */
   private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private final ClientOptions options;
   private final SystemSources sources;
   private final InFlightLimit limit;
   private final ClientLoop loop = new ClientLoop();
+  private final Callbacks callbacks = new Callbacks(loop::whenIdle);
   private final Dispatcher dispatcher;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -46,16 +50,74 @@ final class ClientCore {
     return sources.nanoTime().getAsLong() + nanos;
   }
 
-  /** Starts a call, or fails it at once when too much is in flight. Never blocks. */
+  /** Where the application's code runs, and may block. */
+  Executor callbacks() {
+    return task -> callbacks.execute(onCallbackExecutor(task));
+  }
+
+  /** {@link #submit} for a future that the application gets. */
+  <T> CompletableFuture<T> callAsync(Operation<T> operation) {
+    boolean nested = CallFuture.inCallback();
+    CallListener.Call call = options.hooks().listener().started(operation.name());
+    if (callbacks.waiting() > 2L * options.maxInFlightCalls()
+        || (nested && callbacks.isCrowded())) {
+      refuse(operation, "callbacks do not keep up: make them quicker, or start fewer calls");
+    } else {
+      var unused = submit(operation);
+    }
+    CallFuture<T> future = new CallFuture<>(operation.future());
+    if (operation.future().isDone()) {
+      deliver(operation, call, future);
+      return future;
+    }
+    Runnable delivery = onCallbackExecutor(() -> deliver(operation, call, future));
+    var unused =
+        operation
+            .future()
+            .whenComplete(
+                (value, failure) -> {
+                  if (nested) {
+                    callbacks.executeFirst(delivery);
+                  } else {
+                    callbacks.execute(delivery);
+                  }
+                });
+    return future;
+  }
+
+  private static void deliver(Operation<?> ended, CallListener.Call call, CallFuture<?> future) {
+    try {
+      call.ended(ended.retries(), ended.future().handle((value, failure) -> failure).join());
+    } finally {
+      future.deliver();
+    }
+  }
+
+  /** The application's executor is its code too: it may block, or run the task in place. */
+  private Runnable onCallbackExecutor(Runnable task) {
+    return () -> {
+      try {
+        options.hooks().callbackExecutor().execute(task);
+      } catch (RejectedExecutionException shutDown) {
+        // The application ended its executor first; its futures still have to end.
+        task.run();
+      }
+    };
+  }
+
+  private static void refuse(Operation<?> operation, String why) {
+    operation
+        .future()
+        .completeExceptionally(new KvException.Overloaded(ErrorReason.OVERLOADED, why, false));
+  }
+
+  /**
+   * Starts a call, or fails it at once when too much is in flight. Never blocks. The future
+   * completes on the I/O thread, so it is not for the application.
+   */
   <T> CompletableFuture<T> submit(Operation<T> operation) {
     if (!limit.tryAcquire(operation.weight())) {
-      operation
-          .future()
-          .completeExceptionally(
-              new KvException.Overloaded(
-                  ErrorReason.OVERLOADED,
-                  limit + ": wait for earlier calls, or raise the client's limits",
-                  false));
+      refuse(operation, limit + ": wait for earlier calls, or raise the client's limits");
     } else {
       start(operation);
     }
@@ -64,7 +126,20 @@ final class ClientCore {
 
   /** Starts a call when there is room and waits for its outcome. */
   <T> T call(Operation<T> operation) {
-    checkMayBlock();
+    CallListener.Call call = options.hooks().listener().started(operation.name());
+    RuntimeException failure = null;
+    try {
+      operation.awaited();
+      return startAndWait(operation);
+    } catch (RuntimeException thrown) {
+      failure = thrown;
+      throw thrown;
+    } finally {
+      call.ended(operation.retries(), failure);
+    }
+  }
+
+  private <T> T startAndWait(Operation<T> operation) {
     try {
       if (!limit.acquire(operation.weight(), () -> remainingNanos(operation))) {
         throw new KvException.DeadlineExceeded(
@@ -87,7 +162,6 @@ final class ClientCore {
 
   /** Waits for the outcome of a call that was started. */
   <T> T outcome(Operation<T> operation) throws InterruptedException {
-    checkMayBlock();
     try {
       return operation.future().get(remainingNanos(operation) + GRACE_NANOS, TimeUnit.NANOSECONDS);
     } catch (ExecutionException failure) {
@@ -98,8 +172,12 @@ final class ClientCore {
       }
       throw new IllegalStateException("a fault of the client: please report it", failure);
     } catch (TimeoutException stuck) {
+      // A range deletion has a new deadline for each shard.
+      if (remainingNanos(operation) > 0 || !operation.future().cancel(false)) {
+        return outcome(operation);
+      }
       throw new KvException.DeadlineExceeded(
-          "the client's I/O thread is blocked, perhaps by a callback: use callbackExecutor",
+          "the client's I/O thread did not get to run: the JVM was paused, or lacks CPU",
           operation.isWrite(),
           null);
     }
@@ -112,8 +190,8 @@ final class ClientCore {
     }
     loop.execute(dispatcher::close);
     try {
-      // A callback that blocks the thread delays this; the thread ends when it returns.
-      loop.awaitEnd();
+      loop.awaitEnd(CLOSE_NANOS - CLOSE_NANOS / 10);
+      callbacks.awaitQueued(CLOSE_NANOS / 10);
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
     }
@@ -130,14 +208,6 @@ final class ClientCore {
     }
     limit.release(operation.weight());
     operation.future().completeExceptionally(new KvException.Closed(false));
-  }
-
-  private void checkMayBlock() {
-    if (loop.inLoop()) {
-      throw new IllegalStateException(
-          "a blocking call on the client's own I/O thread would wait for itself: use async() in"
-              + " callbacks, or build the client with a callbackExecutor");
-    }
   }
 
   private long remainingNanos(Operation<?> operation) {

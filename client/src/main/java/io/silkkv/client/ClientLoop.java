@@ -20,10 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The client's one thread: it reads and writes the sockets, packs calls, routes, repeats and (by
- * default) completes futures. All of the client's state that is not the application's is confined
- * to it, so there are no locks, and a call crosses threads once in each direction. While the thread
- * is busy with replies, new calls queue up and then travel in one message.
+ * The client's one thread: it reads and writes the sockets, packs calls, routes, and repeats. It
+ * runs no code of the application. All of the client's state that is not the application's is
+ * confined to it, so there are no locks, and a call crosses threads once in each direction. While
+ * the thread is busy with replies, new calls queue up and then travel in one message.
  */
 final class ClientLoop implements Executor {
   private static final int CONNECT_TIMEOUT_MILLIS = 1000;
@@ -70,7 +70,7 @@ final class ClientLoop implements Executor {
     lookUps.allowCoreThreadTimeOut(true);
   }
 
-  private static Thread thread(Runnable task, String name) {
+  static Thread thread(Runnable task, String name) {
     Thread thread = new Thread(task, name);
     thread.setDaemon(true);
     return thread;
@@ -82,13 +82,17 @@ final class ClientLoop implements Executor {
     loop.execute(task);
   }
 
-  void schedule(Runnable task, long delayNanos) {
-    var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+  /** Runs a task now, or from the thread itself after its present task. */
+  void whenIdle(Runnable task) {
+    if (loop.inEventLoop() && !loop.isShuttingDown()) {
+      loop.execute(task);
+    } else {
+      task.run();
+    }
   }
 
-  /** Whether the calling thread is the loop's, which must never wait for a call. */
-  boolean inLoop() {
-    return loop.inEventLoop();
+  void schedule(Runnable task, long delayNanos) {
+    var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }
 
   /**
@@ -140,11 +144,9 @@ final class ClientLoop implements Executor {
         });
   }
 
-  /** Waits up to three seconds for the end of the thread, unless called by it. */
-  void awaitEnd() throws InterruptedException {
-    if (!inLoop()) {
-      group.terminationFuture().await(3, TimeUnit.SECONDS);
-    }
+  /** Waits for the end of the thread, or for a time. */
+  void awaitEnd(long nanos) throws InterruptedException {
+    group.terminationFuture().await(nanos, TimeUnit.NANOSECONDS);
   }
 
   private void endWithChannels(int polls) {

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
  * @param maxInFlightBytes keys and values of those calls, and pages that scans wait for
  * @param bulk how scans and large calls travel
  * @param hedgePercent most hedges per hundred reads
- * @param callbackExecutor where futures are completed
+ * @param hooks the application's code
  * @param credentials plaintext, or TLS with any certificate and token
  */
 record ClientOptions(
@@ -25,7 +25,7 @@ record ClientOptions(
     int maxInFlightBytes,
     Bulk bulk,
     int hedgePercent,
-    Executor callbackExecutor,
+    Hooks hooks,
     ChannelCredentials credentials) {
 
   /**
@@ -35,4 +35,9 @@ record ClientOptions(
    * @param apart whether it has a connection of its own to each node
    */
   record Bulk(int windowBytes, boolean apart) {}
+
+  /**
+   * @param callbackExecutor is handed tasks by a thread of {@link Callbacks}
+   */
+  record Hooks(Executor callbackExecutor, CallListener listener) {}
 }

@@ -38,6 +38,7 @@ final class CloseSessionOperation extends Operation<Boolean> {
     this.request = request.toBuilder().setKey(range.start()).build();
     this.range = range;
     this.parent = parent;
+    ofTheClient();
   }
 
   @Override
@@ -85,7 +86,7 @@ final class CloseSessionOperation extends Operation<Boolean> {
   }
 
   @Override
-  String what() {
-    return "close of a session";
+  String name() {
+    return "close-session";
   }
 }

@@ -17,8 +17,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Confined to the I/O thread.
  */
-final class Dispatcher implements NodeStream.Replies {
+final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** How long the client tries to close a session. */
@@ -44,6 +42,7 @@ final class Dispatcher implements NodeStream.Replies {
   private final NodeStreams streams;
   private final RouteCache routes;
   private final Hedges hedges;
+  private final WriteOrder order;
   private final Set<Operation<?>> active = new LinkedHashSet<>();
   private boolean ticking;
   private boolean closed;
@@ -66,6 +65,7 @@ final class Dispatcher implements NodeStream.Replies {
             retryPolicy,
             this::dispatch,
             sessions::retain);
+    this.order = new WriteOrder(this, loop);
     this.hedges =
         new Hedges(options.hedgePercent(), routes, sources.nanoTime(), loop::schedule, this::hedge);
   }
@@ -79,7 +79,11 @@ final class Dispatcher implements NodeStream.Replies {
     }
     keepTicking();
     routes.refreshIfOld();
-    dispatch(operation);
+    if (operation instanceof WriteOperation<?> write) {
+      order.enter(write);
+    } else {
+      dispatch(operation);
+    }
   }
 
   /** Fails all calls, closes the sessions and then the connections, and ends the thread. */
@@ -106,13 +110,16 @@ final class Dispatcher implements NodeStream.Replies {
     loop.shutdown();
   }
 
-  /** Takes none of the application's room: a full client must be able to close sessions too. */
   private void closeSession(CloseSession request, Shard range) {
-    Operation<?> close = new CloseSessionOperation(request, range, now() + CLOSE_NANOS);
-    active.add(close);
+    begin(new CloseSessionOperation(request, range, now() + CLOSE_NANOS));
+  }
+
+  @Override
+  public void begin(Operation<?> operation) {
+    active.add(operation);
     keepTicking();
     // Not from here: a caller may be in the middle of a list of failures.
-    loop.execute(() -> dispatch(close));
+    loop.execute(() -> dispatch(operation));
   }
 
   private void keepTicking() {
@@ -138,6 +145,14 @@ final class Dispatcher implements NodeStream.Replies {
     }
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.known(write.ticket());
+      if (write.advance(now())) {
+        sessions.finish(write.ticket());
+        write.setTicket(null);
+        loop.execute(() -> dispatch(write));
+        return;
+      }
+      // Its outcome is known, whatever became of earlier attempts.
+      order.ended(write, null);
     }
     ErrorDetail last = operation.lastFailure();
     if (last != null && last.getReason() == Reason.NO_LEADER) {
@@ -203,7 +218,8 @@ final class Dispatcher implements NodeStream.Replies {
     }
   }
 
-  private void dispatch(Operation<?> operation) {
+  @Override
+  public void dispatch(Operation<?> operation) {
     if (!active.contains(operation)) {
       return;
     }
@@ -392,7 +408,8 @@ final class Dispatcher implements NodeStream.Replies {
     }
   }
 
-  private void expire(Operation<?> operation) {
+  @Override
+  public void expire(Operation<?> operation) {
     boolean maybeApplied = mayStillApply(operation);
     ErrorDetail last = operation.lastFailure();
     KvException cause = last == null ? null : KvException.of(last, maybeApplied);
@@ -412,9 +429,13 @@ final class Dispatcher implements NodeStream.Replies {
   }
 
   /** The end of a call, once: gives back its room and its session number, then tells the caller. */
-  private void finish(Operation<?> operation, Runnable completion) {
+  @Override
+  public void finish(Operation<?> operation, Runnable completion) {
     if (!active.remove(operation)) {
       return;
+    }
+    if (operation instanceof WriteOperation<?> write) {
+      order.ended(write, mayStillApply(write) ? write.fence() : null);
     }
     Attempt attempt = operation.attempt();
     if (attempt != null) {
@@ -429,27 +450,14 @@ final class Dispatcher implements NodeStream.Replies {
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.finish(write.ticket());
     }
-    Operation<?> parent = operation.parent();
-    if (parent == null) {
-      if (!(operation instanceof CloseSessionOperation)) {
-        limit.release(operation.weight());
-      }
-      complete(operation.callbacks(), completion);
-      return;
+    if (operation.hasRoom()) {
+      limit.release(operation.weight());
     }
     completion.run();
-    Runnable parentCompletion = parent.partEnded();
-    if (parentCompletion != null) {
+    Operation<?> parent = operation.parent();
+    Runnable parentCompletion = parent == null ? null : parent.partEnded();
+    if (parent != null && parentCompletion != null) {
       finish(parent, parentCompletion);
-    }
-  }
-
-  private static void complete(Executor executor, Runnable completion) {
-    try {
-      executor.execute(completion);
-    } catch (RejectedExecutionException shutDown) {
-      // The application ended its executor first; its futures still have to end.
-      completion.run();
     }
   }
 

@@ -40,7 +40,7 @@ final class GetOperation extends Operation<Optional<KvEntry>> {
   }
 
   @Override
-  String what() {
+  String name() {
     return "get";
   }
 

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A connection to a SilkKV cluster whose calls block until their outcome is known, at most until
@@ -13,7 +14,7 @@ import java.util.Optional;
  * client per application.
  *
  * <p>Reads are linearizable unless {@link #reading} says otherwise. Writes are applied exactly
- * once, however often the client repeats them.
+ * once, however often the client repeats them, and those to one key in the order of their calls.
  */
 public final class KvClient implements AutoCloseable {
   private final ClientCore core;
@@ -107,11 +108,7 @@ public final class KvClient implements AutoCloseable {
    * @param end last key, exclusive; empty for no bound
    */
   public void deleteRange(byte[] start, byte[] end) {
-    ByteString bound = end.length == 0 ? null : ByteString.copyFrom(end);
-    Optional<ByteString> next = Optional.of(ByteString.copyFrom(start));
-    while (next.isPresent()) {
-      next = core.call(Requests.deleteRange(next.get(), bound, deadline()));
-    }
+    core.call(Requests.deleteRange(start, end, deadline(), deadlineNanos));
   }
 
   /** Removes all keys that start with a prefix; an empty one means all keys. */
@@ -130,6 +127,11 @@ public final class KvClient implements AutoCloseable {
   public KvScan scan(ScanOptions options) {
     Requests.check(options);
     return new KvScan(core, options, readMode, deadlineNanos);
+  }
+
+  /** The entries of a range as a stream. Close it when you stop before its end. */
+  public Stream<KvEntry> stream(ScanOptions options) {
+    return scan(options).stream();
   }
 
   /**

@@ -27,6 +27,7 @@ public final class KvClientBuilder {
   private boolean bulkApart = true;
   private int hedgePercent = 5;
   private Executor callbackExecutor = Runnable::run;
+  private CallListener listener = operation -> (retries, failure) -> {};
   private boolean tls;
   private @Nullable Path ca;
   private @Nullable Path cert;
@@ -173,11 +174,16 @@ public final class KvClientBuilder {
 
   /**
    * Where the futures of {@link AsyncKvClient} are completed, and so where their dependent actions
-   * run. By default that is the client's own I/O thread, which saves a hand-off: such actions must
-   * be short and must not block. Give an executor when they may.
+   * run. By default the client has threads for that, and adds more while actions block.
    */
   public KvClientBuilder callbackExecutor(Executor executor) {
     callbackExecutor = executor;
+    return this;
+  }
+
+  /** Adds a listener that learns of each call, for metrics or traces. */
+  public KvClientBuilder listener(CallListener added) {
+    listener = listener.and(Objects.requireNonNull(added, "listener"));
     return this;
   }
 
@@ -203,7 +209,7 @@ public final class KvClientBuilder {
         maxInFlightBytes,
         new ClientOptions.Bulk(largeWindowBytes, bulkApart),
         hedgePercent,
-        callbackExecutor,
+        new ClientOptions.Hooks(callbackExecutor, listener),
         credentials());
   }
 

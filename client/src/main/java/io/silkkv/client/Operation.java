@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +22,16 @@ abstract sealed class Operation<T>
         WriteOperation,
         ScanPageOperation,
         ReleaseViewOperation,
+        FenceOperation,
         CloseSessionOperation {
   private final CompletableFuture<T> future = new CompletableFuture<>();
-  private final long deadlineNanos;
   private final int weight;
 
-  // Where the future is completed; blocked callers are woken by the I/O thread itself.
-  private Executor callbacks = Runnable::run;
+  // Also read by a caller that waits.
+  private volatile long deadlineNanos;
+
+  private boolean awaited;
+  private boolean own;
   private int attempts;
   private int atOnce;
   private int delayed;
@@ -68,7 +70,12 @@ abstract sealed class Operation<T>
   abstract T decode(StreamReply reply);
 
   /** What the call is, for messages. */
-  abstract String what();
+  String what() {
+    return name();
+  }
+
+  /** What kind of call it is, for {@link CallListener}. */
+  abstract String name();
 
   /**
    * Whether the request may name the target shard and its epoch. When its keys reach over several
@@ -124,13 +131,40 @@ abstract sealed class Operation<T>
     return future;
   }
 
-  final Executor callbacks() {
-    return callbacks;
+  /** Whether a thread of the application is blocked until it ends. */
+  final boolean isAwaited() {
+    return awaited;
   }
 
-  /** Before the start: dependent actions of the future are the application's. */
-  final void callbacksOn(Executor executor) {
-    callbacks = executor;
+  /** Before the start. */
+  final void awaited() {
+    awaited = true;
+  }
+
+  /** Whether it has room in the {@link InFlightLimit}. */
+  final boolean hasRoom() {
+    return !own && parent() == null;
+  }
+
+  /** Before the start: the client makes it for its own ends, also when the application is full. */
+  final void ofTheClient() {
+    own = true;
+  }
+
+  /** Goes on with the next step of the call, as if it were a new one. */
+  final void restart(long nextDeadlineNanos) {
+    deadlineNanos = nextDeadlineNanos;
+    attempt = null;
+    attempts = 0;
+    atOnce = 0;
+    delayed = 0;
+    maybeApplied = false;
+    lastFailure = null;
+  }
+
+  /** Whether another call is under way that makes this one's change. */
+  final void carried(boolean underWay) {
+    maybeApplied = underWay;
   }
 
   final long deadlineNanos() {
@@ -139,6 +173,11 @@ abstract sealed class Operation<T>
 
   final int weight() {
     return weight;
+  }
+
+  /** For listeners, once the future is done. */
+  final int retries() {
+    return Math.max(0, attempts - 1);
   }
 
   final int attempts() {

@@ -3,6 +3,7 @@ package io.silkkv.client;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.WriteRequest;
 import org.jspecify.annotations.Nullable;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * Used by one write.
  */
 final class RangeDeletion {
-  private final ByteString start;
+  private final long nanosPerShard;
+  private ByteString start;
   private final @Nullable ByteString end;
   private @Nullable ByteString pieceEnd;
   private boolean attempted;
@@ -21,13 +23,19 @@ final class RangeDeletion {
   /**
    * @param end null for no bound
    */
-  RangeDeletion(ByteString start, @Nullable ByteString end) {
+  RangeDeletion(ByteString start, @Nullable ByteString end, long nanosPerShard) {
+    this.nanosPerShard = nanosPerShard;
     this.start = start;
     this.end = end;
   }
 
-  /** The request for a shard, which holds the start. */
-  WriteRequest in(Shard shard) {
+  long nanosPerShard() {
+    return nanosPerShard;
+  }
+
+  /** The request for the shard where the rest of the range begins. */
+  WriteRequest in(ShardMap map) {
+    Shard shard = map.find(start);
     ByteString reach = KeyOrder.smallerEnd(shard.end(), attempted ? pieceEnd : end);
     attempted = true;
     pieceEnd = reach;
@@ -40,10 +48,14 @@ final class RangeDeletion {
         .build();
   }
 
-  /** Where the rest of the range begins after the write; null when there is none. */
-  @Nullable ByteString rest() {
+  /** Leaves the part behind that was asked for; false when it was the last. */
+  boolean advance() {
     ByteString reached = pieceEnd;
-    boolean done = reached == null || (end != null && KeyOrder.compare(reached, end) >= 0);
-    return done ? null : reached;
+    if (reached == null || !KeyOrder.isBefore(reached, end)) {
+      return false;
+    }
+    start = reached;
+    attempted = false;
+    return true;
   }
 }

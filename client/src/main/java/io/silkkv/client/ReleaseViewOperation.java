@@ -54,7 +54,7 @@ final class ReleaseViewOperation extends Operation<Boolean> {
   }
 
   @Override
-  String what() {
-    return "release of a view";
+  String name() {
+    return "release-view";
   }
 }

@@ -6,10 +6,10 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.WriteRequest;
+import io.silkkv.v1.WriteResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,29 +63,31 @@ final class Requests {
     return single(Mutation.newBuilder().setDelete(delete), deadlineNanos);
   }
 
-  /**
-   * Deletes the part of a range that lies in the shard of its start.
-   *
-   * @return where the rest begins; empty when there is none
-   */
-  static WriteOperation<Optional<ByteString>> deleteRange(
-      ByteString start, @Nullable ByteString end, long deadlineNanos) {
-    Mutation.DeleteRange.Builder all = Mutation.DeleteRange.newBuilder().setStart(start);
-    if (end != null) {
-      all.setEnd(end);
-    }
+  /** Deletes a range, shard by shard. An empty end is no bound. */
+  static WriteOperation<Boolean> deleteRange(
+      byte[] start, byte[] end, long deadlineNanos, long nanosPerShard) {
+    Mutation.DeleteRange.Builder all =
+        Mutation.DeleteRange.newBuilder()
+            .setStart(ByteString.copyFrom(start))
+            .setEnd(ByteString.copyFrom(end));
     WriteRequest request =
         WriteRequest.newBuilder().addMutations(Mutation.newBuilder().setDeleteRange(all)).build();
     refuse(LIMITS.check(request));
-    RangeDeletion range = new RangeDeletion(start, end);
-    return new WriteOperation<>(
-        request, range, result -> Optional.ofNullable(range.rest()), deadlineNanos);
+    var range =
+        new RangeDeletion(all.getStart(), end.length == 0 ? null : all.getEnd(), nanosPerShard);
+    return new WriteOperation<>(request, range, WriteResponse::getApplied, deadlineNanos);
   }
 
   static WriteOperation<WriteResult> write(KvBatch batch, long deadlineNanos) {
     WriteRequest request = batch.toRequest();
     refuse(LIMITS.check(request));
-    return new WriteOperation<>(request, Function.identity(), deadlineNanos);
+    return new WriteOperation<>(request, Requests::result, deadlineNanos);
+  }
+
+  private static WriteResult result(WriteResponse response) {
+    return response.getApplied()
+        ? WriteResult.applied(response.getVersion())
+        : WriteResult.conditionFailed(response.getFailedCondition(), response.getFoundVersion());
   }
 
   /** Refuses bounds that no key can reach. */
@@ -107,7 +109,7 @@ final class Requests {
   private static WriteOperation<Long> single(Mutation.Builder mutation, long deadlineNanos) {
     return new WriteOperation<>(
         WriteRequest.newBuilder().addMutations(mutation).build(),
-        WriteResult::version,
+        WriteResponse::getVersion,
         deadlineNanos);
   }
 

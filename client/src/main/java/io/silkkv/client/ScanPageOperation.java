@@ -120,7 +120,7 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
   }
 
   @Override
-  String what() {
+  String name() {
     return "scan";
   }
 

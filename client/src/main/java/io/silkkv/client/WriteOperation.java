@@ -1,5 +1,7 @@
 package io.silkkv.client;
 
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -8,13 +10,15 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
+import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** An atomic batch; all its attempts carry the same session number. */
 final class WriteOperation<T> extends Operation<T> {
   private final @Nullable RangeDeletion range;
-  private final Function<WriteResult, T> outcome;
+  private final Function<WriteResponse, T> outcome;
+  private final WriteKeys keys;
   private WriteRequest request;
   private boolean inOneShard = true;
   private boolean renewed;
@@ -24,7 +28,7 @@ final class WriteOperation<T> extends Operation<T> {
    * @param request without header and session, checked
    * @param outcome what the caller wants to know of the result
    */
-  WriteOperation(WriteRequest request, Function<WriteResult, T> outcome, long deadlineNanos) {
+  WriteOperation(WriteRequest request, Function<WriteResponse, T> outcome, long deadlineNanos) {
     this(request, null, outcome, deadlineNanos);
   }
 
@@ -35,10 +39,11 @@ final class WriteOperation<T> extends Operation<T> {
   WriteOperation(
       WriteRequest request,
       @Nullable RangeDeletion range,
-      Function<WriteResult, T> outcome,
+      Function<WriteResponse, T> outcome,
       long deadlineNanos) {
     super(deadlineNanos, request.getSerializedSize());
     this.request = request;
+    this.keys = WriteKeys.of(request);
     this.range = range;
     this.outcome = outcome;
   }
@@ -46,7 +51,7 @@ final class WriteOperation<T> extends Operation<T> {
   @Override
   Shard target(ShardMap map) {
     if (range != null) {
-      request = range.in(map.find(Routing.key(request.getMutations(0))));
+      request = range.in(map);
     }
     if (Routing.route(map, request) instanceof Routing.WriteRoute.InShard route) {
       inOneShard = true;
@@ -78,12 +83,7 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   T decode(StreamReply reply) {
-    WriteResponse response = reply.getWrite();
-    return outcome.apply(
-        response.getApplied()
-            ? WriteResult.applied(response.getVersion())
-            : WriteResult.conditionFailed(
-                response.getFailedCondition(), response.getFoundVersion()));
+    return outcome.apply(reply.getWrite());
   }
 
   @Override
@@ -96,11 +96,46 @@ final class WriteOperation<T> extends Operation<T> {
     return "write of " + request.getMutationsCount() + " changes";
   }
 
+  @Override
+  String name() {
+    if (request.getMutationsCount() > 1 || request.getConditionsCount() > 0) {
+      return "write";
+    }
+    return request.getMutations(0).getKindCase().name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  WriteRequest request() {
+    return request;
+  }
+
+  WriteKeys keys() {
+    return keys;
+  }
+
+  /** After a success: turns to the next shard of a range deletion; false when the write is done. */
+  boolean advance(long nowNanos) {
+    if (range == null || !range.advance()) {
+      return false;
+    }
+    renewed = false;
+    restart(nowNanos + range.nanosPerShard());
+    return true;
+  }
+
+  /** What keeps the attempts so far from being applied; null when there were none. */
+  FenceOperation.@Nullable Target fence() {
+    if (ticket == null) {
+      return null;
+    }
+    ByteString key = Routing.key(request.getMutations(0));
+    return new FenceOperation.Target(ticket.stamp(), key.isEmpty() ? KeyOrder.next(key) : key);
+  }
+
   WriteSessions.@Nullable Ticket ticket() {
     return ticket;
   }
 
-  void setTicket(WriteSessions.Ticket given) {
+  void setTicket(WriteSessions.@Nullable Ticket given) {
     ticket = given;
   }
 

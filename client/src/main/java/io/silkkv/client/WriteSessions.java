@@ -96,6 +96,11 @@ final class WriteSessions {
       if (opener) {
         numbering.openersInDoubt++;
       }
+      return stamp();
+    }
+
+    /** Its number, and what is acknowledged now. Only while the write is unfinished. */
+    Session stamp() {
       return Session.newBuilder()
           .setClientId(numbering.clientId)
           .setSequence(sequence)

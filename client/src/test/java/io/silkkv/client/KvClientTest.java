@@ -198,14 +198,6 @@ class KvClientTest {
   }
 
   @Test
-  void aBlockingCallInACallbackIsRefusedInsteadOfHanging() {
-    var nested = client.async().get("a").thenApply(found -> client.get("b"));
-    assertThatThrownBy(nested::join)
-        .hasCauseInstanceOf(IllegalStateException.class)
-        .hasMessageContaining("callbackExecutor");
-  }
-
-  @Test
   void aCallbackExecutorMayBlock() {
     var executor = java.util.concurrent.Executors.newSingleThreadExecutor();
     try (KvClient blocking = cluster.client().callbackExecutor(executor).build()) {

@@ -1,0 +1,150 @@
+package io.silkkv.client;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the application's code, which may block. One thread does so while it keeps up, because a
+ * hand-off per task would cost more than the task. More join when tasks wait for a whole period.
+ * Thread-safe.
+ */
+final class Callbacks implements Executor {
+  static final int MAX_THREADS = 512;
+
+  private static final int PERIOD_MILLIS = 5;
+  private static final int IDLE_SECONDS = 5;
+
+  private final Executor soon;
+  private final Executor nextPeriod;
+
+  /** Bounded by {@link #running}. It has no thread while idle, so nothing needs closing. */
+  private final Executor threads =
+      new ThreadPoolExecutor(
+          0,
+          Integer.MAX_VALUE,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          task -> ClientLoop.thread(task, "silkkv-client-callbacks"));
+
+  /** Bounded by {@link ClientCore}, which starts no calls while it is long. */
+  @GuardedBy("this")
+  private final Deque<Runnable> queue = new ArrayDeque<>();
+
+  @GuardedBy("this")
+  private int running;
+
+  @GuardedBy("this")
+  private long taken;
+
+  @GuardedBy("this")
+  private boolean watching;
+
+  /**
+   * @param soon runs a task once the caller has queued all that it has, so that one wakeup serves
+   *     all replies of a message
+   */
+  Callbacks(Executor soon) {
+    this.soon = soon;
+    this.nextPeriod =
+        CompletableFuture.delayedExecutor(PERIOD_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+  }
+
+  @Override
+  public void execute(Runnable task) {
+    add(task, false);
+  }
+
+  /** For a task that a running one may be waiting for. */
+  void executeFirst(Runnable task) {
+    add(task, true);
+  }
+
+  synchronized int waiting() {
+    return queue.size();
+  }
+
+  /** Whether the remaining threads are needed to end the waits of the others. */
+  synchronized boolean isCrowded() {
+    return running > MAX_THREADS / 2;
+  }
+
+  /** Waits until the tasks so far have run, or for a time. */
+  void awaitQueued(long nanos) throws InterruptedException {
+    var reached = new CountDownLatch(1);
+    execute(reached::countDown);
+    boolean unused = reached.await(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private void add(Runnable task, boolean first) {
+    synchronized (this) {
+      if (first) {
+        queue.addFirst(task);
+      } else {
+        queue.addLast(task);
+      }
+      if (running > 0) {
+        watch();
+        return;
+      }
+      running = 1;
+    }
+    soon.execute(() -> threads.execute(this::drain));
+  }
+
+  private void drain() {
+    for (Runnable task = next(); task != null; task = next()) {
+      try {
+        task.run();
+      } catch (RuntimeException | Error failure) {
+        Thread thread = Thread.currentThread();
+        thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);
+      }
+      // An interrupt that was meant for one task must not fail the next.
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  private synchronized @Nullable Runnable next() {
+    Runnable task = queue.poll();
+    if (task == null) {
+      running--;
+    } else {
+      taken++;
+    }
+    return task;
+  }
+
+  @GuardedBy("this")
+  private void watch() {
+    if (!watching) {
+      watching = true;
+      long due = taken + queue.size();
+      nextPeriod.execute(() -> reinforce(due));
+    }
+  }
+
+  private void reinforce(long due) {
+    int more;
+    synchronized (this) {
+      watching = false;
+      if (queue.isEmpty()) {
+        return;
+      }
+      more = taken >= due ? 0 : Math.min(Math.min(running, queue.size()), MAX_THREADS - running);
+      running += more;
+      watch();
+    }
+    for (int i = 0; i < more; i++) {
+      threads.execute(this::drain);
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package io.silkkv.client;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KvErrors;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes writes to one key take effect in the order of their calls. A write is sent only when the
+ * earlier ones to its keys have ended, because connections, lanes and retries all reorder.
+ *
+ * <ul>
+ *   <li>A synchronous write holds up nobody: later calls come from other threads, and so are
+ *       concurrent with it.
+ *   <li>Simple writes that wait for one key go together ({@link JoinedWrites}).
+ *   <li>A write that ended with an unknown outcome keeps its place until a later one needs it. Then
+ *       a {@link FenceOperation} ends the doubt.
+ * </ul>
+ *
+ * <p>Confined to the I/O thread.
+ */
+final class WriteOrder {
+  /**
+   * Of the keys of writes in doubt. Beyond it the oldest, which are the least likely to land, go.
+   */
+  private static final long MAX_DOUBT_BYTES = 8 << 20;
+
+  private static final ErrorDetail WAITING =
+      KvErrors.detail(
+          Reason.UNAVAILABLE, Applied.NEVER, "an earlier write to the same key had not ended");
+
+  /** What the dispatcher does for it. */
+  interface Calls {
+    /** Sends a call that has waited. */
+    void dispatch(Operation<?> operation);
+
+    /** Starts a call of the client's own. */
+    void begin(Operation<?> operation);
+
+    /** Ends a call, unless it has ended. */
+    void finish(Operation<?> operation, Runnable completion);
+
+    /** Ends a call that cannot be sent before its deadline. */
+    void expire(Operation<?> operation);
+  }
+
+  /** A write's place in the order. */
+  private static final class Turn {
+    final long number;
+    final WriteKeys keys;
+    final List<Turn> waiters = new ArrayList<>();
+
+    /** Null once it has ended. */
+    @Nullable WriteOperation<?> write;
+
+    FenceOperation.@Nullable Target doubt;
+    boolean sent;
+    boolean fencing;
+
+    /** Its joined write was refused, perhaps for its sake. */
+    boolean alone;
+
+    Turn(long number, WriteOperation<?> write) {
+      this.number = number;
+      this.keys = write.keys();
+      this.write = write;
+    }
+
+    boolean holdsUp(Turn other) {
+      return number < other.number && (write == null || !write.isAwaited() || write.isObsolete());
+    }
+  }
+
+  private final Calls calls;
+  private final Executor loop;
+
+  // Bounded by the calls in flight and MAX_DOUBT_BYTES; each queue is in the order of the calls.
+  private final Map<ByteString, Deque<Turn>> byKey = new HashMap<>();
+  private final Set<Turn> ranges = new LinkedHashSet<>();
+  private final Set<Turn> doubts = new LinkedHashSet<>();
+  private final Map<WriteOperation<?>, Turn> turns = new HashMap<>();
+  private long doubtBytes;
+  private long lastNumber;
+
+  WriteOrder(Calls calls, Executor loop) {
+    this.calls = calls;
+    this.loop = loop;
+  }
+
+  /** Dispatches a new write, now or when its turn has come. */
+  void enter(WriteOperation<?> write) {
+    Turn turn = new Turn(++lastNumber, write);
+    turns.put(write, turn);
+    if (turn.keys instanceof WriteKeys.Listed listed) {
+      for (ByteString key : listed.keys()) {
+        byKey.computeIfAbsent(key, unused -> new ArrayDeque<>(2)).addLast(turn);
+      }
+    } else {
+      ranges.add(turn);
+    }
+    advance(turn);
+  }
+
+  /**
+   * @param doubt null when no attempt of the write can be applied any more
+   */
+  void ended(WriteOperation<?> write, FenceOperation.@Nullable Target doubt) {
+    Turn turn = turns.remove(write);
+    if (turn == null) {
+      return;
+    }
+    turn.write = null;
+    if (doubt == null) {
+      remove(turn);
+      return;
+    }
+    turn.doubt = doubt;
+    doubts.add(turn);
+    doubtBytes += turn.keys.bytes();
+    wake(turn);
+    while (doubtBytes > MAX_DOUBT_BYTES) {
+      remove(doubts.iterator().next());
+    }
+  }
+
+  private void advance(Turn turn) {
+    WriteOperation<?> write = turn.write;
+    if (write == null || turn.sent) {
+      return;
+    }
+    Turn earlier = holdingUp(turn);
+    if (earlier == null) {
+      send(turn, write);
+      return;
+    }
+    write.blocked(WAITING);
+    // Behind a long wait, writes come and expire.
+    if (earlier.waiters.size() > 2 * turns.size()) {
+      earlier.waiters.removeIf(waiter -> waiter.write == null);
+    }
+    earlier.waiters.add(turn);
+    if (earlier.doubt != null && !earlier.fencing) {
+      fence(earlier, new FenceOperation(earlier.doubt, write.deadlineNanos()));
+    }
+  }
+
+  private @Nullable Turn holdingUp(Turn turn) {
+    for (Deque<Turn> queue : queues(turn.keys)) {
+      for (Turn other : queue) {
+        if (other.holdsUp(turn)) {
+          return other;
+        } else if (other.number >= turn.number) {
+          break;
+        }
+      }
+    }
+    return rangeHoldingUp(turn);
+  }
+
+  private @Nullable Turn rangeHoldingUp(Turn turn) {
+    for (Turn other : ranges) {
+      if (other.holdsUp(turn) && ((WriteKeys.Range) other.keys).overlaps(turn.keys)) {
+        return other;
+      }
+    }
+    return null;
+  }
+
+  private List<Deque<Turn>> queues(WriteKeys keys) {
+    List<Deque<Turn>> queues = new ArrayList<>(1);
+    if (keys instanceof WriteKeys.Listed listed) {
+      listed.keys().forEach(key -> queues.add(byKey.getOrDefault(key, new ArrayDeque<>(0))));
+    } else if (keys instanceof WriteKeys.Range range) {
+      byKey.forEach(
+          (key, queue) -> {
+            if (range.contains(key)) {
+              queues.add(queue);
+            }
+          });
+    }
+    return queues;
+  }
+
+  private void send(Turn first, WriteOperation<?> write) {
+    first.sent = true;
+    Deque<Turn> queue = JoinedWrites.suits(write) ? queues(first.keys).get(0) : null;
+    if (queue == null || queue.size() == 1 || first.alone) {
+      calls.dispatch(write);
+      return;
+    }
+    JoinedWrites joined = new JoinedWrites(write);
+    List<Turn> members = new ArrayList<>(List.of(first));
+    for (Turn next : queue) {
+      WriteOperation<?> other = next.write;
+      if (next.number > first.number && (other == null || !other.isAwaited())) {
+        if (other == null || next.alone || rangeHoldingUp(next) != null || !joined.add(other)) {
+          break;
+        }
+        next.sent = true;
+        members.add(next);
+      }
+    }
+    if (members.size() == 1) {
+      calls.dispatch(write);
+      return;
+    }
+    WriteOperation<?> whole = joined.write(calls, () -> separate(members));
+    // It outlasts members that expire.
+    Turn turn = new Turn(first.number, whole);
+    turn.sent = true;
+    turns.put(whole, turn);
+    queue.addFirst(turn);
+    calls.begin(whole);
+  }
+
+  private void separate(List<Turn> members) {
+    for (Turn member : members) {
+      member.sent = false;
+      member.alone = true;
+    }
+    loop.execute(() -> members.forEach(this::advance));
+  }
+
+  private void fence(Turn turn, FenceOperation fence) {
+    turn.fencing = true;
+    var unused =
+        fence
+            .future()
+            .whenComplete(
+                (done, failure) -> {
+                  turn.fencing = false;
+                  if (failure instanceof KvException.DeadlineExceeded) {
+                    expireWaiters(turn, fence);
+                    wake(turn);
+                  } else if (doubts.contains(turn)) {
+                    // A session that has expired refuses the write too. Other refusals would stay.
+                    remove(turn);
+                  }
+                });
+    calls.begin(fence);
+  }
+
+  private void expireWaiters(Turn turn, FenceOperation fence) {
+    for (Turn waiter : List.copyOf(turn.waiters)) {
+      WriteOperation<?> write = waiter.write;
+      if (write != null && write.deadlineNanos() - fence.deadlineNanos() <= 0) {
+        ErrorDetail why = fence.lastFailure();
+        write.blocked(why == null ? WAITING : why);
+        calls.expire(write);
+      }
+    }
+  }
+
+  private void remove(Turn turn) {
+    if (doubts.remove(turn)) {
+      doubtBytes -= turn.keys.bytes();
+    }
+    if (turn.keys instanceof WriteKeys.Listed listed) {
+      for (ByteString key : listed.keys()) {
+        byKey.computeIfPresent(
+            key, (same, queue) -> queue.remove(turn) && queue.isEmpty() ? null : queue);
+      }
+    } else {
+      ranges.remove(turn);
+    }
+    wake(turn);
+  }
+
+  private void wake(Turn turn) {
+    if (!turn.waiters.isEmpty()) {
+      List<Turn> waiters = List.copyOf(turn.waiters);
+      turn.waiters.clear();
+      // Not from here: a caller may be in the middle of a list of failures.
+      loop.execute(() -> waiters.forEach(this::advance));
+    }
+  }
+}

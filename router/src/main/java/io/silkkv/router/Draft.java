@@ -1,7 +1,7 @@
 package io.silkkv.router;
 
+import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The next version of a map while it is edited. {@link #finish} draws the consequences of any edit:
@@ -25,14 +26,17 @@ final class Draft {
   final List<NodeInfo> nodes;
   final List<Merge> merges;
   final Set<Long> pinned;
+  final Set<Long> held;
+  final Set<Long> keptCuts;
 
   /** By number. */
   final Map<Long, Group> groups = new TreeMap<>();
 
   // Below: by shard id.
-  final Map<Long, Shard> shards = new LinkedHashMap<>();
   final Map<Long, Handover> handovers = new LinkedHashMap<>();
   final Map<Long, ReplicaChange> replicaChanges = new LinkedHashMap<>();
+  private final Map<Long, Shard> changed = new LinkedHashMap<>();
+  private final Set<Long> removed = new HashSet<>();
 
   private final ShardMap base;
   private long highestId;
@@ -42,19 +46,48 @@ final class Draft {
     this.nodes = new ArrayList<>(base.nodes());
     this.merges = new ArrayList<>(base.merges());
     this.pinned = new HashSet<>(base.grouping().pinned());
+    this.held = new HashSet<>(base.grouping().holds().replicas());
+    this.keptCuts = new HashSet<>(base.grouping().holds().cuts());
     this.highestId = base.highestId();
     base.groups().forEach(group -> groups.put(group.number(), group));
-    base.all().forEach(shard -> shards.put(shard.shardId(), shard));
     base.handovers().forEach(handover -> handovers.put(handover.shardId(), handover));
     base.grouping().replicaChanges().forEach(each -> replicaChanges.put(each.shardId(), each));
   }
 
   void put(Shard shard) {
-    shards.put(shard.shardId(), shard);
+    changed.put(shard.shardId(), shard);
   }
 
   void put(Group group) {
     groups.put(group.number(), group);
+  }
+
+  void remove(long shardId) {
+    removed.add(shardId);
+    release(shardId);
+  }
+
+  void release(long shardId) {
+    pinned.remove(shardId);
+    held.remove(shardId);
+    keptCuts.remove(shardId);
+  }
+
+  /** A new shard stays where an operator has put the one that it is made of. */
+  void inherit(long parentId, long shardId) {
+    if (base.pinned(parentId)) {
+      pinned.add(shardId);
+    }
+    if (base.held(parentId)) {
+      held.add(shardId);
+    }
+  }
+
+  /** Plans a split, and returns the id of the new shard. */
+  long split(long shardId, ByteString at) {
+    long newShardId = newId();
+    put(shard(shardId).withSplit(new Shard.Split(at, newShardId)));
+    return newShardId;
   }
 
   long newId() {
@@ -79,22 +112,37 @@ final class Draft {
     Set<Long> used = new HashSet<>(sizes().keySet());
     handovers.values().forEach(handover -> used.add(handover.to()));
     groups.keySet().retainAll(used);
-    pinned.retainAll(shards.keySet());
-    shards.replaceAll((id, shard) -> shard.withReplicas(replicasOf(id)));
-    Shard meta = Objects.requireNonNull(shards.remove(ShardMap.META_SHARD_ID));
-    return base.next(
-        meta,
-        shards.values().stream()
-            .sorted(Comparator.comparing(Shard::start, KeyOrder::compare))
-            .toList(),
-        nodes,
+    for (long shardId : outdated()) {
+      put(shard(shardId).withReplicas(replicasOf(shardId)));
+    }
+    return base.edited(
+        base.version() + 1,
+        base.members().withNodes(nodes),
         new Grouping(
             List.copyOf(groups.values()),
             highestId,
             List.copyOf(handovers.values()),
             merges,
             List.copyOf(replicaChanges.values()),
-            pinned));
+            pinned,
+            base.allows(Feature.PLACEMENT) ? new Holds(held, keptCuts) : Holds.NONE),
+        changed.values(),
+        removed);
+  }
+
+  /** The shards that may show other replicas than they should. */
+  private Set<Long> outdated() {
+    Set<Long> ids = new HashSet<>(changed.keySet());
+    ids.addAll(replicaChanges.keySet());
+    base.grouping().replicaChanges().forEach(change -> ids.add(change.shardId()));
+    for (Group before : base.groups()) {
+      Group now = groups.get(before.number());
+      if (now != null && !now.replicas().equals(before.replicas())) {
+        base.shardsOf(before.number()).forEach(shard -> ids.add(shard.shardId()));
+      }
+    }
+    ids.removeAll(removed);
+    return ids;
   }
 
   private void bringTogether(Merge merge) {
@@ -113,6 +161,9 @@ final class Draft {
   }
 
   private void startReplicaChanges() {
+    if (replicaChanges.isEmpty()) {
+      return;
+    }
     replicaChanges.values().removeIf(change -> !change.fits(groupOf(change.shardId())));
     Map<Long, Integer> sizes = sizes();
     List<Long> sharing = new ArrayList<>();
@@ -132,7 +183,7 @@ final class Draft {
         groups.values().stream()
             .filter(group -> sizes.getOrDefault(group.number(), 0) <= (group.changing() ? 1 : 0))
             .count();
-    long room = Math.min(CHANGES_AT_ONCE - running, ShardMap.MAX_GROUPS - (groups.size() - 1));
+    long room = Math.min(CHANGES_AT_ONCE - running, base.groupLimit() - (groups.size() - 1));
     sharing.stream()
         .limit(Math.max(0, room))
         .forEach(id -> handOver(id, addGroupBeside(groupOf(id))));
@@ -145,14 +196,24 @@ final class Draft {
   }
 
   private Group groupOf(long shardId) {
-    return Objects.requireNonNull(
-        groups.get(Objects.requireNonNull(shards.get(shardId)).groupNumber()));
+    return Objects.requireNonNull(groups.get(shard(shardId).groupNumber()));
+  }
+
+  private Shard shard(long shardId) {
+    Shard shard = changed.get(shardId);
+    return shard == null ? Require.shard(base, shardId) : shard;
   }
 
   /** The number of shards in each group that has some. */
   private Map<Long, Integer> sizes() {
     Map<Long, Integer> sizes = new HashMap<>();
-    shards.values().forEach(shard -> sizes.merge(shard.groupNumber(), 1, Integer::sum));
+    base.groups().forEach(group -> sizes.put(group.number(), base.shardsOf(group.number()).size()));
+    Stream.concat(changed.keySet().stream(), removed.stream())
+        .map(base::byId)
+        .filter(Objects::nonNull)
+        .forEach(before -> sizes.merge(before.groupNumber(), -1, Integer::sum));
+    changed.values().forEach(shard -> sizes.merge(shard.groupNumber(), 1, Integer::sum));
+    sizes.values().removeIf(size -> size == 0);
     return sizes;
   }
 }

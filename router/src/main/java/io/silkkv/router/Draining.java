@@ -14,6 +14,13 @@ import org.jspecify.annotations.Nullable;
 public final class Draining {
   private Draining() {}
 
+  /** Chooses where a replica goes. */
+  @FunctionalInterface
+  public interface Targets {
+    /** A node without a replica of a shard's group, to replace one; null when there is none. */
+    @Nullable String replacing(Shard shard, String nodeId);
+  }
+
   /**
    * The map with the next step; empty when none is possible or one is under way.
    *
@@ -24,10 +31,16 @@ public final class Draining {
    */
   public static Optional<ShardMap> next(
       ShardMap map, Set<String> able, Set<String> gone, Predicate<Shard> canFinish) {
+    return toTargets(map, (shard, from) -> emptiest(map, shard, able), gone, canFinish);
+  }
+
+  /** As {@link #next}, with the caller's choice of nodes. */
+  public static Optional<ShardMap> toTargets(
+      ShardMap map, Targets targets, Set<String> gone, Predicate<Shard> canFinish) {
     // The first shard of a group stands for all of them.
     List<Shard> left =
         map.groups().stream()
-            .filter(group -> source(map, group).isPresent() && !isBusy(map, group))
+            .filter(group -> source(map, group).isPresent() && !PlannedChanges.isBusy(map, group))
             .map(group -> map.shardsOf(group.number()).get(0))
             .toList();
     if (left.stream().anyMatch(shard -> isMoving(map, shard) && canFinish.test(shard))) {
@@ -37,7 +50,8 @@ public final class Draining {
       if (shard.withdrawing()) {
         continue;
       }
-      String target = emptiest(map, shard, able);
+      String source = source(map, shard).orElseThrow();
+      String target = targets.replacing(shard, source);
       for (ReplicaRef learner : shard.learners()) {
         if (gone.contains(learner.nodeId()) && (target != null || drains(map, learner))) {
           return Optional.of(
@@ -49,20 +63,12 @@ public final class Draining {
       if (target == null || shard.changing()) {
         continue;
       }
-      ShardMap next =
-          Membership.replaceInGroup(map, shard, source(map, shard).orElseThrow(), target);
+      ShardMap next = Membership.replaceInGroup(map, shard, source, target);
       if (canFinish.test(Objects.requireNonNull(next.byId(shard.shardId())))) {
         return Optional.of(next);
       }
     }
     return Optional.empty();
-  }
-
-  /** Whether an operation on one of its shards has to end first. */
-  static boolean isBusy(ShardMap map, Group group) {
-    return map.isTied(group.number())
-        || map.shardsOf(group.number()).stream()
-            .anyMatch(shard -> shard.split() != null || !shard.replicas().equals(group.replicas()));
   }
 
   private static Optional<String> source(ShardMap map, Replicated of) {

@@ -1,5 +1,6 @@
 package io.silkkv.router;
 
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -16,6 +17,7 @@ import java.util.TreeSet;
  * @param merges oldest first
  * @param replicaChanges those that wait for a group, oldest first
  * @param pinned shards that an operator has put into their group
+ * @param holds what else an operator has placed; stored beside the rest
  */
 record Grouping(
     List<Group> groups,
@@ -23,9 +25,10 @@ record Grouping(
     List<Handover> handovers,
     List<Merge> merges,
     List<ReplicaChange> replicaChanges,
-    Set<Long> pinned) {
+    Set<Long> pinned,
+    Holds holds) {
   static final Grouping NONE =
-      new Grouping(List.of(), 0, List.of(), List.of(), List.of(), Set.of());
+      new Grouping(List.of(), 0, List.of(), List.of(), List.of(), Set.of(), Holds.NONE);
 
   Grouping {
     groups = List.copyOf(groups);
@@ -36,7 +39,7 @@ record Grouping(
   }
 
   /** With the groups and ids that only the shards tell of. */
-  Grouping covering(List<Shard> shards) {
+  Grouping covering(Collection<Shard> shards) {
     Map<Long, Group> all = new TreeMap<>();
     groups.forEach(group -> all.put(group.number(), group));
     long highest = highestId;
@@ -47,7 +50,16 @@ record Grouping(
           Math.max(highest, Math.max(shard.shardId(), split == null ? 0 : split.newShardId()));
     }
     return new Grouping(
-        List.copyOf(all.values()), highest, handovers, merges, replicaChanges, pinned);
+        List.copyOf(all.values()), highest, handovers, merges, replicaChanges, pinned, holds);
+  }
+
+  Grouping withHolds(Holds others) {
+    return new Grouping(groups, highestId, handovers, merges, replicaChanges, pinned, others);
+  }
+
+  Grouping withGroups(Collection<Group> others) {
+    return new Grouping(
+        List.copyOf(others), highestId, handovers, merges, replicaChanges, pinned, holds);
   }
 
   io.silkkv.v1.Grouping toProto() {
@@ -61,13 +73,14 @@ record Grouping(
         .build();
   }
 
-  static Grouping fromProto(io.silkkv.v1.Grouping message) {
+  static Grouping fromProto(io.silkkv.v1.Grouping message, Holds holds) {
     return new Grouping(
         message.getGroupsList().stream().map(Group::fromProto).toList(),
         message.getHighestId(),
         message.getHandoversList().stream().map(Handover::fromProto).toList(),
         message.getMergesList().stream().map(Merge::fromProto).toList(),
         message.getReplicaChangesList().stream().map(ReplicaChange::fromProto).toList(),
-        Set.copyOf(message.getPinnedShardIdsList()));
+        Set.copyOf(message.getPinnedShardIdsList()),
+        holds);
   }
 }

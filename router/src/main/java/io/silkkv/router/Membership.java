@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A withdrawal races with the group, so {@link #withdraw} only marks replicas and deletes none.
  * The leader stops changing the group, and {@link #halted} then keeps those that vote.
  *
- * <p>An operator changes the replicas of one shard. If it shares its group, it is first handed to a
- * new one; until then a withdrawal takes effect at once. Drains and lost disks change whole groups,
- * and so does withdrawing or redirecting such a change.
+ * <p>An operator changes the replicas of one shard, which holds them (see {@link Holds}). If it
+ * shares its group, it is first handed to a new one; until then a withdrawal takes effect at once.
+ * Drains and lost disks change whole groups, and so does withdrawing or redirecting such a change.
  *
  * <p>One change of a shard at a time. All functions throw {@link IllegalArgumentException} with
  * what is wrong and what would be right.
@@ -49,7 +49,8 @@ public final class Membership {
             node.raftAddress(),
             node.httpAddress(),
             node.peerId(),
-            known != null && known.draining());
+            known != null && known.draining(),
+            known == null ? "" : known.zone());
     if (joined.equals(known)) {
       return map;
     }
@@ -177,6 +178,7 @@ public final class Membership {
     Draft next = new Draft(map);
     next.replicaChanges.put(change.shardId(), change);
     next.pinned.remove(change.shardId());
+    next.held.add(change.shardId());
     return next.finish();
   }
 
@@ -235,7 +237,8 @@ public final class Membership {
             node.raftAddress(),
             node.httpAddress(),
             node.peerId(),
-            draining));
+            draining,
+            node.zone()));
     return next.finish();
   }
 

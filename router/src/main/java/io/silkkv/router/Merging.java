@@ -26,7 +26,7 @@ public final class Merging {
     }
     Shard left = Require.dataShardAtRest(map, leftId, "merged");
     Shard right = Require.dataShardAtRest(map, rightId, "merged");
-    Require.sharedGroups(map, "a merge");
+    Require.feature(map, Feature.SHARED_GROUPS, "a merge");
     if (left.start().equals(right.end())) {
       return plan(map, right.shardId(), left.shardId());
     }
@@ -61,13 +61,15 @@ public final class Merging {
             Math.max(left.epoch().membershipVersion(), right.epoch().membershipVersion()));
     Draft next = new Draft(map);
     next.merges.remove(merge);
-    next.shards.remove(merge.left());
-    next.shards.remove(merge.right());
+    next.remove(merge.left());
+    next.remove(merge.right());
     next.put(
         new Shard(
             merge.newShardId(), left.start(), right.end(), epoch, left.replicas(), left.groupId()));
-    if (map.pinned(merge.left()) || map.pinned(merge.right())) {
-      next.pinned.add(merge.newShardId());
+    next.inherit(merge.left(), merge.newShardId());
+    next.inherit(merge.right(), merge.newShardId());
+    if (map.keepsCut(merge.left())) {
+      next.keptCuts.add(merge.newShardId());
     }
     return next.finish();
   }

@@ -77,7 +77,8 @@ public record Moves(List<Move> all) {
         to.raftAddress(),
         to.httpAddress(),
         node.peerId(),
-        node.draining());
+        node.draining(),
+        node.zone());
   }
 
   /** The message form. */

@@ -11,6 +11,7 @@ import io.silkkv.v1.Node;
  * @param httpAddress health, metrics and status
  * @param peerId Raft peer id that belongs to what is on its disk now
  * @param draining whether its leaderships and replicas are to be moved away
+ * @param zone names the nodes that may fail together; empty for none
  */
 public record NodeInfo(
     String nodeId,
@@ -18,7 +19,19 @@ public record NodeInfo(
     String raftAddress,
     String httpAddress,
     String peerId,
-    boolean draining) {
+    boolean draining,
+    String zone) {
+  /** A node without a zone. */
+  public NodeInfo(
+      String nodeId,
+      String address,
+      String raftAddress,
+      String httpAddress,
+      String peerId,
+      boolean draining) {
+    this(nodeId, address, raftAddress, httpAddress, peerId, draining, "");
+  }
+
   /** A founding node, whose peer id is its node id. */
   public NodeInfo(String nodeId, String address, String raftAddress, String httpAddress) {
     this(nodeId, address, raftAddress, httpAddress, nodeId, false);
@@ -44,6 +57,10 @@ public record NodeInfo(
         && httpAddress.equals(other.httpAddress);
   }
 
+  NodeInfo withZone(String other) {
+    return new NodeInfo(nodeId, address, raftAddress, httpAddress, peerId, draining, other);
+  }
+
   /** The message form. */
   public Node toProto() {
     return Node.newBuilder()
@@ -53,6 +70,7 @@ public record NodeInfo(
         .setHttpAddress(httpAddress)
         .setPeerId(peerId)
         .setDraining(draining)
+        .setZone(zone)
         .build();
   }
 
@@ -64,6 +82,7 @@ public record NodeInfo(
         node.getRaftAddress(),
         node.getHttpAddress(),
         node.getPeerId(),
-        node.getDraining());
+        node.getDraining(),
+        node.getZone());
   }
 }

@@ -23,7 +23,7 @@ public final class Regrowing {
             .filter(group -> group.replicas().size() - group.learners().size() < map.regrowTo())
             .toList();
     for (Group group : small) {
-      if (group.changing() || Draining.isBusy(map, group) || !healthy.test(group)) {
+      if (group.changing() || PlannedChanges.isBusy(map, group) || !healthy.test(group)) {
         continue;
       }
       Shard first = map.shardsOf(group.number()).get(0);

@@ -56,12 +56,12 @@ final class Require {
     return shardAtRest(map, shardId);
   }
 
-  static void sharedGroups(ShardMap map, String what) {
-    if (!map.allows(Feature.SHARED_GROUPS)) {
+  static void feature(ShardMap map, Feature feature, String what) {
+    if (!map.allows(feature)) {
       throw new IllegalArgumentException(
           what
               + " needs feature level "
-              + Feature.SHARED_GROUPS.level()
+              + feature.level()
               + " but the cluster uses level "
               + map.featureLevel()
               + "; upgrade and start all nodes first");
@@ -84,10 +84,10 @@ final class Require {
   }
 
   static void roomForGroup(ShardMap map) {
-    if (map.groups().size() > ShardMap.MAX_GROUPS) {
+    if (map.groups().size() > map.groupLimit()) {
       throw new IllegalArgumentException(
           "that needs a new group, but the limit is "
-              + ShardMap.MAX_GROUPS
+              + map.groupLimit()
               + " groups; lower cluster.groups, or hand shards to other groups first");
     }
   }

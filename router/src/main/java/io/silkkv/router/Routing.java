@@ -206,6 +206,15 @@ public final class Routing {
                 + KeyText.show(key)
                 + " in shard "
                 + map.find(key).shardId()
-                + ": send one write per shard"));
+                + ": send one write per shard"
+                + advice(map.policy().keepTogether(), first, key)));
+  }
+
+  private static String advice(KeepTogether rule, ByteString first, ByteString key) {
+    return "; "
+        + rule.describe()
+        + (rule.joins(first, key)
+            ? ", but this cut was made by hand or before that rule (silkkv shard merge undoes it)"
+            : "");
   }
 }

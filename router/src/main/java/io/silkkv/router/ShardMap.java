@@ -2,8 +2,7 @@ package io.silkkv.router;
 
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -26,8 +25,10 @@ public final class ShardMap {
   /** Data shards at most: the map is one value, and every client holds a copy. */
   public static final int MAX_SHARDS = 4_096;
 
-  /** No data group is added beyond this many. */
+  /** No data group is added beyond this many, unless the cluster has more than 32 nodes. */
   public static final int MAX_GROUPS = 256;
+
+  private static final int MAX_GROUPS_PER_NODE = 8;
 
   /** No shard is added beyond this size. It is half a value, so replicas and nodes still fit. */
   static final int MAX_BYTES = 1 << 20;
@@ -37,27 +38,11 @@ public final class ShardMap {
 
   private final long version;
   private final UUID clusterId;
-  private final Shard meta;
-  private final List<Shard> shards;
-  private final List<NodeInfo> nodes;
-  private final int featureLevel;
-  private final List<String> forgottenPeers;
-  private final int recoveries;
-  private final int regrowTo;
-  private final Map<Long, Shard> shardsById;
-  private final Map<String, NodeInfo> nodesById;
+  private final ShardIndex shards;
+  private final Members members;
   private final Grouping grouping;
+  private final Map<String, NodeInfo> nodesById;
   private final Map<Long, Group> groupsByNumber;
-  private final Map<Long, List<Shard>> shardsByGroup;
-  private final List<Shard> splitting;
-
-  /** The nodes, what they all understand, and who may not join again. */
-  private record Members(
-      List<NodeInfo> nodes,
-      int featureLevel,
-      List<String> forgottenPeers,
-      int recoveries,
-      int regrowTo) {}
 
   /**
    * A map of the given parts.
@@ -68,49 +53,51 @@ public final class ShardMap {
    */
   public ShardMap(
       long version, UUID clusterId, Shard meta, List<Shard> shards, List<NodeInfo> nodes) {
-    this(version, clusterId, meta, shards, new Members(nodes, 0, List.of(), 0, 0), Grouping.NONE);
+    this(
+        version,
+        clusterId,
+        ShardIndex.of(meta, shards),
+        Members.founding(nodes, 0),
+        Grouping.NONE,
+        null);
   }
 
+  /**
+   * @param changed the shards that were not part of a valid map before; null for all
+   */
   private ShardMap(
       long version,
       UUID clusterId,
-      Shard meta,
-      List<Shard> shards,
+      ShardIndex shards,
       Members members,
-      Grouping stored) {
+      Grouping stored,
+      @Nullable Collection<Shard> changed) {
     if (version < 1) {
       throw new IllegalArgumentException("a shard map's version starts at 1 but is " + version);
     }
-    if (meta.shardId() != META_SHARD_ID) {
-      throw new IllegalArgumentException(
-          "the meta shard must be shard " + META_SHARD_ID + " but is shard " + meta.shardId());
-    }
     this.version = version;
     this.clusterId = clusterId;
-    this.meta = meta;
-    this.shards = List.copyOf(shards);
-    this.nodes = List.copyOf(members.nodes());
-    this.featureLevel = members.featureLevel();
-    this.forgottenPeers = List.copyOf(members.forgottenPeers());
-    this.recoveries = members.recoveries();
-    this.regrowTo = members.regrowTo();
-    this.nodesById = indexNodes(this.nodes);
-    this.shardsById = indexShards(meta, this.shards);
-    checkCoverage(this.shards);
-    for (Shard shard : shardsById.values()) {
+    this.shards = shards;
+    this.members = members;
+    this.nodesById = members.byId();
+    Collection<Shard> unchecked = changed == null ? shards.all() : changed;
+    for (Shard shard : unchecked) {
       checkReplicas("shard", shard.shardId(), shard);
     }
-    List<Shard> all = all();
-    this.grouping = (allows(Feature.SHARED_GROUPS) ? stored : Grouping.NONE).covering(all);
+    this.grouping =
+        allows(Feature.SHARED_GROUPS)
+            ? stored.covering(unchecked)
+            : Grouping.NONE.covering(shards.all());
     this.groupsByNumber =
         grouping.groups().stream().collect(Collectors.toMap(Group::number, group -> group));
-    this.shardsByGroup =
-        all.stream()
-            .collect(Collectors.groupingBy(Shard::groupNumber, Collectors.toUnmodifiableList()));
-    this.splitting = all.stream().filter(shard -> shard.split() != null).toList();
     for (Group group : grouping.groups()) {
       checkReplicas("group", group.number(), group);
     }
+  }
+
+  static ShardMap of(
+      long version, UUID clusterId, ShardIndex shards, Members members, Grouping grouping) {
+    return new ShardMap(version, clusterId, shards, members, grouping, null);
   }
 
   /**
@@ -123,7 +110,7 @@ public final class ShardMap {
    */
   public static ShardMap initial(
       UUID clusterId, List<NodeInfo> nodes, List<ByteString> splitPoints) {
-    return first(clusterId, nodes, splitPoints, splitPoints.size() + 1);
+    return FirstMap.of(clusterId, nodes, splitPoints, splitPoints.size() + 1);
   }
 
   /**
@@ -140,37 +127,7 @@ public final class ShardMap {
           "a cluster can start with 1 to " + MAX_GROUPS + " groups, not with " + groups);
     }
     return Require.withinLimits(
-        first(clusterId, nodes, splitPoints, Math.min(groups, splitPoints.size() + 1)));
-  }
-
-  private static ShardMap first(
-      UUID clusterId, List<NodeInfo> nodes, List<ByteString> splitPoints, int groups) {
-    if (nodes.isEmpty()) {
-      throw new IllegalArgumentException("a cluster needs at least one node");
-    }
-    SplitPoints.check(splitPoints);
-    List<Shard> shards = new ArrayList<>();
-    int count = splitPoints.size() + 1;
-    boolean shared = groups < count;
-    for (int group = 0; group < groups; group++) {
-      // Few groups start far apart, so that they reach all nodes.
-      List<ReplicaRef> replicas =
-          placed(nodes, shared && groups < nodes.size() ? group * nodes.size() / groups : group);
-      UUID groupId = groupId(clusterId, META_SHARD_ID + 1 + shards.size());
-      for (int i = shards.size(); i < (group + 1L) * count / groups; i++) {
-        ByteString start = i == 0 ? ByteString.EMPTY : splitPoints.get(i - 1);
-        ByteString end = i == splitPoints.size() ? null : splitPoints.get(i);
-        shards.add(
-            new Shard(META_SHARD_ID + 1 + i, start, end, ShardEpoch.FIRST, replicas, groupId));
-      }
-    }
-    UUID metaGroup = groupId(clusterId, META_SHARD_ID);
-    Shard meta =
-        new Shard(
-            META_SHARD_ID, ByteString.EMPTY, null, ShardEpoch.FIRST, placed(nodes, 0), metaGroup);
-    Members members =
-        new Members(nodes, shared ? Feature.SHARED_GROUPS.level() : 0, List.of(), 0, 0);
-    return new ShardMap(1, clusterId, meta, shards, members, Grouping.NONE);
+        FirstMap.of(clusterId, nodes, splitPoints, Math.min(groups, splitPoints.size() + 1)));
   }
 
   /** The id of a Raft group: the high half names the cluster, the low half is its number. */
@@ -190,45 +147,64 @@ public final class ShardMap {
 
   /** The meta shard; its keys are not part of the clients' key space. */
   public Shard meta() {
-    return meta;
+    return shards.meta();
   }
 
   /** The data shards in key order. */
   public List<Shard> shards() {
-    return shards;
+    return shards.data();
   }
 
   /** The nodes, in the order in which they were given. */
   public List<NodeInfo> nodes() {
-    return nodes;
+    return members.nodes();
   }
 
   /** What all nodes understand; only grows. */
   public int featureLevel() {
-    return featureLevel;
+    return members.featureLevel();
   }
 
   /** Whether all nodes understand a feature. */
   public boolean allows(Feature feature) {
-    return featureLevel >= feature.level();
+    return featureLevel() >= feature.level();
   }
 
   /** The next version, with a higher feature level; this map when the level is not higher. */
   public ShardMap withFeatureLevel(int level) {
-    return level <= featureLevel
-        ? this
-        : new ShardMap(
-            version + 1,
-            clusterId,
-            meta,
-            shards,
-            new Members(nodes, level, forgottenPeers, recoveries, regrowTo),
-            grouping);
+    if (level <= featureLevel()) {
+      return this;
+    }
+    boolean plannedFromNow = !allows(Feature.PLACEMENT) && level >= Feature.PLACEMENT.level();
+    return edited(
+        version + 1,
+        members.withFeatureLevel(level),
+        plannedFromNow ? grouping.withHolds(Holds.inherited(shards)) : grouping,
+        List.of(),
+        List.of());
+  }
+
+  /** The rules of automatic placement. */
+  public Policy policy() {
+    return members.policy();
+  }
+
+  /**
+   * The next version, with another policy; this map when it is the same.
+   *
+   * @throws IllegalArgumentException below {@link Feature#PLACEMENT}
+   */
+  public ShardMap withPolicy(Policy policy) {
+    if (policy.equals(policy())) {
+      return this;
+    }
+    Require.feature(this, Feature.PLACEMENT, "automatic placement");
+    return with(version + 1, members.withPolicy(policy));
   }
 
   /** The data shard of a key. */
   public Shard find(ByteString key) {
-    return shards.get(indexOf(key));
+    return shards().get(shards.indexOf(key));
   }
 
   /**
@@ -239,28 +215,28 @@ public final class ShardMap {
     if (!KeyOrder.isBefore(start, end)) {
       return List.of();
     }
-    int from = indexOf(start);
+    int from = shards.indexOf(start);
     int to = from + 1;
-    while (to < shards.size() && KeyOrder.isBefore(shards.get(to).start(), end)) {
+    while (to < shards().size() && KeyOrder.isBefore(shards().get(to).start(), end)) {
       to++;
     }
-    return shards.subList(from, to);
+    return shards().subList(from, to);
   }
 
   /** The data shard that holds the keys just before an end; a null or empty end is no bound. */
   public Shard findBefore(@Nullable ByteString end) {
     if (end == null || end.isEmpty()) {
-      return shards.get(shards.size() - 1);
+      return shards().get(shards().size() - 1);
     }
-    int index = indexOf(end);
-    return index > 0 && shards.get(index).start().equals(end)
-        ? shards.get(index - 1)
-        : shards.get(index);
+    int index = shards.indexOf(end);
+    return index > 0 && shards().get(index).start().equals(end)
+        ? shards().get(index - 1)
+        : shards().get(index);
   }
 
   /** A data shard or the meta shard by its id; null when there is none. */
   public @Nullable Shard byId(long shardId) {
-    return shardsById.get(shardId);
+    return shards.byId(shardId);
   }
 
   /**
@@ -291,32 +267,17 @@ public final class ShardMap {
    *     unknown node: then only the whole map helps
    */
   public @Nullable ShardMap withCurrent(List<Shard> current) {
-    List<Shard> added = new ArrayList<>(current);
-    added.sort(Comparator.comparing(Shard::start, KeyOrder::compare));
-    List<Shard> merged = new ArrayList<>(added);
-    for (Shard old : shards) {
-      boolean replaced = false;
-      for (Shard shard : added) {
-        if (shard.overlaps(old.start(), old.end())) {
-          replaced = true;
-          if (shard.shardId() == old.shardId() && !shard.epoch().isAtLeast(old.epoch())) {
-            return null;
-          }
+    List<Long> replaced = new ArrayList<>();
+    for (Shard shard : current) {
+      for (Shard old : overlapping(shard.start(), shard.end())) {
+        if (shard.shardId() == old.shardId() && !shard.epoch().isAtLeast(old.epoch())) {
+          return null;
         }
-      }
-      if (!replaced) {
-        merged.add(old);
+        replaced.add(old.shardId());
       }
     }
-    merged.sort(Comparator.comparing(Shard::start, KeyOrder::compare));
     try {
-      return new ShardMap(
-          version,
-          clusterId,
-          meta,
-          merged,
-          new Members(nodes, featureLevel, forgottenPeers, recoveries, regrowTo),
-          grouping);
+      return edited(version, members, grouping, current, replaced);
     } catch (IllegalArgumentException partial) {
       // Expected while a split is half known; the caller fetches the whole map.
       return null;
@@ -325,10 +286,7 @@ public final class ShardMap {
 
   /** The meta shard and the data shards. */
   public List<Shard> all() {
-    List<Shard> all = new ArrayList<>();
-    all.add(meta);
-    all.addAll(shards);
-    return all;
+    return shards.all();
   }
 
   /** The Raft groups by number, the meta shard's first. One that awaits a handover may be empty. */
@@ -348,7 +306,7 @@ public final class ShardMap {
 
   /** The shards of a group, in key order. */
   public List<Shard> shardsOf(long group) {
-    return shardsByGroup.getOrDefault(group, List.of());
+    return shards.ofGroup(group);
   }
 
   /** The highest number that a shard or a group was ever given. */
@@ -359,6 +317,16 @@ public final class ShardMap {
   /** Whether an operator has put a shard into its group. A change of its replicas ends that. */
   public boolean pinned(long shardId) {
     return grouping.pinned().contains(shardId);
+  }
+
+  /** Whether an operator has chosen the replicas of a shard; see {@link Holds}. */
+  public boolean held(long shardId) {
+    return grouping.holds().replicas().contains(shardId);
+  }
+
+  /** Whether a shard starts where an operator has split; see {@link Holds}. */
+  public boolean keepsCut(long shardId) {
+    return grouping.holds().cuts().contains(shardId);
   }
 
   /** The pending handovers, oldest first. */
@@ -393,12 +361,12 @@ public final class ShardMap {
 
   /** The shards with a pending split, in key order. */
   public List<Shard> splitting() {
-    return splitting;
+    return shards.splitting();
   }
 
   /** The shards that a group is to split now. Others wait for a handover. */
   public List<Shard> dueSplits(long group) {
-    return splitting.stream().filter(shard -> staysIn(group, shard.shardId())).toList();
+    return splitting().stream().filter(shard -> staysIn(group, shard.shardId())).toList();
   }
 
   /** The merges that a group is to make now. Others wait for a handover. */
@@ -434,7 +402,7 @@ public final class ShardMap {
 
   /** A shard whose pending split or merge makes another; null when there is none. */
   @Nullable Shard parentOf(long newShardId) {
-    for (Shard shard : splitting) {
+    for (Shard shard : splitting()) {
       if (shard.split() != null && shard.split().newShardId() == newShardId) {
         return shard;
       }
@@ -450,85 +418,83 @@ public final class ShardMap {
   /** Whether a pending handover or merge needs a group to stay on its nodes. */
   boolean isTied(long group) {
     return handovers().stream().anyMatch(handover -> handover.involves(group))
-        || shardsOf(group).stream().anyMatch(shard -> merge(shard.shardId()) != null);
+        || merges().stream()
+            .flatMap(merge -> Stream.of(merge.left(), merge.right()))
+            .anyMatch(shardId -> Require.shard(this, shardId).groupNumber() == group);
+  }
+
+  /** No data group is added beyond this many. */
+  int groupLimit() {
+    return Math.max(MAX_GROUPS, MAX_GROUPS_PER_NODE * nodes().size());
+  }
+
+  Members members() {
+    return members;
   }
 
   Grouping grouping() {
     return grouping;
   }
 
-  /** The next version of this map; see {@link Draft}. */
-  ShardMap next(
-      Shard newMeta, List<Shard> newShards, List<NodeInfo> newNodes, Grouping newGrouping) {
-    Members members = new Members(newNodes, featureLevel, forgottenPeers, recoveries, regrowTo);
-    return new ShardMap(version + 1, clusterId, newMeta, newShards, members, newGrouping);
+  /** Another version of this map, with some shards changed or removed; see {@link Draft}. */
+  ShardMap edited(
+      long newVersion,
+      Members newMembers,
+      Grouping newGrouping,
+      Collection<Shard> changed,
+      Collection<Long> removed) {
+    return new ShardMap(
+        newVersion, clusterId, shards.with(changed, removed), newMembers, newGrouping, changed);
+  }
+
+  private ShardMap with(long newVersion, Members newMembers) {
+    return edited(newVersion, newMembers, grouping, List.of(), List.of());
   }
 
   /** Whether a peer's node was taken out of the cluster. */
   public boolean hasForgotten(String peerId) {
-    return forgottenPeers.contains(peerId);
+    return members.forgottenPeers().contains(peerId);
   }
 
   /** How often the cluster was rebuilt from surviving disks. */
   public int recoveries() {
-    return recoveries;
+    return members.recoveries();
   }
 
   /** Replicas that each group gets back after a recovery; 0 once all have them. */
   public int regrowTo() {
-    return regrowTo;
+    return members.regrowTo();
   }
 
   /** The next version, in which no group has to grow. */
   ShardMap regrown() {
-    Members members = new Members(nodes, featureLevel, forgottenPeers, recoveries, 0);
-    return new ShardMap(version + 1, clusterId, meta, shards, members, grouping);
+    return with(version + 1, members.regrown());
   }
 
   /** The same version with the nodes at other addresses. */
   ShardMap readdressed(List<NodeInfo> moved) {
-    Members members = new Members(moved, featureLevel, forgottenPeers, recoveries, regrowTo);
-    return new ShardMap(version, clusterId, meta, shards, members, grouping);
+    return with(version, members.withNodes(moved));
   }
 
   /** The next version, without a node. */
   ShardMap without(NodeInfo node) {
-    List<NodeInfo> others = new ArrayList<>(nodes);
-    others.remove(node);
-    // A founder's first disk has the node id as its peer id, and may turn up again too.
-    List<String> added = Stream.of(node.nodeId(), node.peerId()).distinct().toList();
-    List<String> peers = new ArrayList<>(forgottenPeers);
-    peers.removeAll(added);
-    peers.addAll(added);
-    List<String> latest = peers.subList(Math.max(0, peers.size() - FORGOTTEN_PEERS), peers.size());
-    return new ShardMap(
-        version + 1,
-        clusterId,
-        meta,
-        shards,
-        new Members(others, featureLevel, latest, recoveries, regrowTo),
-        grouping);
+    return with(version + 1, members.without(node));
   }
 
   /** The message form. */
   public io.silkkv.v1.ShardMap toProto() {
     io.silkkv.v1.ShardMap.Builder message =
-        io.silkkv.v1.ShardMap.newBuilder()
+        members
+            .toProto()
             .setVersion(version)
-            .setFeatureLevel(featureLevel)
-            .addAllForgottenPeerIds(forgottenPeers)
-            .setRecoveries(recoveries)
-            .setRegrowTo(regrowTo)
             .setClusterId(UuidBytes.of(clusterId))
-            .setMeta(meta.toProto());
-    for (Shard shard : shards) {
-      message.addShards(shard.toProto());
-    }
-    for (NodeInfo node : nodes) {
-      message.addNodes(node.toProto());
-    }
+            .setMeta(meta().toProto());
+    shards().forEach(shard -> message.addShards(shard.toProto()));
     if (allows(Feature.SHARED_GROUPS)) {
       message.setGrouping(grouping.toProto());
+    }
+    if (allows(Feature.PLACEMENT)) {
+      message.setHolds(grouping.holds().toProto());
     }
     return message.build();
   }
@@ -539,32 +505,32 @@ public final class ShardMap {
    * @throws IllegalArgumentException naming the first fault when it is not a valid map
    */
   public static ShardMap fromProto(io.silkkv.v1.ShardMap message) {
-    return new ShardMap(
+    UUID clusterId = UuidBytes.parse("cluster id", message.getClusterId());
+    ShardIndex shards =
+        ShardIndex.of(
+            Shard.fromProto(message.getMeta()),
+            message.getShardsList().stream().map(Shard::fromProto).toList());
+    // A map that was put together at this level, as by a recovery, does not say who placed what.
+    Holds holds =
+        message.getFeatureLevel() >= Feature.PLACEMENT.level() && !message.hasHolds()
+            ? Holds.inherited(shards)
+            : Holds.fromProto(message.getHolds());
+    return of(
         message.getVersion(),
-        UuidBytes.parse("cluster id", message.getClusterId()),
-        Shard.fromProto(message.getMeta()),
-        message.getShardsList().stream().map(Shard::fromProto).toList(),
-        new Members(
-            message.getNodesList().stream().map(NodeInfo::fromProto).toList(),
-            message.getFeatureLevel(),
-            message.getForgottenPeerIdsList(),
-            message.getRecoveries(),
-            message.getRegrowTo()),
-        Grouping.fromProto(message.getGrouping()));
+        clusterId,
+        shards,
+        Members.fromProto(message),
+        Grouping.fromProto(message.getGrouping(), holds));
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
     return other instanceof ShardMap map
         && version == map.version
-        && featureLevel == map.featureLevel
-        && recoveries == map.recoveries
-        && regrowTo == map.regrowTo
-        && forgottenPeers.equals(map.forgottenPeers)
         && clusterId.equals(map.clusterId)
-        && meta.equals(map.meta)
-        && shards.equals(map.shards)
-        && nodes.equals(map.nodes)
+        && members.equals(map.members)
+        && meta().equals(map.meta())
+        && shards().equals(map.shards())
         && grouping.equals(map.grouping);
   }
 
@@ -575,22 +541,7 @@ public final class ShardMap {
 
   @Override
   public String toString() {
-    return "shard map version " + version + " of cluster " + clusterId + ": " + shards;
-  }
-
-  /** Index of the last shard whose start is not after the key. */
-  private int indexOf(ByteString key) {
-    int low = 0;
-    int high = shards.size() - 1;
-    while (low < high) {
-      int middle = (low + high + 1) >>> 1;
-      if (KeyOrder.compare(shards.get(middle).start(), key) <= 0) {
-        low = middle;
-      } else {
-        high = middle - 1;
-      }
-    }
-    return low;
+    return "shard map version " + version + " of cluster " + clusterId + ": " + shards();
   }
 
   private void checkReplicas(String kind, long id, Replicated replicated) {
@@ -606,71 +557,5 @@ public final class ShardMap {
                 + nodesById.keySet());
       }
     }
-  }
-
-  private static void checkCoverage(List<Shard> shards) {
-    if (shards.isEmpty()) {
-      throw new IllegalArgumentException("a shard map needs at least one data shard");
-    }
-    Shard first = shards.get(0);
-    if (!first.start().isEmpty()) {
-      throw new IllegalArgumentException(
-          "no shard holds the keys before " + KeyText.show(first.start()) + ", the first " + first);
-    }
-    for (int i = 1; i < shards.size(); i++) {
-      Shard left = shards.get(i - 1);
-      Shard right = shards.get(i);
-      ByteString leftEnd = left.end();
-      if (leftEnd == null || KeyOrder.compare(leftEnd, right.start()) > 0) {
-        throw new IllegalArgumentException(left + " overlaps or follows " + right);
-      }
-      if (!leftEnd.equals(right.start())) {
-        throw new IllegalArgumentException(
-            "no shard holds the keys between " + left + " and " + right);
-      }
-    }
-    Shard last = shards.get(shards.size() - 1);
-    if (last.end() != null) {
-      throw new IllegalArgumentException("no shard holds the keys behind the last " + last);
-    }
-  }
-
-  private static Map<Long, Shard> indexShards(Shard meta, List<Shard> shards) {
-    Map<Long, Shard> index = new HashMap<>();
-    index.put(meta.shardId(), meta);
-    for (Shard shard : shards) {
-      Shard twin = index.put(shard.shardId(), shard);
-      if (twin != null) {
-        throw new IllegalArgumentException(
-            "shard id " + shard.shardId() + " is used twice: " + twin + " and " + shard);
-      }
-    }
-    return index;
-  }
-
-  private static Map<String, NodeInfo> indexNodes(List<NodeInfo> nodes) {
-    Map<String, NodeInfo> index = new HashMap<>();
-    for (NodeInfo node : nodes) {
-      NodeInfo twin = index.put(node.nodeId(), node);
-      if (twin != null) {
-        throw new IllegalArgumentException(
-            "node id '"
-                + node.nodeId()
-                + "' is used twice: "
-                + twin.address()
-                + " and "
-                + node.address());
-      }
-    }
-    return index;
-  }
-
-  private static List<ReplicaRef> placed(List<NodeInfo> nodes, int first) {
-    List<ReplicaRef> replicas = new ArrayList<>();
-    for (int i = 0; i < Math.min(REPLICAS, nodes.size()); i++) {
-      String nodeId = nodes.get((first + i) % nodes.size()).nodeId();
-      replicas.add(new ReplicaRef(nodeId, nodeId));
-    }
-    return replicas;
   }
 }

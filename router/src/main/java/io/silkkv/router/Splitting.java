@@ -23,7 +23,7 @@ public final class Splitting {
   private Splitting() {}
 
   /**
-   * A shard is to be split.
+   * An operator wants a shard split. The cut is kept; see {@link Holds}.
    *
    * @param at first key of the new shard
    * @return the same map when exactly that is under way
@@ -47,7 +47,7 @@ public final class Splitting {
               + KeyText.show(shard.end()));
     }
     Draft next = new Draft(map);
-    next.put(shard.withSplit(new Split(at, next.newId())));
+    next.keptCuts.add(next.split(shardId, at));
     return Require.withinLimits(next.finish());
   }
 
@@ -80,9 +80,7 @@ public final class Splitting {
     next.put(
         new Shard(shardId, shard.start(), split.at(), epoch, shard.replicas(), shard.groupId()));
     next.put(child);
-    if (map.pinned(shardId)) {
-      next.pinned.add(child.shardId());
-    }
+    next.inherit(shardId, child.shardId());
     return next.finish();
   }
 

@@ -144,6 +144,7 @@ final class Planner {
         .setClusterId(UuidBytes.of(before.clusterId()))
         // Every survivor is rewritten by this build.
         .setFeatureLevel(Feature.SUPPORTED_LEVEL)
+        .setPolicy(before.policy().toProto())
         .setRecoveries(before.recoveries() + 1)
         .setRegrowTo(Math.min(ShardMap.REPLICAS, Math.max(replicas, before.regrowTo())))
         .addAllForgottenPeerIds(oldPeers())

@@ -1,0 +1,77 @@
+package io.silkkv.router;
+
+import java.util.HashSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What a person has placed by hand, which automatic placement leaves as it is until it is released.
+ * The map stores it from {@link Feature#PLACEMENT} on.
+ *
+ * @param replicas shards whose replicas a person has changed
+ * @param cuts shards that start where a person has split
+ */
+public record Holds(Set<Long> replicas, Set<Long> cuts) {
+  static final Holds NONE = new Holds(Set.of(), Set.of());
+
+  /** Keeps its own sets. */
+  public Holds {
+    replicas = Set.copyOf(replicas);
+    cuts = Set.copyOf(cuts);
+  }
+
+  /** Of a map that no planner has touched: its cuts and extra replicas are a person's. */
+  static Holds inherited(ShardIndex shards) {
+    Set<Long> replicas = new HashSet<>();
+    Set<Long> cuts = new HashSet<>();
+    for (Shard shard : shards.all()) {
+      if (shard.staying().size() > ShardMap.REPLICAS) {
+        replicas.add(shard.shardId());
+      }
+      if (!shard.start().isEmpty()) {
+        cuts.add(shard.shardId());
+      }
+    }
+    return new Holds(replicas, cuts);
+  }
+
+  /**
+   * Leaves a shard's replicas, its group and the cut at its start to automatic placement.
+   *
+   * @return the same map when none of them is held
+   * @throws IllegalArgumentException when there is no such shard
+   */
+  public static ShardMap release(ShardMap map, long shardId) {
+    Require.shard(map, shardId);
+    if (!map.held(shardId) && !map.keepsCut(shardId) && !map.pinned(shardId)) {
+      return map;
+    }
+    Draft next = new Draft(map);
+    next.release(shardId);
+    return next.finish();
+  }
+
+  /** As {@link #release}, for all shards. */
+  public static ShardMap releaseAll(ShardMap map) {
+    if (map.grouping().holds().equals(NONE) && map.grouping().pinned().isEmpty()) {
+      return map;
+    }
+    Draft next = new Draft(map);
+    next.held.clear();
+    next.keptCuts.clear();
+    next.pinned.clear();
+    return next.finish();
+  }
+
+  io.silkkv.v1.Holds toProto() {
+    return io.silkkv.v1.Holds.newBuilder()
+        .addAllReplicasOf(new TreeSet<>(replicas))
+        .addAllCutsBefore(new TreeSet<>(cuts))
+        .build();
+  }
+
+  static Holds fromProto(io.silkkv.v1.Holds message) {
+    return new Holds(
+        Set.copyOf(message.getReplicasOfList()), Set.copyOf(message.getCutsBeforeList()));
+  }
+}

@@ -1,0 +1,167 @@
+package io.silkkv.router;
+
+import com.google.protobuf.ByteString;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which keys no automatic split separates, so that a batch of them stays within one shard. Keys
+ * that are kept together share a prefix and are called a family. Immutable.
+ *
+ * <pre>
+ * rule = ""                    no rule is set, and nothing is split automatically
+ *      | "none"                any cut is allowed
+ *      | count ":" delimiter   equal up to and including that occurrence of the delimiter
+ *      | "prefix:" count       equal in so many bytes
+ * </pre>
+ *
+ * <p>The delimiter is {@link KeyText}. A key that is too short for the rule is in no family.
+ */
+public final class KeepTogether {
+  /** Programs may rely on any keys of a shard staying together. */
+  public static final KeepTogether UNSET = new KeepTogether("", 0, ByteString.EMPTY);
+
+  /** Programs rely on no keys staying together. */
+  public static final KeepTogether NONE = new KeepTogether("none", 0, ByteString.EMPTY);
+
+  private static final Pattern PREFIX = Pattern.compile("prefix:([1-9][0-9]{0,3})");
+  private static final Pattern DELIMITED = Pattern.compile("([1-9][0-9]{0,3}):(.{1,64})");
+
+  private final String text;
+
+  /** Of delimiters, or of bytes when the delimiter is empty; 0 when there are no families. */
+  private final int count;
+
+  private final ByteString delimiter;
+
+  private KeepTogether(String text, int count, ByteString delimiter) {
+    this.text = text;
+    this.count = count;
+    this.delimiter = delimiter;
+  }
+
+  /**
+   * Reads a value of {@code cluster.keep-together}.
+   *
+   * @throws IllegalArgumentException naming the valid forms
+   */
+  public static KeepTogether parse(String text) {
+    if (text.isEmpty()) {
+      return UNSET;
+    }
+    if (text.equals(NONE.text)) {
+      return NONE;
+    }
+    Matcher prefix = PREFIX.matcher(text);
+    if (prefix.matches()) {
+      return new KeepTogether(text, Integer.parseInt(prefix.group(1)), ByteString.EMPTY);
+    }
+    Matcher delimited = DELIMITED.matcher(text);
+    if (delimited.matches()) {
+      int count = Integer.parseInt(delimited.group(1));
+      ByteString delimiter = KeyText.parse(delimited.group(2));
+      return new KeepTogether(count + ":" + KeyText.format(delimiter), count, delimiter);
+    }
+    throw new IllegalArgumentException(
+        "'"
+            + text
+            + "' is no keep-together rule; write 2:/ (keys that are equal up to the second /),"
+            + " prefix:8 (keys with the same first 8 bytes) or none (any cut is allowed)");
+  }
+
+  /** Whether shards may be split automatically. */
+  public boolean isSet() {
+    return !text.isEmpty();
+  }
+
+  /** Whether a shard may start at a key. */
+  public boolean allowsCut(ByteString key) {
+    return isSet() && cutBefore(key).size() == key.size();
+  }
+
+  /** The nearest cut at or before a key that leaves its family whole. */
+  public ByteString cutBefore(ByteString key) {
+    int length = familyLength(key);
+    return length < 0 ? key : key.substring(0, length);
+  }
+
+  /** The nearest cut behind a key and its family; null when no key follows. */
+  public @Nullable ByteString cutAfter(ByteString key) {
+    int length = familyLength(key);
+    return length < 0 ? KeyOrder.next(key) : KeyOrder.endOfPrefix(key.substring(0, length));
+  }
+
+  /** Whether two keys are of one family. */
+  public boolean joins(ByteString one, ByteString other) {
+    int length = familyLength(one);
+    return length >= 0 && other.startsWith(one.substring(0, length));
+  }
+
+  /** Negative when the key is in no family. */
+  private int familyLength(ByteString key) {
+    if (delimiter.isEmpty()) {
+      return count > 0 && key.size() >= count ? count : -1;
+    }
+    int found = 0;
+    int at = 0;
+    while (at < key.size()) {
+      if (key.byteAt(at) == delimiter.byteAt(0) && key.substring(at).startsWith(delimiter)) {
+        at += delimiter.size();
+        if (++found == count) {
+          return at;
+        }
+      } else {
+        at++;
+      }
+    }
+    return -1;
+  }
+
+  /** The setting and what it promises, for messages. */
+  public String describe() {
+    if (!isSet()) {
+      return "cluster.keep-together is not set, so no shard is split automatically";
+    }
+    String promise;
+    if (count == 0) {
+      promise = "lets automatic splits separate any two keys";
+    } else if (delimiter.isEmpty()) {
+      promise = "keeps keys with the same first " + count + " bytes in one shard";
+    } else {
+      promise =
+          "keeps keys that are equal up to the "
+              + ordinal(count)
+              + " "
+              + KeyText.show(delimiter)
+              + " in one shard";
+    }
+    return "cluster.keep-together=" + text + " " + promise;
+  }
+
+  private static String ordinal(int number) {
+    int last = number / 10 % 10 == 1 ? 0 : number % 10;
+    return switch (last) {
+      case 1 -> number + "st";
+      case 2 -> number + "nd";
+      case 3 -> number + "rd";
+      default -> number + "th";
+    };
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return other instanceof KeepTogether rule && text.equals(rule.text);
+  }
+
+  @Override
+  public int hashCode() {
+    return text.hashCode();
+  }
+
+  /** The text that {@link #parse} reads. */
+  @Override
+  public String toString() {
+    return text;
+  }
+}

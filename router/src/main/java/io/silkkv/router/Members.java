@@ -1,0 +1,98 @@
+package io.silkkv.router;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** The part of a shard map that is about nodes: who they are, and what they agree on. */
+record Members(
+    List<NodeInfo> nodes,
+    int featureLevel,
+    List<String> forgottenPeers,
+    int recoveries,
+    int regrowTo,
+    Policy policy) {
+
+  Members {
+    nodes = List.copyOf(nodes);
+    forgottenPeers = List.copyOf(forgottenPeers);
+  }
+
+  /** Of a new cluster. */
+  static Members founding(List<NodeInfo> nodes, int featureLevel) {
+    return new Members(nodes, featureLevel, List.of(), 0, 0, Policy.DEFAULT);
+  }
+
+  Members withNodes(List<NodeInfo> others) {
+    return new Members(others, featureLevel, forgottenPeers, recoveries, regrowTo, policy);
+  }
+
+  Members withFeatureLevel(int level) {
+    return new Members(nodes, level, forgottenPeers, recoveries, regrowTo, policy);
+  }
+
+  Members withPolicy(Policy other) {
+    return new Members(nodes, featureLevel, forgottenPeers, recoveries, regrowTo, other);
+  }
+
+  Members regrown() {
+    return new Members(nodes, featureLevel, forgottenPeers, recoveries, 0, policy);
+  }
+
+  Members without(NodeInfo node) {
+    List<NodeInfo> others = new ArrayList<>(nodes);
+    others.remove(node);
+    // A founder's first disk has the node id as its peer id, and may turn up again too.
+    List<String> added = Stream.of(node.nodeId(), node.peerId()).distinct().toList();
+    List<String> peers = new ArrayList<>(forgottenPeers);
+    peers.removeAll(added);
+    peers.addAll(added);
+    List<String> latest =
+        peers.subList(Math.max(0, peers.size() - ShardMap.FORGOTTEN_PEERS), peers.size());
+    return new Members(others, featureLevel, latest, recoveries, regrowTo, policy);
+  }
+
+  Map<String, NodeInfo> byId() {
+    Map<String, NodeInfo> index = new HashMap<>();
+    for (NodeInfo node : nodes) {
+      NodeInfo twin = index.put(node.nodeId(), node);
+      if (twin != null) {
+        throw new IllegalArgumentException(
+            "node id '"
+                + node.nodeId()
+                + "' is used twice: "
+                + twin.address()
+                + " and "
+                + node.address());
+      }
+    }
+    return index;
+  }
+
+  /** A map's message with this part only. */
+  io.silkkv.v1.ShardMap.Builder toProto() {
+    io.silkkv.v1.ShardMap.Builder message =
+        io.silkkv.v1.ShardMap.newBuilder()
+            .setFeatureLevel(featureLevel)
+            .addAllForgottenPeerIds(forgottenPeers)
+            .setRecoveries(recoveries)
+            .setRegrowTo(regrowTo);
+    nodes.forEach(node -> message.addNodes(node.toProto()));
+    if (!policy.equals(Policy.DEFAULT)) {
+      message.setPolicy(policy.toProto());
+    }
+    return message;
+  }
+
+  static Members fromProto(io.silkkv.v1.ShardMap message) {
+    return new Members(
+        message.getNodesList().stream().map(NodeInfo::fromProto).toList(),
+        message.getFeatureLevel(),
+        message.getForgottenPeerIdsList(),
+        message.getRecoveries(),
+        message.getRegrowTo(),
+        message.hasPolicy() ? Policy.fromProto(message.getPolicy()) : Policy.DEFAULT);
+  }
+}

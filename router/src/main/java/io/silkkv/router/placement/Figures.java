@@ -1,0 +1,27 @@
+package io.silkkv.router.placement;
+
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * What the nodes said a moment ago.
+ *
+ * @param nanoTime when, on a monotonic clock
+ * @param nodes those that answered, by id
+ * @param groups those that have a leader, by number
+ * @param shards the data shards that were measured, by id
+ */
+public record Figures(
+    long nanoTime,
+    Map<String, NodeFigures> nodes,
+    Map<Long, GroupFigures> groups,
+    Map<Long, ShardFigures> shards) {
+  /** Keeps its own maps. */
+  public Figures {
+    nodes = Map.copyOf(nodes);
+    groups = Map.copyOf(groups);
+    // Map.copyOf probes linearly, which is slow for long runs of consecutive ids.
+    shards = Collections.unmodifiableMap(new HashMap<>(shards));
+  }
+}

@@ -1,0 +1,107 @@
+package io.silkkv.router.placement;
+
+import io.silkkv.router.Group;
+import io.silkkv.router.LeaderBalance;
+import io.silkkv.router.LeaderBalance.Move;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+
+/** Decides when {@link LeaderBalance} is followed. */
+final class Leaders {
+  /** Leaderships that leave nodes in one round, together: each is an election for its clients. */
+  private static final int LEAVE_AT_ONCE = 8;
+
+  /** For balance, one leadership moves in a round for so many nodes. */
+  private static final int NODES_PER_MOVE = 8;
+
+  private final Round round;
+  private final Set<String> slow;
+  private final Duration unchanged;
+
+  Leaders(Round round) {
+    this.round = round;
+    this.slow = round.nodes.saying(NodeFigures::slow);
+    this.unchanged = round.watch.sameLeaders(round.map());
+  }
+
+  /**
+   * Takes leaderships from nodes that should not lead, and tells whether there are any. Several go
+   * at once, because the clients of each suffer until it has left. Those that were refused in the
+   * last round wait a round if there are others: they must not keep them from leaving.
+   */
+  boolean evacuate() {
+    Map<Long, String> leaders = leaders();
+    Set<String> able = round.nodes.saying(NodeFigures::ready);
+    List<Move> fresh = new ArrayList<>();
+    List<Move> refused = new ArrayList<>();
+    Move move = LeaderBalance.next(round.map(), leaders, able, slow);
+    while (move != null && mustLeave(move.fromNode()) && fresh.size() < LEAVE_AT_ONCE) {
+      (round.watch.refused(group(move), move.fromNode()) ? refused : fresh).add(move);
+      leaders.put(move.shardId(), move.toNode());
+      move = LeaderBalance.next(round.map(), leaders, able, slow);
+    }
+    List<Move> moves = fresh.isEmpty() ? refused : fresh;
+    for (Move each : moves.subList(0, Math.min(LEAVE_AT_ONCE, moves.size()))) {
+      String from = each.fromNode();
+      take(each, slow.contains(from) ? from + " has a slow disk" : from + " is being drained");
+    }
+    return !moves.isEmpty();
+  }
+
+  /** Evens the leaderships of a calm cluster. A node that stays silent is part of the calm. */
+  void spread() {
+    Duration calm = round.settings.leaderCalm();
+    if (unchanged.compareTo(calm) < 0
+        || !round.nodes.saying(node -> node.slow() || !node.ready()).isEmpty()
+        || !round.nodes.silentFor(Duration.ZERO).equals(round.nodes.silentFor(calm))
+        || !round.map().handovers().isEmpty()) {
+      return;
+    }
+    Map<Long, String> leaders = leaders();
+    Set<String> able = round.nodes.saying(node -> !node.recovering());
+    List<Long> moved = new ArrayList<>();
+    while (moved.size() < Math.max(1, able.size() / NODES_PER_MOVE)) {
+      Move move = LeaderBalance.next(round.map(), leaders, able, slow);
+      if (move == null || moved.contains(move.shardId())) {
+        return;
+      }
+      take(move, move.fromNode() + " leads more groups than " + move.toNode());
+      leaders.put(move.shardId(), move.toNode());
+      moved.add(move.shardId());
+    }
+  }
+
+  private boolean mustLeave(String nodeId) {
+    return slow.contains(nodeId) || round.nodes.drains(nodeId);
+  }
+
+  /** By the first shard of their group, which is how a leadership is named. */
+  private Map<Long, String> leaders() {
+    Map<Long, String> leaders = new HashMap<>();
+    for (Group group : round.map().groups()) {
+      GroupFigures state = round.figures.groups().get(group.number());
+      if (state != null
+          && round.map().findNode(state.leader()) != null
+          && !round.shardsOf(group).isEmpty()) {
+        leaders.put(round.shardsOf(group).get(0).shardId(), state.leader());
+      }
+    }
+    return leaders;
+  }
+
+  private long group(Move move) {
+    return Objects.requireNonNull(round.map().byId(move.shardId())).groupNumber();
+  }
+
+  private void take(Move move, String reason) {
+    round.watch.askToYield(group(move), move.fromNode());
+    round.take(
+        new Step.Lead(group(move), move.shardId(), move.fromNode(), move.toNode(), reason),
+        round.map());
+  }
+}

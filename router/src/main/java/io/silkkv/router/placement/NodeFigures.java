@@ -1,0 +1,23 @@
+package io.silkkv.router.placement;
+
+/**
+ * What a node says of itself.
+ *
+ * @param zone as it is configured; empty for none
+ * @param supportedLevel the highest feature level that it understands
+ * @param processors 0 when unknown
+ * @param ready whether its replicas have caught up since its start
+ * @param full whether its disk refuses writes
+ * @param slow whether its disk is too slow to lead
+ * @param recovering whether it is catching up on compactions, and should get no lead for now
+ * @param freeBytes {@link Long#MAX_VALUE} when unknown
+ */
+public record NodeFigures(
+    String zone,
+    int supportedLevel,
+    int processors,
+    boolean ready,
+    boolean full,
+    boolean slow,
+    boolean recovering,
+    long freeBytes) {}

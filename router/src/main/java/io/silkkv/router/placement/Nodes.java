@@ -1,0 +1,126 @@
+package io.silkkv.router.placement;
+
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Replicated;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.Memory.Condition;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Which nodes are silent, and which can take a replica. Confined to one call. */
+final class Nodes {
+  /** A node that has missed a few rounds. */
+  static final Duration GONE = Duration.ofSeconds(5);
+
+  private final ShardMap map;
+  private final Figures figures;
+  private final Layout layout;
+  private final Map<String, Duration> silences = new TreeMap<>();
+
+  Nodes(ShardMap map, Figures figures, Layout layout, Watch watch) {
+    this.map = map;
+    this.figures = figures;
+    this.layout = layout;
+    for (NodeInfo node : map.nodes()) {
+      if (!answers(node.nodeId())) {
+        silences.put(node.nodeId(), watch.holds(Condition.Kind.SILENT, node.nodeId(), 0));
+      }
+    }
+  }
+
+  boolean answers(String nodeId) {
+    return figures.nodes().containsKey(nodeId);
+  }
+
+  /** Whether a node answers, and says so. */
+  boolean says(String nodeId, Predicate<NodeFigures> what) {
+    NodeFigures node = figures.nodes().get(nodeId);
+    return node != null && what.test(node);
+  }
+
+  Set<String> saying(Predicate<NodeFigures> what) {
+    Set<String> ids = new TreeSet<>();
+    map.nodes().stream().map(NodeInfo::nodeId).filter(id -> says(id, what)).forEach(ids::add);
+    return ids;
+  }
+
+  boolean isSilentFor(String nodeId, Duration atLeast) {
+    Duration silence = silences.get(nodeId);
+    return silence != null && silence.compareTo(atLeast) >= 0;
+  }
+
+  Set<String> silentFor(Duration atLeast) {
+    Set<String> ids = new TreeSet<>(silences.keySet());
+    ids.removeIf(id -> !isSilentFor(id, atLeast));
+    return ids;
+  }
+
+  String describeSilence(String nodeId) {
+    return nodeId
+        + " has been silent for "
+        + Words.time(silences.getOrDefault(nodeId, Duration.ZERO));
+  }
+
+  boolean drains(String nodeId) {
+    return map.node(nodeId).draining();
+  }
+
+  String zone(String nodeId) {
+    return map.node(nodeId).zone();
+  }
+
+  /** How many replicas, but for the one on {@code except}, are in the zone of a node. */
+  int neighbours(Replicated what, String except, String nodeId) {
+    int count = 0;
+    for (ReplicaRef replica : what.replicas()) {
+      if (replica.role() != ReplicaRef.Role.LEAVING
+          && !replica.nodeId().equals(except)
+          && zone(replica.nodeId()).equals(zone(nodeId))) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  /** Whether the replicas are at least as far apart after a move as before. */
+  boolean keepsZones(Replicated what, String from, String to) {
+    return neighbours(what, from, to) <= neighbours(what, from, from);
+  }
+
+  /** Twice the bytes must be free: compaction needs room, and so do the writes that follow. */
+  boolean canTake(String nodeId, long bytes) {
+    return !drains(nodeId)
+        && says(
+            nodeId, node -> !node.full() && node.freeBytes() / 2 >= bytes + layout.bytesTo(nodeId));
+  }
+
+  /** The nodes that could get a replica, in the order of the map. */
+  List<String> candidates(Replicated what, long bytes) {
+    return map.nodes().stream()
+        .map(NodeInfo::nodeId)
+        .filter(id -> what.replicaOn(id) == null && canTake(id, bytes))
+        .toList();
+  }
+
+  /** The candidates whose zones have fewest of the replicas that stay, the emptiest first. */
+  List<String> targets(Replicated what, long bytes, String from) {
+    List<String> all = candidates(what, bytes);
+    int fewest = all.stream().mapToInt(id -> neighbours(what, from, id)).min().orElse(0);
+    return all.stream()
+        .filter(id -> neighbours(what, from, id) == fewest)
+        .sorted(emptiestFirst())
+        .toList();
+  }
+
+  Comparator<String> emptiestFirst() {
+    return Comparator.<String>comparingLong(id -> layout.of(id).bytes())
+        .thenComparingInt(id -> layout.of(id).shards());
+  }
+}

@@ -1,0 +1,179 @@
+package io.silkkv.router.placement;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeepTogether;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.Limits;
+import io.silkkv.router.PlannedChanges;
+import io.silkkv.router.Shard;
+import io.silkkv.router.placement.Memory.Condition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Splits shards that are too large or too hot, or says why not. */
+final class Splits {
+  /** Pending splits of one group: each flushes a shard. */
+  private static final int AT_ONCE_PER_GROUP = 2;
+
+  private static final int AT_ONCE = 32;
+
+  /** Fewer keys of calls say too little about where the load is. */
+  private static final int LEAST_SAMPLE = 8;
+
+  private final Round round;
+  private final @Nullable String halt;
+  private final KeepTogether rule;
+
+  private record Measured(Shard shard, ShardFigures figures) {}
+
+  /**
+   * @param halt why nothing may be split; null when shards may
+   */
+  Splits(Round round, @Nullable String halt) {
+    this.round = round;
+    this.halt = halt;
+    this.rule = round.map().policy().keepTogether();
+  }
+
+  void plan() {
+    List<Measured> over = new ArrayList<>();
+    for (Shard shard : round.map().shards()) {
+      ShardFigures figures = round.layout.figuresOf(shard);
+      if (figures != null
+          && shard.split() == null
+          && (isHot(shard, figures) || figures.bytes() > round.settings.splitBytes())) {
+        over.add(new Measured(shard, figures));
+      }
+    }
+    if (over.isEmpty()) {
+      return;
+    }
+    over.sort(Comparator.comparingLong(each -> -each.figures().bytes()));
+    double fill = PlannedChanges.fill(round.map(), round.settings.mostShards());
+    for (Measured each : over) {
+      if (each.figures().bytes() > round.settings.splitBytes()) {
+        bySize(each.shard(), each.figures(), fill);
+      } else {
+        byLoad(each.shard(), each.figures(), fill);
+      }
+    }
+  }
+
+  private boolean isHot(Shard shard, ShardFigures figures) {
+    double limit = round.settings.splitLoad();
+    return limit > 0
+        && figures.load() > limit
+        && round.watch.lasted(Condition.Kind.HOT, "", shard.shardId(), round.settings.window());
+  }
+
+  private void bySize(Shard shard, ShardFigures figures, double fill) {
+    // The limit doubles each time half of the remaining room is used, so the map is never full.
+    double limit = round.settings.splitBytes();
+    for (double room = 0.5; room >= 1 - fill && limit < Long.MAX_VALUE; room /= 2) {
+      limit *= 2;
+    }
+    String has = "has " + Words.bytes((double) figures.bytes());
+    String obstacle = obstacle(shard);
+    if (obstacle == null && figures.bytes() <= limit) {
+      obstacle =
+          fill >= 1
+              ? "the shard map is full"
+              : "the shard map is more than half full, which raises the limit to "
+                  + Words.bytes(limit);
+    }
+    if (obstacle == null) {
+      List<ByteString> keys = figures.keysBySize();
+      // These keys lie between parts, so one at the cut counts for both sides.
+      ByteString at =
+          best(shard, keys, cut -> Math.min(below(keys, KeyOrder.next(cut)), from(keys, cut)), 1);
+      if (at != null) {
+        split(shard, at, "it " + has + ", more than " + Words.bytes(limit));
+        return;
+      }
+      obstacle =
+          keys.isEmpty()
+              ? "no key to cut at is known yet"
+              : "nearly all of it belongs together: " + rule.describe();
+    }
+    refuse(Note.Kind.TOO_LARGE, shard, has, obstacle);
+  }
+
+  private void byLoad(Shard shard, ShardFigures figures, double fill) {
+    String has = "has " + Words.load(figures.load());
+    List<ByteString> keys = figures.keysByLoad();
+    String obstacle = obstacle(shard);
+    if (obstacle == null && fill >= 0.5) {
+      obstacle = "the shard map is more than half full";
+    }
+    if (obstacle == null && keys.size() < LEAST_SAMPLE) {
+      obstacle = "too few of its calls were sampled yet";
+    }
+    if (obstacle == null) {
+      ByteString at =
+          best(shard, keys, cut -> Math.min(below(keys, cut), from(keys, cut)), keys.size() / 4);
+      if (at != null) {
+        split(shard, at, "it " + has + ", more than " + Words.load(round.settings.splitLoad()));
+        return;
+      }
+      obstacle = "most calls are for one key, or for keys that belong together";
+    }
+    refuse(Note.Kind.TOO_HOT, shard, has, obstacle);
+  }
+
+  private @Nullable String obstacle(Shard shard) {
+    if (halt != null) {
+      return halt;
+    }
+    if (!rule.isSet()) {
+      return "cluster.keep-together is not set; set it to say which keys a split must not"
+          + " separate, or to none";
+    }
+    if (!round.canReshape(shard)) {
+      return round.map().atRest(shard.shardId()) && !round.isReserved(shard.groupNumber())
+          ? "its group has no quorum, or a full disk"
+          : "it waits for a move";
+    }
+    List<Shard> pending = round.map().splitting();
+    long inGroup = pending.stream().filter(s -> s.groupNumber() == shard.groupNumber()).count();
+    return pending.size() >= AT_ONCE || inGroup >= AT_ONCE_PER_GROUP
+        ? "it waits for other splits"
+        : null;
+  }
+
+  /** The allowed cut near one of the keys whose smaller side is largest, if that is enough. */
+  private @Nullable ByteString best(
+      Shard shard, List<ByteString> keys, ToLongFunction<ByteString> smallerSide, int least) {
+    return Stream.concat(keys.stream().map(rule::cutBefore), keys.stream().map(rule::cutAfter))
+        .filter(Objects::nonNull)
+        .filter(cut -> rule.allowsCut(cut) && shard.contains(cut) && !cut.equals(shard.start()))
+        .filter(cut -> cut.size() <= Limits.MAX_KEY_BYTES && smallerSide.applyAsLong(cut) >= least)
+        .max(Comparator.comparingLong(smallerSide))
+        .orElse(null);
+  }
+
+  private static long below(List<ByteString> keys, ByteString cut) {
+    return keys.stream().filter(key -> KeyOrder.compare(key, cut) < 0).count();
+  }
+
+  private static long from(List<ByteString> keys, ByteString cut) {
+    return keys.size() - below(keys, cut);
+  }
+
+  private void split(Shard shard, ByteString at, String reason) {
+    round.take(
+        new Step.Split(shard.shardId(), at, reason),
+        PlannedChanges.split(round.map(), shard.shardId(), at));
+  }
+
+  private void refuse(Note.Kind kind, Shard shard, String has, String obstacle) {
+    round.note(
+        kind,
+        shard.shardId(),
+        "shard " + shard.shardId() + " " + has + " and is not split: " + obstacle);
+  }
+}

@@ -1,0 +1,115 @@
+package io.silkkv.router.placement;
+
+import io.silkkv.router.Draining;
+import io.silkkv.router.Group;
+import io.silkkv.router.GroupCount;
+import io.silkkv.router.Handover;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Regrouping;
+import io.silkkv.router.Regrowing;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What goes on whether or not placement is automatic: {@link Draining}, {@link Regrowing} and
+ * {@link Regrouping}, with their changes told as steps.
+ */
+final class Upkeep {
+  private Upkeep() {}
+
+  /** One step of a drain, or else of the growth after a recovery. */
+  static void drain(Round round) {
+    ShardMap map = round.map();
+    // A node of level 0 does not understand a withdrawal, and would go on changing.
+    boolean mayWithdraw = round.nodes.saying(node -> node.supportedLevel() == 0).isEmpty();
+    ShardMap next =
+        Draining.toTargets(
+                map,
+                (shard, from) -> target(round, shard, from),
+                mayWithdraw ? round.nodes.silentFor(Nodes.GONE) : Set.of(),
+                round::canFinish)
+            .orElseGet(
+                () ->
+                    Regrowing.next(
+                        map, round.nodes.saying(node -> !node.full()), round::isHealthy));
+    for (Group before : map.groups()) {
+      Group after = Objects.requireNonNull(next.group(before.number()));
+      if (!after.replicas().equals(before.replicas())) {
+        tell(round, before, after, next);
+      }
+    }
+    round.take(List.of(), next);
+  }
+
+  /** An operator has asked for it, so it is tried even where room is scarce. */
+  private static @Nullable String target(Round round, Shard shard, String from) {
+    List<String> targets =
+        round.nodes.targets(shard, round.layout.of(round.map().groupOf(shard)).bytes(), from);
+    return (targets.isEmpty() ? round.nodes.targets(shard, 0, from) : targets)
+        .stream().findFirst().orElse(null);
+  }
+
+  private static void tell(Round round, Group before, Group after, ShardMap next) {
+    String from = "";
+    String to = "";
+    for (ReplicaRef replica : after.replicas()) {
+      boolean changed = !before.replicas().contains(replica);
+      if (replica.role() == ReplicaRef.Role.LEAVING) {
+        from = replica.nodeId();
+      } else if (changed && replica.withdrawn()) {
+        round.take(
+            new Step.Withdraw(
+                before.number(), replica.nodeId(), round.nodes.describeSilence(replica.nodeId())),
+            next);
+      } else if (changed) {
+        to = replica.nodeId();
+      }
+    }
+    if (!to.isEmpty()) {
+      String reason =
+          round.isDraining(before)
+              ? (from.isEmpty() ? "one of its nodes" : from) + " is being drained"
+              : "the cluster was recovered with fewer replicas";
+      round.movedGroup(before, from, to, reason, next);
+    }
+  }
+
+  static void regroup(Round round) {
+    ShardMap map = round.map();
+    // Only nodes with data count: another group would not bring any to the others.
+    List<NodeInfo> holders =
+        map.groups().stream()
+            .filter(group -> group.number() != ShardMap.META_SHARD_ID)
+            .flatMap(group -> group.staying().stream())
+            .map(replica -> map.node(replica.nodeId()))
+            .distinct()
+            .toList();
+    int wanted =
+        GroupCount.wanted(
+            round.settings.groups(), holders, node -> round.watch.processors(node.nodeId()));
+    ShardMap next = Regrouping.next(map, wanted, round::isHealthy);
+    round.take(
+        next.handovers().stream()
+            .filter(handover -> !map.handovers().contains(handover))
+            .map(handover -> step(map, handover, wanted))
+            .toList(),
+        next);
+  }
+
+  private static Step step(ShardMap map, Handover handover, int wanted) {
+    String reason;
+    if (map.group(handover.to()) == null) {
+      reason = "the cluster should have " + wanted + " data groups";
+    } else if (map.shardsOf(handover.to()).size() < map.shardsOf(handover.from()).size()) {
+      reason = "that group has fewer shards";
+    } else {
+      reason = "the same nodes need not have both groups";
+    }
+    return new Step.HandOver(handover.shardId(), handover.from(), handover.to(), reason);
+  }
+}

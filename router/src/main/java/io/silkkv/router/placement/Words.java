@@ -1,0 +1,34 @@
+package io.silkkv.router.placement;
+
+import java.time.Duration;
+import java.util.Locale;
+
+/** Quantities as they stand in reasons and notes. */
+final class Words {
+  private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB"};
+
+  private Words() {}
+
+  static String bytes(double bytes) {
+    double value = bytes;
+    int unit = 0;
+    while (value >= 1024 && unit < UNITS.length - 1) {
+      value /= 1024;
+      unit++;
+    }
+    return String.format(
+        Locale.ROOT, unit > 0 && value < 100 ? "%.1f %s" : "%.0f %s", value, UNITS[unit]);
+  }
+
+  static String load(double callsPerSecond) {
+    return String.format(Locale.ROOT, "%,.0f calls/s", callsPerSecond);
+  }
+
+  static String time(Duration time) {
+    return time.toMinutes() < 2 ? time.toSeconds() + " s" : time.toMinutes() + " min";
+  }
+
+  static String replicas(int count) {
+    return count + (count == 1 ? " replica" : " replicas");
+  }
+}

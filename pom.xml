@@ -24,7 +24,10 @@
     <module>client</module>
     <module>node</module>
     <module>ops</module>
+    <module>client/sdk</module>
+    <module>client/testkit</module>
     <module>ops/lab</module>
+    <module>ops/lab/ycsb</module>
   </modules>
 
   <properties>
@@ -60,6 +63,7 @@
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <ycsb.version>0.17.0</ycsb.version>
     <zstd.version>1.5.7-28</zstd.version>
 
     <!-- Tests -->
@@ -132,6 +136,16 @@
       <dependency>
         <groupId>io.silkkv</groupId>
         <artifactId>silkkv-client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-sdk</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -226,6 +240,12 @@
       <dependency>
         <groupId>org.slf4j</groupId>
         <artifactId>jul-to-slf4j</artifactId>
+        <version>${slf4j.version}</version>
+      </dependency>
+      <!-- The log of the test kit's node: it reads no configuration of the application's Logback. -->
+      <dependency>
+        <groupId>org.slf4j</groupId>
+        <artifactId>slf4j-simple</artifactId>
         <version>${slf4j.version}</version>
       </dependency>
       <dependency>
@@ -522,6 +542,37 @@
           <version>3.8.0</version>
         </plugin>
         <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-invoker-plugin</artifactId>
+          <version>3.10.1</version>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <show>public</show>
+            <doclint>reference,syntax</doclint>
+            <quiet>true</quiet>
+            <notimestamp>true</notimestamp>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+          </configuration>
+          <executions>
+            <execution>
+              <id>javadoc</id>
+              <goals>
+                <goal>jar</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
@@ -808,6 +859,7 @@
         <enforcer.skip>true</enforcer.skip>
         <checkstyle.skip>true</checkstyle.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <!-- An argument is needed in the place of these; this one changes nothing. -->
         <compiler.warnings>-g</compiler.warnings>

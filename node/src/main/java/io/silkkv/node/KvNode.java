@@ -99,6 +99,7 @@ public final class KvNode implements AutoCloseable {
   private final TurnTaker turns;
   private final MemberTasks members;
   private final Departure departure;
+  private final ShardMapHolder maps;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> forgotten = new CompletableFuture<>();
 
@@ -171,7 +172,7 @@ public final class KvNode implements AutoCloseable {
     TlsWatch tlsWatch =
         closers.add("TLS watch", TlsWatch.start(tls, config.get(Setting.TLS_RELOAD_MILLIS)));
     String peerId = directory.identity().peerId();
-    ShardMapHolder maps = loadMap();
+    maps = loadMap();
     AddressCheck.run(config, files, directory, logs.root(), maps);
     resources = closers.add("engine resources", resources(files, io, nanoTime));
     calibrate(files, resources, nanoTime);
@@ -547,6 +548,11 @@ public final class KvNode implements AutoCloseable {
   /** Completes when the node has caught up since its start. */
   public CompletableFuture<Void> ready() {
     return ready;
+  }
+
+  /** The feature level of the cluster, as far as this node knows. */
+  int featureLevel() {
+    return maps.map().featureLevel();
   }
 
   /** Completes when the node learns that it was taken out of its cluster: it will not be ready. */

@@ -1,0 +1,92 @@
+package io.silkkv.testkit;
+
+import io.silkkv.client.KvClient;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.wait.strategy.Wait;
+import org.testcontainers.images.builder.Transferable;
+import org.testcontainers.utility.DockerImageName;
+
+/**
+ * A cluster of one node in a container, for Testcontainers. It has started when the node serves all
+ * calls. Anybody who reaches its ports may read and write.
+ */
+public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
+  /** The port for clients inside the container, and for other containers of its network. */
+  public static final int CLIENT_PORT = 7400;
+
+  /** The port of the HTTP routes inside the container. */
+  public static final int HTTP_PORT = 7402;
+
+  private static final int RAFT_PORT = 7401;
+  private static final String CONFIG_FILE = "/etc/silkkv/node.yaml";
+
+  /** A new cluster turns its features on a moment after it is ready, or before. */
+  private static final String STARTED_LINES =
+      "(?s)ready node=.*|.* all nodes support feature level .*";
+
+  private static final String NODE =
+      """
+      node:
+        id: n1
+        allow-non-loopback: true
+        disk-reserve-bytes: 64MiB
+      io:
+        probe-millis: 0ms
+      """;
+
+  private final Map<String, String> settings = new LinkedHashMap<>();
+
+  /** For an image such as {@code silkkv:0.1.0}. */
+  public SilkKvContainer(String image) {
+    this(DockerImageName.parse(image));
+  }
+
+  /** For an image under any name. */
+  public SilkKvContainer(DockerImageName image) {
+    super(image);
+    addExposedPorts(CLIENT_PORT, HTTP_PORT);
+    // Else the node would size itself for the whole machine.
+    addEnv("SILKKV_MEMORY_MIB", "512");
+    // Clients stay with the endpoint at which the node answered them, so it may name any address.
+    String cluster = NodeDirectory.cluster(local(CLIENT_PORT), local(RAFT_PORT), local(HTTP_PORT));
+    withCopyToContainer(Transferable.of(NODE + cluster), CONFIG_FILE);
+    waitingFor(Wait.forLogMessage(STARTED_LINES, 2).withStartupTimeout(Duration.ofMinutes(2)));
+  }
+
+  /** Gives the node one more setting, such as {@code cluster.shards}. */
+  public SilkKvContainer withSetting(String key, String value) {
+    settings.put(Objects.requireNonNull(key, "key"), Objects.requireNonNull(value, "value"));
+    List<String> command = new ArrayList<>(List.of("node", "--config", CONFIG_FILE));
+    settings.forEach((name, given) -> command.addAll(List.of("--set", name + "=" + given)));
+    return withCommand(command.toArray(String[]::new));
+  }
+
+  /** The node's {@code host:port} as this JVM reaches it. */
+  public String endpoint() {
+    return published(CLIENT_PORT);
+  }
+
+  /** The {@code host:port} of the node's HTTP routes, such as {@code /metrics}. */
+  public String httpEndpoint() {
+    return published(HTTP_PORT);
+  }
+
+  /** A new client with default settings, which the caller closes. */
+  public KvClient newClient() {
+    return KvClient.builder().endpoint(endpoint()).build();
+  }
+
+  private String published(int port) {
+    return getHost() + ":" + getMappedPort(port);
+  }
+
+  private static String local(int port) {
+    return "127.0.0.1:" + port;
+  }
+}

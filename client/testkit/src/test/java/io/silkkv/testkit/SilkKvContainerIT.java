@@ -1,0 +1,48 @@
+package io.silkkv.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.client.KvClient;
+import io.silkkv.client.KvException;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("containers")
+class SilkKvContainerIT {
+  @Test
+  void servesWithItsSettingsOnceItHasStarted() throws Exception {
+    try (SilkKvContainer node =
+        new SilkKvContainer(image()).withSetting("limits.value-bytes", "3")) {
+      node.start();
+      try (KvClient connected = node.newClient()) {
+        KvClient client = connected.withDeadline(Duration.ofMinutes(1));
+        client.put("user/1/name", "Ada");
+
+        assertThat(client.get("user/1/name").orElseThrow().valueText()).isEqualTo("Ada");
+        assertThatThrownBy(() -> client.put("user/2/name", "Grace"))
+            .isInstanceOf(KvException.InvalidRequest.class);
+      }
+      try (var page =
+          URI.create("http://" + node.httpEndpoint() + "/metrics").toURL().openStream()) {
+        assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8)).contains("silkkv_");
+      }
+    }
+  }
+
+  /** Of the distribution that the checkout has; the last word that the script prints. */
+  private static String image() throws IOException, InterruptedException {
+    Process build =
+        new ProcessBuilder("../../ops/docker/build", "--local-base")
+            .redirectErrorStream(true)
+            .start();
+    String output =
+        new String(build.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    assertThat(build.waitFor()).as(output).isZero();
+    return output.substring(output.lastIndexOf(' ') + 1);
+  }
+}

@@ -1,0 +1,107 @@
+package io.silkkv.node;
+
+import io.silkkv.node.config.Capacity;
+import io.silkkv.node.config.ConfigException;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.router.Feature;
+import io.silkkv.router.SuppressForbidden;
+import java.net.BindException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * A node in the JVM of another program, which it never ends: after a fault only the node stops. The
+ * test kit calls this class by reflection from another class loader, so its signatures show only
+ * types of the JDK. Thread-safe.
+ */
+public final class GuestNode implements AutoCloseable {
+  /** The smallest node, which leaves the JVM to its owner. */
+  private static final Capacity CAPACITY = new Capacity(128L << 20, 192L << 20, 2, 4096);
+
+  private static final long START_SECONDS = 120;
+  private static final long POLL_MILLIS = 10;
+
+  private final KvNode node;
+  private final FaultHandler faults;
+  private final CountDownLatch failed = new CountDownLatch(1);
+
+  /** Guarded by this. */
+  private boolean closed;
+
+  private GuestNode(NodeConfig config, LongSupplier nanoTime, CompletableFuture<String> fault) {
+    CompletableFuture<Void> fatal = new CompletableFuture<>();
+    faults = new FaultHandler(exitCode -> fatal.complete(null));
+    node = KvNode.start(config, faults, nanoTime);
+    var unused =
+        fatal.thenRun(
+            () -> {
+              fault.complete(String.valueOf(faults.fault()));
+              failed.countDown();
+              // The thread that met the fault is one of those that closing waits for.
+              Thread stop = new Thread(this::close, "silkkv-stop");
+              stop.setDaemon(true);
+              stop.start();
+            });
+  }
+
+  /**
+   * Starts a node, and returns when it is ready and offers all features of this release.
+   *
+   * @param overrides {@code key=value}
+   * @param fault is completed with the reason if the node stops itself
+   * @throws BindException when one of its addresses is in use
+   * @throws IllegalArgumentException for bad settings
+   * @throws IllegalStateException when it does not start for another reason
+   */
+  @SuppressForbidden(reason = "the border of the node: it has the JVM's clock")
+  public static AutoCloseable start(
+      Path file, List<String> overrides, CompletableFuture<String> fault)
+      throws BindException, InterruptedException {
+    try {
+      NodeConfig config = NodeConfigLoader.load(file, Map.of(), overrides, CAPACITY);
+      GuestNode guest = new GuestNode(config, System::nanoTime, fault);
+      guest.awaitReadyOrClose();
+      return guest;
+    } catch (ConfigException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    } catch (StartException e) {
+      if (e.exitCode() == StartException.IN_USE) {
+        throw new BindException(e.getMessage());
+      }
+      throw new IllegalStateException(e.getMessage(), e);
+    }
+  }
+
+  private void awaitReadyOrClose() throws InterruptedException {
+    try {
+      long polls = TimeUnit.SECONDS.toMillis(START_SECONDS) / POLL_MILLIS;
+      while (!node.ready().isDone() || node.featureLevel() < Feature.SUPPORTED_LEVEL) {
+        if (failed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+          throw new IllegalStateException("the node stopped while it started: " + faults.fault());
+        }
+        if (--polls == 0) {
+          throw new IllegalStateException("the node is not ready after " + START_SECONDS + " s");
+        }
+      }
+    } catch (InterruptedException | RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** Returns when the node has stopped, also if a fault began that. */
+  @Override
+  public synchronized void close() {
+    if (!closed) {
+      closed = true;
+      node.close();
+    }
+  }
+}

@@ -2,12 +2,14 @@ package io.silkkv.node.member;
 
 import io.silkkv.engine.Turns.Standing;
 import io.silkkv.engine.api.Turn;
+import io.silkkv.node.placement.Placer;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.GroupFigures;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.TurnStatus;
@@ -78,6 +80,28 @@ public final class Census {
   /** The node that leads each group that has a leader. */
   Map<Long, String> leaders() {
     return Map.copyOf(leaders);
+  }
+
+  /** All that the planner needs of it. */
+  Placer.Seen seen(ShardMap map, long metaTerm) {
+    Map<Long, GroupFigures> led = new HashMap<>();
+    for (Group group : map.groups()) {
+      String leader = leaders.get(group.number());
+      if (leader != null) {
+        Set<String> working =
+            group.replicas().stream()
+                .map(ReplicaRef::nodeId)
+                .filter(nodeId -> works(nodeId, group.number()))
+                .collect(Collectors.toSet());
+        led.put(group.number(), new GroupFigures(leader, isHealthy(group), working));
+      }
+    }
+    Set<String> recovering =
+        standings().values().stream()
+            .filter(Standing::recovers)
+            .map(Standing::node)
+            .collect(Collectors.toSet());
+    return new Placer.Seen(metaTerm, statuses, recovering, led);
   }
 
   /** What the leader of a group said; null when none answered. */

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.node.placement.Journal;
+import io.silkkv.node.placement.Placer;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.MapBootstrap;
@@ -17,7 +19,10 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
 import io.silkkv.v1.TurnStatus;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -63,9 +68,20 @@ class CoordinatorTest {
     maps = new ShardMapHolder(map, false);
     maps.update(map);
     writer = new MapWriter(new FakeReplicas().add(meta.on("n1")), maps, Runnable::run);
-    coordinator = new Coordinator(maps, writer, cluster, CALM, 0, clock::get);
+    coordinator = coordinator(cluster);
     map.all().forEach(shard -> cluster.leaders.put(shard.shardId(), "n1"));
     cluster.follow(map);
+  }
+
+  private Coordinator coordinator(Peers peers) {
+    Placer placer =
+        new Placer(
+            (node, what) -> CompletableFuture.completedFuture(Optional.empty()),
+            new Journal((kind, shardId, details) -> {}, InstantSource.fixed(Instant.EPOCH)),
+            CALM,
+            0,
+            clock::get);
+    return new Coordinator(maps, writer, peers, placer, clock::get);
   }
 
   private void round() {
@@ -88,13 +104,12 @@ class CoordinatorTest {
   }
 
   @Test
-  void leadersAreMovedOnlyWhenAllIsCalmAndEverybodyIsThere() {
+  void leadersAreMovedWhenAllIsCalmAlsoWhileANodeIsDown() {
     cluster.down.add("n4");
-    for (int i = 0; i < 20; i++) {
+    for (int i = 0; i < CALM.toSeconds(); i++) {
       round();
     }
     assertThat(cluster.transfers).isEmpty();
-    cluster.down.clear();
     for (int i = 0; i < 40; i++) {
       round();
     }
@@ -164,9 +179,9 @@ class CoordinatorTest {
     cluster.slow.add("n1");
     cluster.slowHandOver = new CompletableFuture<>();
     CompletableFuture<Void> first = coordinator.tick();
-    assertThat(cluster.transfers).hasSize(Coordinator.LEAVE_AT_ONCE);
+    assertThat(cluster.transfers).hasSize(8);
     assertThat(coordinator.tick()).as("rounds do not overlap").isDone();
-    assertThat(cluster.transfers).hasSize(Coordinator.LEAVE_AT_ONCE);
+    assertThat(cluster.transfers).hasSize(8);
     cluster.slowHandOver.complete(null);
     assertThat(first).isDone();
     cluster.slowHandOver = null;
@@ -266,7 +281,7 @@ class CoordinatorTest {
   void anUpgradedClusterGathersItsShards() {
     start(20);
     SimulatedGroups groups = new SimulatedGroups(new Random(1));
-    coordinator = new Coordinator(maps, writer, groups, CALM, 0, clock::get);
+    coordinator = coordinator(groups);
     for (int i = 0; i < 200; i++) {
       groups.step(maps.map());
       round();
@@ -278,7 +293,7 @@ class CoordinatorTest {
   @Test
   void quickRoundsAskOnlyLiveNodesWhileSomethingIsPendingAndBackOff() {
     SimulatedGroups groups = new SimulatedGroups(new Random(1));
-    coordinator = new Coordinator(maps, writer, groups, CALM, 0, clock::get);
+    coordinator = coordinator(groups);
     groups.down.add("n4");
     groups.step(maps.map());
     round();

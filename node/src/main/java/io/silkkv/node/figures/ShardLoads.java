@@ -1,0 +1,41 @@
+package io.silkkv.node.figures;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Counts the calls that this node serves, by shard. A split starts the count anew. Thread-safe. */
+public final class ShardLoads {
+  private record Counted(long rangeVersion, ShardLoad load) {}
+
+  /** By shard id; no more than the map has shards. */
+  private final Map<Long, Counted> loads = new ConcurrentHashMap<>();
+
+  /** A read, with its first key. */
+  public void read(Shard shard, ByteString key) {
+    of(shard).read(key);
+  }
+
+  /** A write, with its first key. */
+  public void written(Shard shard, ByteString key) {
+    of(shard).written(key);
+  }
+
+  ShardLoad of(Shard shard) {
+    long version = shard.epoch().rangeVersion();
+    Counted known = loads.get(shard.shardId());
+    if (known == null || known.rangeVersion < version) {
+      // Of two threads that get here, one loses a call.
+      known = new Counted(version, new ShardLoad());
+      loads.put(shard.shardId(), known);
+    }
+    return known.load;
+  }
+
+  /** Forgets the shards that a map has retired. */
+  public void retain(ShardMap map) {
+    loads.keySet().removeIf(shardId -> shardId <= map.highestId() && map.byId(shardId) == null);
+  }
+}

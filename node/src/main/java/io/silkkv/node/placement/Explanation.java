@@ -1,0 +1,173 @@
+package io.silkkv.node.placement;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.Feature;
+import io.silkkv.router.KeepTogether;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.GroupFigures;
+import io.silkkv.router.placement.Note;
+import io.silkkv.router.placement.Placement;
+import io.silkkv.router.placement.PlacementSettings;
+import io.silkkv.router.placement.ShardFigures;
+import io.silkkv.v1.GetFiguresResponse;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PlacedNode;
+import io.silkkv.v1.PlacedShard;
+import io.silkkv.v1.PlacementNote;
+import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.PlacementStep;
+import io.silkkv.v1.ReplicaFigures;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Makes the report of a round. */
+final class Explanation {
+  private final Round round;
+  private final Journal journal;
+  private final ShardMap map;
+
+  Explanation(Round round, Journal journal) {
+    this.round = round;
+    this.journal = journal;
+    this.map = round.plan().next();
+  }
+
+  PlacementReport report(boolean withShards) {
+    List<PlacedShard> shards = map.shards().stream().map(this::shard).toList();
+    return PlacementReport.newBuilder()
+        .setShardMapVersion(map.version())
+        .setPaused(map.policy().paused())
+        .setWatchingMillis(Math.max(0, round.settings().window().minus(round.watched()).toMillis()))
+        .addAllAlarms(round.plan().alarms())
+        .addAllUnderWay(journal.underWay(map))
+        .addAllPlanned(withheld())
+        .addAllRecent(journal.recent())
+        .addAllNotes(notes())
+        .addAllNodes(map.nodes().stream().map(node -> node(node, shards)).toList())
+        .addAllShards(withShards ? shards : List.of())
+        .putAllSettings(round.agreement().settings().inForce())
+        .build();
+  }
+
+  /** What the planner would do if it were let. Otherwise it begins each step at once. */
+  private List<PlacementStep> withheld() {
+    PlacementSettings now = round.settings();
+    if (!map.allows(Feature.PLACEMENT) || (now.automatic() && !map.policy().paused())) {
+      return List.of();
+    }
+    PlacementSettings automatic =
+        new PlacementSettings(
+            true,
+            now.splitBytes(),
+            now.splitLoad(),
+            now.deadAfter(),
+            now.window(),
+            now.rest(),
+            now.mergeAfter(),
+            now.leaderCalm(),
+            now.groups(),
+            now.mostShards());
+    ShardMap resumed = map.withPolicy(map.policy().withPaused(false));
+    return Placement.plan(resumed, round.figures(), automatic, round.plan().memory())
+        .steps()
+        .stream()
+        .map(StepMessages::of)
+        .toList();
+  }
+
+  private List<PlacementNote> notes() {
+    List<PlacementNote> notes = new ArrayList<>();
+    round.agreement().disputes().forEach(dispute -> notes.add(note(0, dispute, true)));
+    for (Note note : round.plan().notes()) {
+      boolean ofShard = note.kind() == Note.Kind.TOO_LARGE || note.kind() == Note.Kind.TOO_HOT;
+      notes.add(note(ofShard ? note.id() : 0, note.text(), ofShard));
+    }
+    KeepTogether rule = map.policy().keepTogether();
+    List<Shard> apart =
+        map.shards().stream()
+            .skip(1)
+            .filter(shard -> rule.isSet() && !rule.allowsCut(shard.start()))
+            .toList();
+    if (!apart.isEmpty()) {
+      long first = apart.get(0).shardId();
+      notes.add(
+          note(
+              first,
+              "shard "
+                  + first
+                  + (apart.size() == 1 ? " begins" : " and " + (apart.size() - 1) + " more begin")
+                  + " among keys that cluster.keep-together joins; a batch across such a cut is"
+                  + " refused until 'silkkv shard merge' removes it",
+              true));
+    }
+    return notes;
+  }
+
+  private static PlacementNote note(long shardId, String text, boolean important) {
+    return PlacementNote.newBuilder()
+        .setShardId(shardId)
+        .setText(text)
+        .setImportant(important)
+        .build();
+  }
+
+  private PlacedShard shard(Shard shard) {
+    long id = shard.shardId();
+    GroupFigures group = round.figures().groups().get(shard.groupNumber());
+    ShardFigures figures = round.figures().shards().get(id);
+    List<ReplicaFigures> replicas = round.soundings().replicas(id);
+    return PlacedShard.newBuilder()
+        .setShardId(id)
+        .setStart(shard.start())
+        .setEnd(Objects.requireNonNullElse(shard.end(), ByteString.EMPTY))
+        .setGroup(shard.groupNumber())
+        .addAllNodeIds(shard.replicas().stream().map(ReplicaRef::nodeId).toList())
+        .setLeaderNodeId(group == null ? "" : group.leader())
+        .setMeasured(figures != null)
+        .setBytes(figures == null ? 0 : figures.bytes())
+        .setReadsPerSecond(reads(replicas))
+        .setWritesPerSecond(writes(replicas))
+        .setByHand(map.held(id) || map.pinned(id) || map.keepsCut(id))
+        .build();
+  }
+
+  private PlacedNode node(NodeInfo node, List<PlacedShard> shards) {
+    String id = node.nodeId();
+    List<PlacedShard> held =
+        shards.stream().filter(shard -> shard.getNodeIdsList().contains(id)).toList();
+    NodeStatus status = round.statuses().getOrDefault(id, NodeStatus.getDefaultInstance());
+    List<ReplicaFigures> replicas =
+        round
+            .soundings()
+            .byNode()
+            .getOrDefault(id, GetFiguresResponse.getDefaultInstance())
+            .getReplicasList();
+    return PlacedNode.newBuilder()
+        .setNodeId(id)
+        .setZone(round.soundings().zone(node))
+        .setAnswers(round.statuses().containsKey(id))
+        .setSilentMillis(round.silences().getOrDefault(id, Duration.ZERO).toMillis())
+        .setDraining(node.draining())
+        .setReplicas(held.size())
+        .setBytes(held.stream().mapToLong(PlacedShard::getBytes).sum())
+        .setLeads((int) held.stream().filter(shard -> shard.getLeaderNodeId().equals(id)).count())
+        .setReadsPerSecond(reads(replicas))
+        .setWritesPerSecond(writes(replicas))
+        .setDiskFreeBytes(status.getDisk().getFreeBytes())
+        .setDiskTotalBytes(status.getDisk().getTotalBytes())
+        .build();
+  }
+
+  private static double reads(List<ReplicaFigures> replicas) {
+    return replicas.stream().mapToDouble(ReplicaFigures::getReadsPerSecond).sum();
+  }
+
+  private static double writes(List<ReplicaFigures> replicas) {
+    return replicas.stream().mapToDouble(ReplicaFigures::getWritesPerSecond).sum();
+  }
+}

@@ -1,0 +1,225 @@
+package io.silkkv.node.placement;
+
+import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.Setting;
+import io.silkkv.router.Feature;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Policy;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.Figures;
+import io.silkkv.router.placement.GroupFigures;
+import io.silkkv.router.placement.Memory;
+import io.silkkv.router.placement.NodeFigures;
+import io.silkkv.router.placement.Placement;
+import io.silkkv.router.placement.PlacementSettings;
+import io.silkkv.router.placement.Plan;
+import io.silkkv.router.placement.Step;
+import io.silkkv.v1.GetFiguresRequest;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PlacementReport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Feeds the planner, and keeps its memory from one round of the coordinator to the next. One round
+ * at a time plans and tells the outcome; any thread may ask for a report.
+ */
+public final class Placer {
+  private final FigurePolls polls;
+  private final Journal journal;
+  private final Duration leaderCalm;
+  private final int configuredGroups;
+  private final LongSupplier nanoTime;
+
+  /** Null while this node does not coordinate. */
+  private volatile @Nullable Round last;
+
+  // Below: used by one round at a time.
+  private Memory memory = Memory.NONE;
+  private long term;
+  private long watchingSince;
+  private final Map<String, Long> heardAt = new HashMap<>();
+
+  /**
+   * What a census found.
+   *
+   * @param metaTerm the Raft term in which this node leads the meta shard
+   * @param statuses of the nodes that answered
+   * @param recovering nodes that have the turn to compact, or wait for it with much debt
+   * @param groups those that have a leader
+   */
+  public record Seen(
+      long metaTerm,
+      Map<String, NodeStatus> statuses,
+      Set<String> recovering,
+      Map<Long, GroupFigures> groups) {}
+
+  /**
+   * @param leaderCalm how long leaders must have stayed before one is moved for balance
+   * @param configuredGroups the wanted number of data groups; 0 to follow the hardware
+   */
+  public Placer(
+      FigurePolls.Source source,
+      Journal journal,
+      Duration leaderCalm,
+      int configuredGroups,
+      LongSupplier nanoTime) {
+    this.polls = new FigurePolls(source);
+    this.journal = journal;
+    this.leaderCalm = leaderCalm;
+    this.configuredGroups = configuredGroups;
+    this.nanoTime = nanoTime;
+  }
+
+  /** The next steps. Its map also holds the settings that the nodes agree on. */
+  public Plan plan(ShardMap map, Seen seen) {
+    long now = nanoTime.getAsLong();
+    if (last == null || seen.metaTerm != term) {
+      // What it saw in an earlier term says nothing about the time in between.
+      memory = Memory.NONE;
+      term = seen.metaTerm;
+      watchingSince = now;
+      heardAt.clear();
+    }
+    ClusterSettings stored = new ClusterSettings(map.policy().settings());
+    Soundings soundings = polls.poll(map, seen.statuses.keySet(), question(map, stored), now);
+    ClusterSettings.Agreement agreement = stored.hear(given(soundings, seen));
+    PlacementSettings settings =
+        settings(agreement.settings(), polls.hasAsked(seen.statuses.keySet()));
+    Figures figures =
+        new Figures(now, nodes(map, seen, soundings), seen.groups, soundings.shards());
+    Plan plan = Placement.plan(with(map, agreement.settings()), figures, settings, memory);
+    last =
+        new Round(
+            plan,
+            figures,
+            settings,
+            agreement,
+            soundings,
+            seen.statuses,
+            silences(map, seen, now),
+            Duration.ofNanos(now - watchingSince));
+    return plan;
+  }
+
+  /** The map of the last plan is in force. Otherwise the next round plans as if it had not been. */
+  public void accepted(Plan plan) {
+    memory = plan.memory();
+    plan.steps().stream().filter(step -> !(step instanceof Step.Lead)).forEach(this::taken);
+    journal.retain(plan.next());
+  }
+
+  /** A step was taken. May be called from any thread. */
+  public void taken(Step step) {
+    journal.add(StepMessages.of(step));
+  }
+
+  /** This node does not coordinate now. */
+  public void resign() {
+    last = null;
+  }
+
+  /** What the last round saw and did; null when this node does not coordinate. */
+  public @Nullable PlacementReport report(boolean withShards) {
+    Round round = last;
+    return round == null ? null : new Explanation(round, journal).report(withShards);
+  }
+
+  @Nullable Round last() {
+    return last;
+  }
+
+  Journal journal() {
+    return journal;
+  }
+
+  private static GetFiguresRequest question(ShardMap map, ClusterSettings settings) {
+    GetFiguresRequest.Builder question =
+        GetFiguresRequest.newBuilder()
+            .setWindowMillis(settings.get(Setting.PLACEMENT_WINDOW_MILLIS));
+    if (map.policy().keepTogether().isSet()) {
+      // Early, so that the keys are there when the limit is reached.
+      question
+          .setKeysFromBytes(settings.get(Setting.PLACEMENT_SPLIT_BYTES) / 10 * 9)
+          .setKeysFromCallsPerSecond(settings.get(Setting.PLACEMENT_SPLIT_LOAD));
+    }
+    return question.build();
+  }
+
+  /** Nobody's word counts until all that are up have spoken: the quickest must not decide. */
+  private static Map<String, ClusterSettings> given(Soundings soundings, Seen seen) {
+    Map<String, ClusterSettings> given = new HashMap<>();
+    soundings
+        .byNode()
+        .forEach((nodeId, said) -> given.put(nodeId, new ClusterSettings(said.getSettingsMap())));
+    return given.keySet().containsAll(seen.statuses.keySet()) ? given : Map.of();
+  }
+
+  private static ShardMap with(ShardMap map, ClusterSettings settings) {
+    if (!map.allows(Feature.PLACEMENT) || settings.texts().equals(map.policy().settings())) {
+      return map;
+    }
+    Policy policy =
+        map.policy()
+            .withSettings(settings.texts())
+            .withReplicas(settings.get(Setting.CLUSTER_REPLICAS))
+            .withKeepTogether(settings.get(Setting.CLUSTER_KEEP_TOGETHER));
+    return map.withPolicy(policy);
+  }
+
+  /** Nothing is placed before each node could tell its zone and its settings. */
+  private PlacementSettings settings(ClusterSettings cluster, boolean allAsked) {
+    return new PlacementSettings(
+        allAsked && cluster.get(Setting.PLACEMENT_AUTOMATIC),
+        cluster.get(Setting.PLACEMENT_SPLIT_BYTES),
+        cluster.get(Setting.PLACEMENT_SPLIT_LOAD),
+        Duration.ofMillis(cluster.get(Setting.PLACEMENT_DEAD_AFTER_MILLIS)),
+        Duration.ofMillis(cluster.get(Setting.PLACEMENT_WINDOW_MILLIS)),
+        Duration.ofMillis(cluster.get(Setting.PLACEMENT_REST_MILLIS)),
+        Duration.ofMillis(cluster.get(Setting.PLACEMENT_MERGE_AFTER_MILLIS)),
+        leaderCalm,
+        configuredGroups,
+        cluster.get(Setting.PLACEMENT_MAX_SHARDS));
+  }
+
+  private static Map<String, NodeFigures> nodes(ShardMap map, Seen seen, Soundings soundings) {
+    Map<String, NodeFigures> nodes = new HashMap<>();
+    seen.statuses.forEach(
+        (nodeId, status) ->
+            nodes.put(
+                nodeId,
+                new NodeFigures(
+                    soundings.zone(map.node(nodeId)),
+                    status.getSupportedFeatureLevel(),
+                    status.getProcessors(),
+                    status.getReady(),
+                    status.getDisk().getFull(),
+                    status.getDisk().getSlow(),
+                    seen.recovering.contains(nodeId),
+                    status.getDisk().getTotalBytes() == 0
+                        ? Long.MAX_VALUE
+                        : Math.max(
+                            0,
+                            status.getDisk().getFreeBytes()
+                                - status.getDisk().getReservedBytes()))));
+    return nodes;
+  }
+
+  private Map<String, Duration> silences(ShardMap map, Seen seen, long now) {
+    heardAt.keySet().removeIf(nodeId -> map.findNode(nodeId) == null);
+    Map<String, Duration> silences = new HashMap<>();
+    for (NodeInfo node : map.nodes()) {
+      if (seen.statuses.containsKey(node.nodeId())) {
+        heardAt.put(node.nodeId(), now);
+      } else {
+        long since = heardAt.computeIfAbsent(node.nodeId(), nodeId -> now);
+        silences.put(node.nodeId(), Duration.ofNanos(now - since));
+      }
+    }
+    return silences;
+  }
+}

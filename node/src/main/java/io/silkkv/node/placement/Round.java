@@ -1,0 +1,25 @@
+package io.silkkv.node.placement;
+
+import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.router.placement.Figures;
+import io.silkkv.router.placement.PlacementSettings;
+import io.silkkv.router.placement.Plan;
+import io.silkkv.v1.NodeStatus;
+import java.time.Duration;
+import java.util.Map;
+
+/**
+ * What one round of the coordinator saw and decided.
+ *
+ * @param statuses of the nodes that answered
+ * @param silences of the others
+ */
+record Round(
+    Plan plan,
+    Figures figures,
+    PlacementSettings settings,
+    ClusterSettings.Agreement agreement,
+    Soundings soundings,
+    Map<String, NodeStatus> statuses,
+    Map<String, Duration> silences,
+    Duration watched) {}

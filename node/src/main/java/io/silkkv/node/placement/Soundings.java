@@ -1,0 +1,80 @@
+package io.silkkv.node.placement;
+
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.ShardFigures;
+import io.silkkv.v1.GetFiguresResponse;
+import io.silkkv.v1.ReplicaFigures;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The last figures of the nodes that answer, joined by shard. Immutable. */
+final class Soundings {
+  private final Map<String, GetFiguresResponse> byNode;
+
+  /** By shard id, then by node id; only what was measured for the map's ranges. */
+  private final Map<Long, Map<String, ReplicaFigures>> byShard = new HashMap<>();
+
+  Soundings(ShardMap map, Map<String, GetFiguresResponse> byNode) {
+    this.byNode = Map.copyOf(byNode);
+    byNode.forEach(
+        (nodeId, figures) -> {
+          for (ReplicaFigures replica : figures.getReplicasList()) {
+            Shard shard = map.byId(replica.getShardId());
+            if (shard != null && shard.epoch().rangeVersion() == replica.getRangeVersion()) {
+              byShard.computeIfAbsent(shard.shardId(), id -> new HashMap<>()).put(nodeId, replica);
+            }
+          }
+        });
+  }
+
+  Map<String, GetFiguresResponse> byNode() {
+    return byNode;
+  }
+
+  /** The zone that a node is configured with; until it has said so, the one in the map. */
+  String zone(NodeInfo node) {
+    GetFiguresResponse figures = byNode.get(node.nodeId());
+    return figures == null ? node.zone() : figures.getZone();
+  }
+
+  List<ReplicaFigures> replicas(long shardId) {
+    return new ArrayList<>(byShard.getOrDefault(shardId, Map.of()).values());
+  }
+
+  /** What the planner needs, of each shard that a leader has measured. */
+  Map<Long, ShardFigures> shards() {
+    Map<Long, ShardFigures> shards = new HashMap<>();
+    for (long shardId : byShard.keySet()) {
+      ShardFigures figures = shard(replicas(shardId));
+      if (figures != null) {
+        shards.put(shardId, figures);
+      }
+    }
+    return shards;
+  }
+
+  private static @Nullable ShardFigures shard(List<ReplicaFigures> replicas) {
+    ReplicaFigures leader =
+        replicas.stream().filter(ReplicaFigures::hasBytes).findFirst().orElse(null);
+    if (leader == null) {
+      return null;
+    }
+    return new ShardFigures(
+        leader.getRangeVersion(),
+        leader.getBytes(),
+        replicas.stream().mapToDouble(Soundings::load).sum(),
+        leader.getKeysBySizeList(),
+        Collections.max(replicas, Comparator.comparingDouble(Soundings::load)).getKeysByLoadList());
+  }
+
+  private static double load(ReplicaFigures replica) {
+    return replica.getReadsPerSecond() + replica.getWritesPerSecond();
+  }
+}

@@ -1,0 +1,49 @@
+package io.silkkv.node.placement;
+
+import io.silkkv.router.placement.Step;
+import io.silkkv.v1.PlacementStep;
+import java.util.List;
+
+/** The planner's steps as operators see them. */
+final class StepMessages {
+  /** Part of the API: in events, metrics and reports. */
+  static final List<String> KINDS =
+      List.of("split", "merge", "move", "add", "remove", "withdraw", "handover", "lead", "zone");
+
+  private StepMessages() {}
+
+  static PlacementStep of(Step step) {
+    PlacementStep.Builder message =
+        PlacementStep.newBuilder().setAction(step.action()).setReason(step.reason());
+    if (step instanceof Step.Split split) {
+      message.setKind("split").setShardId(split.shardId());
+    } else if (step instanceof Step.Merge merge) {
+      message.setKind("merge").setShardId(merge.left());
+    } else if (step instanceof Step.MoveShard move) {
+      replicas(message, move.from(), move.to(), move.bytes()).setShardId(move.shardId());
+    } else if (step instanceof Step.MoveGroup move) {
+      replicas(message, move.from(), move.to(), move.bytes()).setGroup(move.group());
+    } else if (step instanceof Step.Withdraw withdraw) {
+      message.setKind("withdraw").setGroup(withdraw.group()).setFromNodeId(withdraw.node());
+    } else if (step instanceof Step.HandOver handOver) {
+      message.setKind("handover").setShardId(handOver.shardId()).setGroup(handOver.toGroup());
+    } else if (step instanceof Step.Lead lead) {
+      message
+          .setKind("lead")
+          .setGroup(lead.group())
+          .setFromNodeId(lead.from())
+          .setToNodeId(lead.to());
+    } else {
+      message.setKind("zone").setToNodeId(((Step.Zone) step).node());
+    }
+    return message.build();
+  }
+
+  private static PlacementStep.Builder replicas(
+      PlacementStep.Builder message, String from, String to, long bytes) {
+    message.setFromNodeId(from).setToNodeId(to);
+    return to.isEmpty()
+        ? message.setKind("remove")
+        : message.setKind(from.isEmpty() ? "add" : "move").setBytes(bytes);
+  }
+}

@@ -1,0 +1,8 @@
+/**
+ * What the coordinator keeps around the pure planner: the figures that go in, the cluster's
+ * settings, and the record of what was done and why.
+ */
+@NullMarked
+package io.silkkv.node.placement;
+
+import org.jspecify.annotations.NullMarked;

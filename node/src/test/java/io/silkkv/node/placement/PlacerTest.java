@@ -1,0 +1,158 @@
+package io.silkkv.node.placement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Membership;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.placement.GroupFigures;
+import io.silkkv.router.placement.Plan;
+import io.silkkv.v1.GetFiguresResponse;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PlacementNote;
+import io.silkkv.v1.PlacementStep;
+import io.silkkv.v1.ReplicaFigures;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+/** Four nodes, of which n1 to n3 hold the only shard and n1 leads. Nothing that begins ends. */
+class PlacerTest {
+  private final Set<String> up = new TreeSet<>(Set.of("n1", "n2", "n3", "n4"));
+  private final Map<String, GetFiguresResponse.Builder> said = new HashMap<>();
+  private final List<String> events = new ArrayList<>();
+  private CompletableFuture<Void> answers = CompletableFuture.completedFuture(null);
+  private long now;
+  private long term = 1;
+
+  private ShardMap map =
+      Membership.join(
+              ShardMap.initial(new UUID(1, 0), List.of(node(1), node(2), node(3)), List.of()),
+              node(4))
+          .withFeatureLevel(Feature.SUPPORTED_LEVEL);
+
+  private final Placer placer =
+      new Placer(
+          (node, what) -> answers.thenApply(none -> Optional.of(says(node.nodeId()).build())),
+          new Journal(
+              (kind, shardId, details) -> events.add(details.get("action")),
+              InstantSource.fixed(Instant.EPOCH)),
+          Duration.ofDays(1),
+          0,
+          () -> now);
+
+  private static NodeInfo node(int number) {
+    return new NodeInfo("n" + number, "h:" + number, "h:1" + number, "h:2" + number);
+  }
+
+  private GetFiguresResponse.Builder says(String nodeId) {
+    return said.computeIfAbsent(nodeId, id -> GetFiguresResponse.newBuilder());
+  }
+
+  private Plan plan() {
+    now += TimeUnit.SECONDS.toNanos(1);
+    Map<String, NodeStatus> statuses = new HashMap<>();
+    for (String nodeId : up) {
+      statuses.put(
+          nodeId,
+          NodeStatus.newBuilder()
+              .setReady(true)
+              .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+              .build());
+    }
+    GroupFigures led = new GroupFigures("n1", up.size() == 4, Set.copyOf(up));
+    return placer.plan(map, new Placer.Seen(term, statuses, Set.of(), Map.of(1L, led, 2L, led)));
+  }
+
+  private void run(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      Plan plan = plan();
+      map = plan.next();
+      placer.accepted(plan);
+    }
+  }
+
+  @Test
+  void aDeadNodeIsReplacedOnlyByACoordinatorThatWatchedAllTheTime() {
+    up.remove("n3");
+    run(500);
+    term++;
+    run(500);
+    assertThat(events).isEmpty();
+    assertThat(placer.report(false).getNodes(2).getSilentMillis()).isEqualTo(499_000);
+
+    run(110);
+    assertThat(events).contains("move group 1 from n3 to n4");
+    assertThat(placer.report(false).getUnderWayList())
+        .isNotEmpty()
+        .allSatisfy(step -> assertThat(step.getReason()).contains("n3"));
+  }
+
+  @Test
+  void nothingIsPlacedBeforeTheNodesHaveToldTheirSettings() {
+    map = map.withPolicy(map.policy().withReplicas(4));
+    says("n2").putSettings("placement.automatic", "false").putSettings("cluster.replicas", "4");
+    answers = new CompletableFuture<>();
+    run(100);
+    answers.complete(null);
+    run(100);
+    up.remove("n2");
+    term++;
+    run(1000);
+
+    assertThat(events).isEmpty();
+    assertThat(map.policy().settings()).containsEntry("placement.automatic", "false");
+    assertThat(placer.report(false).getPlannedList()).isNotEmpty();
+  }
+
+  @Test
+  void aDisputeIsShownAndChangesNothing() {
+    says("n1").putSettings("cluster.replicas", "1");
+    says("n2").putSettings("cluster.replicas", "3");
+    run(100);
+
+    assertThat(events).isEmpty();
+    assertThat(placer.report(false).getNotesList())
+        .filteredOn(PlacementNote::getImportant)
+        .singleElement()
+        .satisfies(note -> assertThat(note.getText()).contains("1 on n1; 3 on n2"));
+  }
+
+  @Test
+  void figuresOfAnotherRangeSplitNothingAndALostPlanLeavesNoTrace() {
+    long version = map.shards().get(0).epoch().rangeVersion();
+    ReplicaFigures.Builder figures =
+        says("n1")
+            .putSettings("cluster.keep-together", "none")
+            .addReplicasBuilder()
+            .setShardId(2)
+            .setRangeVersion(version + 1)
+            .setBytes(1L << 30)
+            .addKeysBySize(ByteString.copyFromUtf8("m"));
+    run(10);
+    assertThat(placer.report(true).getShards(0).getMeasured()).isFalse();
+
+    figures.setRangeVersion(version);
+    now += TimeUnit.MINUTES.toNanos(1);
+    assertThat(plan().steps()).hasSize(1);
+    assertThat(events).isEmpty();
+    run(1);
+    assertThat(placer.report(true).getUnderWayList())
+        .extracting(PlacementStep::getKind)
+        .containsExactly("split");
+    assertThat(events).hasSize(1);
+  }
+}

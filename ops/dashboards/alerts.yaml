@@ -46,6 +46,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} lacks {{ $value }} shards of group {{ $labels.group }}"
           runbook: docs/runbooks.md#shardslacking
+      - alert: PlacementAlarm
+        expr: silkkv_placement_alarms > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "too many nodes are silent, so {{ $labels.instance }} replaces none"
+          runbook: docs/runbooks.md#placementalarm
       - alert: DebtGrowing
         expr: >-
           sum by (instance) (silkkv_engine_debt_bytes) > 4e9

@@ -26,8 +26,21 @@ cluster:
   # True for a node that joins later, or that lost its disk.
   # join: false
 
-  # Shards of a new cluster. Later, use silkkv shard split.
+  # Shards of a new cluster.
   # shards: 1
+
+  # Large shards are split, but never between keys that are equal up to their second "/".
+  # So a batch over user/17/profile and user/17/cart stays atomic. See docs/placement.md.
+  keep-together: "2:/"
+
+  # Copies of each shard, once there are nodes for them.
+  # replicas: 3
+
+placement:
+  # split-bytes: 512MiB
+
+  # A node that is silent for this long is replaced.
+  # dead-after-millis: 10m
 
 node:
   # Which entry of cluster.nodes this is.

@@ -409,6 +409,16 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public long bytesIn(Slice start, Slice end) {
+    return state.bytesIn(start, end);
+  }
+
+  @Override
+  public List<Slice> keysBySize(Slice start, Slice end, int count) {
+    return state.keysBySize(start, end, count);
+  }
+
+  @Override
   public EngineStats stats() {
     Levels levels = versions.durable().version().levels();
     LevelTargets targets = compactions.targets(levels);

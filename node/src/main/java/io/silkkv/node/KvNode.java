@@ -25,6 +25,7 @@ import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.figures.Surveyor;
 import io.silkkv.node.ingest.IngestService;
 import io.silkkv.node.member.Coordinator;
 import io.silkkv.node.member.GroupChanger;
@@ -34,11 +35,14 @@ import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
 import io.silkkv.node.member.SoloSplitter;
 import io.silkkv.node.member.TurnTaker;
+import io.silkkv.node.placement.PlacementMeters;
+import io.silkkv.node.placement.Placer;
 import io.silkkv.node.rpc.AdminPeers;
 import io.silkkv.node.rpc.GrpcEndpoint;
 import io.silkkv.node.rpc.GrpcThreads;
 import io.silkkv.node.rpc.NodeChannels;
 import io.silkkv.node.rpc.NodeServices;
+import io.silkkv.node.rpc.PlacementService;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
@@ -59,7 +63,6 @@ import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,9 +86,6 @@ public final class KvNode implements AutoCloseable {
   private static final String VERSION = "0.1.0";
   private static final long READY_POLL_MILLIS = 100;
 
-  /** How long leaders must have stayed where they are before one is moved for balance. */
-  private static final Duration LEADERS_CALM = Duration.ofSeconds(10);
-
   private final NodeConfig config;
   private final Closers closers;
   private final NodeTls tls;
@@ -97,6 +97,7 @@ public final class KvNode implements AutoCloseable {
   private final NodeServices services;
   private final AccessControl access;
   private final TurnTaker turns;
+  private final Placer placer;
   private final MemberTasks members;
   private final Departure departure;
   private final ShardMapHolder maps;
@@ -212,9 +213,10 @@ public final class KvNode implements AutoCloseable {
                 state,
                 nanoTime));
     access = closers.add("access control", accessControl(replicas, maps, channels));
+    placer = Placing.placer(config, channels, events, nanoTime);
     NodeMetrics metrics = metrics(io, replicas, resources);
     tlsWatch.bindTo(metrics.registry());
-    listen(threads, http, metrics, events, bulkServices(maps, disks.data(), nanoTime));
+    listen(threads, http, metrics, events, more(replicas, channels, disks.data(), nanoTime));
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
@@ -312,6 +314,7 @@ public final class KvNode implements AutoCloseable {
     Meters.add(metrics, turns);
     Meters.add(metrics, state, List.of(directory.root(), logs.root()));
     access.bindTo(metrics.registry());
+    new PlacementMeters(placer).bindTo(metrics.registry());
     return metrics;
   }
 
@@ -351,12 +354,21 @@ public final class KvNode implements AutoCloseable {
         .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), resources);
   }
 
-  /** The services that move whole files. */
-  private List<BindableService> bulkServices(
-      ShardMapHolder maps, DiskWatch disk, LongSupplier nanoTime) throws IOException {
+  /** Placement, and the services that move whole files. */
+  private List<BindableService> more(
+      ReplicaDirectory replicas, NodeChannels channels, DiskWatch disk, LongSupplier nanoTime)
+      throws IOException {
     String peerId = directory.identity().peerId();
     Limits limits = Options.rpc(config).limits();
     return List.of(
+        new PlacementService(
+            Placing.self(config),
+            replicas,
+            maps,
+            placer,
+            new Surveyor(replicas, services.loads(), nanoTime),
+            services,
+            channels),
         server.transferService(),
         closers.add("ingest", new IngestService(peerId, server, maps, limits, state::noRoom)),
         closers.add(
@@ -376,11 +388,11 @@ public final class KvNode implements AutoCloseable {
       AdminHttp http,
       NodeMetrics metrics,
       EventLog events,
-      List<BindableService> bulk)
+      List<BindableService> more)
       throws IOException {
     NodeConfig.Member listen = config.listen();
     List<BindableService> all = new ArrayList<>(services.services());
-    all.addAll(bulk);
+    all.addAll(more);
     all.add(access.service());
     http.guard(access::check);
     Connections connections = new Connections(Options.clients(config));
@@ -483,13 +495,7 @@ public final class KvNode implements AutoCloseable {
         (flushing, tickSoon) ->
             new RosterChanger(maps, replicas, hasRoom, services::refreshMap, flushing, tickSoon),
         new SoloSplitter(maps, replicas, hasRoom),
-        new Coordinator(
-            maps,
-            services.mapWriter(),
-            peers,
-            LEADERS_CALM,
-            config.get(Setting.CLUSTER_GROUPS),
-            room.nanoTime()),
+        new Coordinator(maps, services.mapWriter(), peers, placer, room.nanoTime()),
         turns,
         room);
   }

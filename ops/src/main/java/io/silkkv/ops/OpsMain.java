@@ -81,6 +81,7 @@ public final class OpsMain {
             .addSubcommand(new EventsCommand(console))
             .addSubcommand(new OptionsCommand(console))
             .addSubcommand(ShardCommand.commandLine(console))
+            .addSubcommand(PlacementCommand.commandLine(console))
             .addSubcommand(new DrainCommand(console))
             .addSubcommand(new LoadCommand(console))
             .addSubcommand(new DigestCommand(console))

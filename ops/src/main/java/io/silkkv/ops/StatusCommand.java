@@ -6,10 +6,12 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.status.ClusterStatus;
+import io.silkkv.ops.status.PlacementText;
 import io.silkkv.ops.status.StatusJson;
 import io.silkkv.ops.status.StatusText;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -78,7 +80,18 @@ final class StatusCommand implements Callable<Integer> {
       }
       ShardMap map = admin.map().shards();
       ClusterStatus status = new ClusterStatus(map, admin.statuses(map));
-      console.out().print(json ? StatusJson.of(status) + "\n" : StatusText.of(status, all));
+      List<String> placement =
+          status
+              .coordinator()
+              .flatMap(admin::placementAt)
+              .map(PlacementText::attention)
+              .orElse(List.of());
+      console
+          .out()
+          .print(
+              json
+                  ? StatusJson.of(status, placement) + "\n"
+                  : StatusText.of(status, all, placement));
       return status.healthy() ? ExitCode.OK : ExitCode.UNAVAILABLE;
     }
   }

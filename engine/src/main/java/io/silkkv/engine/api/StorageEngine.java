@@ -141,6 +141,22 @@ public interface StorageEngine extends AutoCloseable {
    */
   LogPosition checkpoint(Path target);
 
+  /**
+   * About how many bytes tables hold of {@code [start, end)}, plus all that is in memtables.
+   * Deleted and overwritten keys count until they are compacted. Reads index blocks, and no data.
+   */
+  default long bytesIn(Slice start, Slice end) {
+    return 0;
+  }
+
+  /**
+   * Keys that cut the {@link #bytesIn} a range into {@code count + 1} parts of about equal size, in
+   * order. They may repeat and need not exist; an empty range has none. Reads no data blocks.
+   */
+  default List<Slice> keysBySize(Slice start, Slice end, int count) {
+    return List.of();
+  }
+
   /** Figures of this moment. */
   EngineStats stats();
 

@@ -110,6 +110,25 @@ public final class PublishedState {
     }
   }
 
+  /** The estimated size of {@code [start, end)}. */
+  public long bytesIn(Slice start, Slice end) {
+    return survey(start, end, RangeSurvey::bytes);
+  }
+
+  /** Keys that cut {@code [start, end)} into parts of about equal size. */
+  public List<Slice> keysBySize(Slice start, Slice end, int count) {
+    return survey(start, end, survey -> survey.keys(count));
+  }
+
+  private <T> T survey(Slice start, Slice end, Function<RangeSurvey, T> question) {
+    ReadState state = acquire();
+    try {
+      return question.apply(new RangeSurvey(state, start, end));
+    } finally {
+      state.release();
+    }
+  }
+
   /** A state, with a reference for the caller, and a sequence that it holds. */
   private record Moment(ReadState state, long sequence) {}
 

@@ -36,6 +36,11 @@ final class IndexIterator {
     return table.handleAt(entries);
   }
 
+  /** At or behind the last key of the data block. Requires {@link #valid}. */
+  Slice key() {
+    return entries.key();
+  }
+
   void seekToFirst() {
     load(0);
     entries.seekToFirst();

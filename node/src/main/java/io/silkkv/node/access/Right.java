@@ -33,6 +33,10 @@ enum Right {
     need(ADMIN, "silkkv.v1.Admin", "SplitShard", "MergeShards", "HandOverShard");
     need(ADMIN, "silkkv.v1.Admin", "SetDraining", "ForgetNode", "ChangeEngineOptions", "Flush");
     need(NODE, "silkkv.v1.Admin", "JoinCluster");
+    need(MONITOR, "silkkv.v1.Placement", "ExplainPlacement");
+    need(ADMIN, "silkkv.v1.Placement", "SetPlacementPaused", "ReleasePlacement");
+    need(NODE, "silkkv.v1.Placement", "GetFigures");
+
     need(USER, "silkkv.v1.Access", "WhoAmI");
     need(ADMIN, "silkkv.v1.Access", "GetRules", "ChangeRules", "CreateToken");
     need(NODE, "silkkv.v1.Access", "RefreshRules");

@@ -9,6 +9,7 @@ import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,20 +36,21 @@ public final class EventLog {
 
   /** Takes note of an event. */
   public void add(ReplicaEvent event) {
-    String kind = event.kind().name().toLowerCase(Locale.ROOT);
+    add(event.kind().name().toLowerCase(Locale.ROOT), event.shardId(), event.details());
+  }
+
+  /** Takes note of an event; its details keep their order. */
+  public void add(String kind, long shardId, Map<String, String> details) {
     Event.Builder message =
-        Event.newBuilder().setUnixMillis(clock.millis()).setKind(kind).setShardId(event.shardId());
+        Event.newBuilder().setUnixMillis(clock.millis()).setKind(kind).setShardId(shardId);
     StringBuilder line = new StringBuilder("event=").append(kind);
-    line.append(" shard=").append(event.shardId());
-    event
-        .details()
-        .forEach(
-            (name, value) -> {
-              String shown =
-                  value.length() > DETAIL_CHARS ? value.substring(0, DETAIL_CHARS) : value;
-              message.addDetails(EventDetail.newBuilder().setName(name).setValue(shown));
-              line.append(' ').append(name).append('=').append(quoted(shown));
-            });
+    line.append(" shard=").append(shardId);
+    details.forEach(
+        (name, value) -> {
+          String shown = value.length() > DETAIL_CHARS ? value.substring(0, DETAIL_CHARS) : value;
+          message.addDetails(EventDetail.newBuilder().setName(name).setValue(shown));
+          line.append(' ').append(name).append('=').append(quoted(shown));
+        });
     LOG.info("{}", line);
     synchronized (newest) {
       if (newest.size() == KEPT) {

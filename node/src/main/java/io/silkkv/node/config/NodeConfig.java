@@ -22,11 +22,16 @@ public final class NodeConfig {
   public record Member(String id, NodeAddress address, NodeAddress raft, NodeAddress http) {}
 
   private final Map<Setting<?>, Function<NodeConfig, ?>> values;
+  private final Map<Setting<?>, Object> given;
   private final Capacity capacity;
   private final List<String> warnings;
 
   NodeConfig(
-      Map<Setting<?>, Function<NodeConfig, ?>> values, Capacity capacity, List<String> warnings) {
+      Map<Setting<?>, Function<NodeConfig, ?>> values,
+      Map<Setting<?>, Object> given,
+      Capacity capacity,
+      List<String> warnings) {
+    this.given = new HashMap<>(given);
     this.values = Map.copyOf(values);
     this.capacity = capacity;
     this.warnings = List.copyOf(warnings);
@@ -36,6 +41,11 @@ public final class NodeConfig {
   @SuppressWarnings("unchecked") // Each value was read by the setting that is its key.
   public <T> T get(Setting<T> setting) {
     return (T) Objects.requireNonNull(values.get(setting)).apply(this);
+  }
+
+  /** The text of a single value, if the user gave one. */
+  Optional<String> given(Setting<?> setting) {
+    return Optional.ofNullable(given.get(setting)).map(Object::toString);
   }
 
   boolean isAuto(Setting<?> setting) {
@@ -123,7 +133,7 @@ public final class NodeConfig {
       // It may share its settings with the founders, as pods do.
       all.put(Setting.CLUSTER_BOOTSTRAP, config -> false);
     }
-    return new NodeConfig(all, capacity, warnings);
+    return new NodeConfig(all, given, capacity, warnings);
   }
 
   /** Where this process listens: {@link #self} with the host that it binds. */

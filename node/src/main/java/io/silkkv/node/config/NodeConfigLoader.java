@@ -78,7 +78,7 @@ public final class NodeConfigLoader {
         violations.add(String.valueOf(e.getMessage()));
       }
     }
-    return new NodeConfig(values, capacity, warnings);
+    return new NodeConfig(values, given, capacity, warnings);
   }
 
   private void check(NodeConfig config) {

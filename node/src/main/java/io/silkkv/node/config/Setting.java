@@ -26,6 +26,7 @@ import io.silkkv.engine.io.DirectIo;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.log.KeptLog;
+import io.silkkv.router.KeepTogether;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
@@ -112,6 +113,22 @@ public final class Setting<T> {
           "",
           "Keys at which a new cluster is split, in order; \\xNN is a byte. Empty: evenly"
               + " over 0-9 and a-z.");
+  public static final Setting<KeepTogether> CLUSTER_KEEP_TOGETHER =
+      of(
+          "cluster.keep-together",
+          ValueType.keepTogether(),
+          "unset",
+          "Keys that an automatic split never separates, so that batches over them stay atomic."
+              + " `2:/`: those equal up to their second `/`. `prefix:8`: up to their eighth byte."
+              + " `none`: any cut is allowed. `unset`: no automatic splits.");
+
+  public static final Setting<Integer> CLUSTER_REPLICAS =
+      of(
+          "cluster.replicas",
+          count(1, 7),
+          "3",
+          "Replicas of each shard, as far as there are nodes for them.");
+
   public static final Setting<List<NodeConfig.Member>> CLUSTER_NODES =
       of(
           "cluster.nodes",
@@ -145,6 +162,13 @@ public final class Setting<T> {
           optionalAddress(),
           "",
           "The same for HTTP. Empty: the port after the next.");
+  public static final Setting<String> NODE_ZONE =
+      of(
+          "node.zone",
+          ValueType.optionalText(),
+          "",
+          "Rack or availability zone. The replicas of a shard are kept in different ones.");
+
   public static final Setting<Path> NODE_DATA_DIR =
       of(
           "node.data-dir",
@@ -196,6 +220,58 @@ public final class Setting<T> {
           "Latency limit of the disk probe (write, fsync, read; once a second). After three"
               + " seconds above it, leaders move to other nodes. They return after 30 calm"
               + " seconds, later after relapses. 0: no limit.");
+
+  public static final Setting<Boolean> PLACEMENT_AUTOMATIC =
+      of(
+          "placement.automatic",
+          flag(),
+          "true",
+          "The cluster splits, merges, moves and replaces replicas by itself.");
+
+  public static final Setting<Long> PLACEMENT_SPLIT_BYTES =
+      of("placement.split-bytes", size(16 * KIB), "512MiB", "Size at which a shard is split.");
+
+  public static final Setting<Integer> PLACEMENT_SPLIT_LOAD =
+      of(
+          "placement.split-load",
+          count(0),
+          "2500",
+          "Calls per second at which a shard is split; 0: never.");
+
+  public static final Setting<Integer> PLACEMENT_MAX_SHARDS =
+      of(
+          "placement.max-shards",
+          count(1, ShardMap.MAX_SHARDS),
+          Integer.toString(ShardMap.MAX_SHARDS),
+          "Data shards at which automatic splits end.");
+
+  public static final Setting<Integer> PLACEMENT_DEAD_AFTER_MILLIS =
+      of(
+          "placement.dead-after-millis",
+          millis(1000),
+          "10m",
+          "Silence after which a node's replicas are replaced. Keep it above a reboot's time.");
+
+  public static final Setting<Integer> PLACEMENT_WINDOW_MILLIS =
+      of(
+          "placement.window-millis",
+          millis(1000),
+          "1m",
+          "Time over which load is smoothed, and for which a new coordinator only watches.");
+
+  public static final Setting<Integer> PLACEMENT_REST_MILLIS =
+      of(
+          "placement.rest-millis",
+          millis(0),
+          "10m",
+          "Time after a move in which a shard is not moved for balance again.");
+
+  public static final Setting<Integer> PLACEMENT_MERGE_AFTER_MILLIS =
+      of(
+          "placement.merge-after-millis",
+          millis(1000),
+          "1h",
+          "Time for which two neighbours must be small and cold before they are merged.");
 
   public static final Setting<Integer> LIMITS_KEY_BYTES =
       of("limits.key-bytes", size(1, 16 * KIB), "16KiB", "Largest key.");
@@ -643,6 +719,15 @@ public final class Setting<T> {
       throw new IllegalArgumentException(
           key + (raw.equals("") ? " must be given: " + meaning : ": " + e.getMessage()), e);
     }
+  }
+
+  /** The value of a text that is not {@code auto}. */
+  T parse(String text) {
+    return type.parser().apply(text);
+  }
+
+  String defaultText() {
+    return defaultText;
   }
 
   /** Whether a result of {@link #read} is derived from other settings. */

@@ -3,6 +3,7 @@ package io.silkkv.node.config;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.api.Quantities;
+import io.silkkv.router.KeepTogether;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Files;
@@ -92,6 +93,16 @@ record ValueType<T>(String description, Function<Object, T> parser) {
 
   static ValueType<PrefixRule> prefixRule() {
     return form("none, length:N or until:BYTE", ValueType::parsePrefixRule);
+  }
+
+  static ValueType<KeepTogether> keepTogether() {
+    return scalar(
+        "unset, none, N:BYTE or prefix:N",
+        text -> KeepTogether.parse(text.equals("unset") ? "" : text));
+  }
+
+  static ValueType<String> optionalText() {
+    return new ValueType<>("text", raw -> raw.equals("") ? "" : text().parser().apply(raw));
   }
 
   static ValueType<Integer> count(int least) {

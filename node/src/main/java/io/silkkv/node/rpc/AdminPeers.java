@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -86,14 +87,22 @@ public record AdminPeers(NodeChannels channels) implements Peers {
 
   private <R> CompletableFuture<R> ask(
       NodeInfo node, long seconds, BiConsumer<AdminGrpc.AdminStub, StreamObserver<R>> call) {
+    return unary(
+        node.nodeId(),
+        out ->
+            call.accept(
+                AdminGrpc.newStub(channels.channel(node.nodeId(), Link.SHORT))
+                    .withDeadlineAfter(seconds, TimeUnit.SECONDS),
+                out));
+  }
+
+  /** The answer to a call; it also fails when the node has left the map. */
+  static <R> CompletableFuture<R> unary(String nodeId, Consumer<StreamObserver<R>> call) {
     CompletableFuture<R> answer = new CompletableFuture<>();
     try {
-      AdminGrpc.AdminStub admin =
-          AdminGrpc.newStub(channels.channel(node.nodeId(), Link.SHORT))
-              .withDeadlineAfter(seconds, TimeUnit.SECONDS);
-      call.accept(admin, new One<>(node.nodeId(), answer));
+      call.accept(new One<>(nodeId, answer));
     } catch (IllegalArgumentException | IllegalStateException gone) {
-      LOG.debug("{} cannot be asked", node.nodeId(), gone);
+      LOG.debug("{} cannot be asked", nodeId, gone);
       answer.completeExceptionally(gone);
     }
     return answer;

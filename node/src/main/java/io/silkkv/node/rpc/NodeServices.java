@@ -7,6 +7,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.GcPauses;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.request.RequestFigures;
@@ -70,6 +71,7 @@ public final class NodeServices implements AutoCloseable {
   private final StatusReport status;
   private final ReadSites reads;
   private final ReadTotals readTotals;
+  private final ShardLoads loads = new ShardLoads();
   private final PinnedViews views;
   private final MapWriter mapWriter;
   private final HealthStatusManager healthService = new HealthStatusManager();
@@ -146,9 +148,11 @@ public final class NodeServices implements AutoCloseable {
     CallClock clock = new CallClock(nanoTime, options.defaultTimeout());
     LeaderHints leaders = new LeaderHints(nodeId, replicas);
     maps.onUpdate(leaders::retain);
+    maps.onUpdate(loads::retain);
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
     Limits limits = options.limits();
-    this.reads = new ReadSites(replicas, locator, forwarder, work, channels.threads(), nanoTime);
+    this.reads =
+        new ReadSites(replicas, locator, forwarder, work, loads, channels.threads(), nanoTime);
     this.readTotals = new ReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
@@ -159,7 +163,7 @@ public final class NodeServices implements AutoCloseable {
             nanoTime,
             counters.waits(),
             new GetPath(limits, locator, reads, work),
-            new WritePath(limits, locator, replicas, forwarder, work, health),
+            new WritePath(limits, locator, replicas, forwarder, work, loads, health),
             new ScanPath(
                 limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder));
     this.status = new StatusReport(identity, replicas, maps, health, this::requests, nanoTime);
@@ -260,6 +264,11 @@ public final class NodeServices implements AutoCloseable {
   /** What these reads cost. */
   public ReadFigures readFigures() {
     return readTotals.get();
+  }
+
+  /** The calls that each shard has served here. */
+  public ShardLoads loads() {
+    return loads;
   }
 
   /** Views that are pinned for scans. */

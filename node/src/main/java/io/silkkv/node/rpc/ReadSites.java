@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
@@ -34,6 +35,7 @@ final class ReadSites {
   private final ShardLocator locator;
   private final Forwarder forwarder;
   private final ReadWork work;
+  private final ShardLoads loads;
   private final GrpcThreads threads;
   private final LongSupplier nanoTime;
   private final LongAdder anyReplica = new LongAdder();
@@ -44,12 +46,14 @@ final class ReadSites {
       ShardLocator locator,
       Forwarder forwarder,
       ReadWork work,
+      ShardLoads loads,
       GrpcThreads threads,
       LongSupplier nanoTime) {
     this.replicas = replicas;
     this.locator = locator;
     this.forwarder = forwarder;
     this.work = work;
+    this.loads = loads;
     this.threads = threads;
     this.nanoTime = nanoTime;
   }
@@ -111,7 +115,7 @@ final class ReadSites {
     }
     ReadSite site = new ReadSite(replica, null);
     if (replica.canReadNow()) {
-      work.run(call, shard.shardId(), () -> read.accept(site));
+      serve(call, shard, site, read);
       return;
     }
     if (!replica.leads()) {
@@ -128,12 +132,24 @@ final class ReadSites {
                     call.letGo();
                     work.enter(call, Stage.OTHER);
                     if (failure == null) {
-                      work.run(call, shard.shardId(), () -> read.accept(site));
+                      serve(call, shard, site, read);
                     } else {
                       refused(call, shard, Failures.unwrap(failure));
                     }
                   });
     }
+  }
+
+  private void serve(PendingCall call, Shard shard, ReadSite site, Consumer<ReadSite> read) {
+    StreamCall what = call.call();
+    if (what.hasGet()) {
+      loads.read(shard, what.getGet().getKey());
+    } else if (what.hasBatchGet()) {
+      loads.read(shard, what.getBatchGet().getKeys(0));
+    } else if (what.hasScan()) {
+      loads.read(shard, what.getScan().getStart());
+    }
+    work.run(call, shard.shardId(), () -> read.accept(site));
   }
 
   private void refused(PendingCall call, Shard shard, Throwable failure) {
@@ -152,7 +168,7 @@ final class ReadSites {
     Replica replica = site.replica();
     Duration maxAge = site.maxAge();
     if (replica.canReadNow()) {
-      work.run(call, shard.shardId(), () -> read.accept(site));
+      serve(call, shard, site, read);
       return;
     }
     CompletableFuture<FollowerReads.Outcome> fresh;
@@ -187,7 +203,7 @@ final class ReadSites {
       FollowerReads.Outcome outcome) {
     long shardId = shard.shardId();
     switch (outcome) {
-      case CONFIRMED -> work.run(call, shardId, () -> read.accept(site));
+      case CONFIRMED -> serve(call, shard, site, read);
       case NOT_CONFIRMED ->
           locator.notServed(
               call, shardId, Failures.tooStale(shardId, "the leader did not answer in time"));

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.shard.Replica;
@@ -46,6 +47,7 @@ final class WritePath {
   private final ReplicaDirectory replicas;
   private final Forwarder forwarder;
   private final ReadWork work;
+  private final ShardLoads loads;
   private final NodeHealth health;
 
   WritePath(
@@ -54,12 +56,14 @@ final class WritePath {
       ReplicaDirectory replicas,
       Forwarder forwarder,
       ReadWork work,
+      ShardLoads loads,
       NodeHealth health) {
     this.limits = limits;
     this.locator = locator;
     this.replicas = replicas;
     this.forwarder = forwarder;
     this.work = work;
+    this.loads = loads;
     this.health = health;
   }
 
@@ -122,6 +126,9 @@ final class WritePath {
     if (!noRoom.isEmpty() && Commands.needsRoom(call.call().getWrite())) {
       call.fail(Failures.diskFull(noRoom));
       return;
+    }
+    if (call.call().getWrite().getMutationsCount() > 0) {
+      loads.written(shard, Routing.key(call.call().getWrite().getMutations(0)));
     }
     if (call.call().getWrite().getConditionsCount() == 0) {
       submit(call, shard, replica);

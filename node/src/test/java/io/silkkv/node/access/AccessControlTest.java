@@ -76,6 +76,9 @@ class AccessControlTest {
       root silkkv.v1.Admin/ TransferLeadership ChangeReplicas CancelChange SplitShard MergeShards
       root silkkv.v1.Admin/ HandOverShard SetDraining ForgetNode ChangeEngineOptions Flush
       node silkkv.v1.Admin/ JoinCluster
+      watcher silkkv.v1.Placement/ ExplainPlacement
+      root silkkv.v1.Placement/ SetPlacementPaused ReleasePlacement
+      node silkkv.v1.Placement/ GetFigures
       ann silkkv.v1.Access/ WhoAmI
       root silkkv.v1.Access/ GetRules ChangeRules CreateToken
       node silkkv.v1.Access/ RefreshRules

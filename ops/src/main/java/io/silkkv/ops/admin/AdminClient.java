@@ -33,6 +33,7 @@ import io.silkkv.v1.ChangeReplicasResponse;
 import io.silkkv.v1.EngineOptionStatus;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Event;
+import io.silkkv.v1.ExplainPlacementRequest;
 import io.silkkv.v1.FlushRequest;
 import io.silkkv.v1.ForgetNodeRequest;
 import io.silkkv.v1.ForgetNodeResponse;
@@ -46,9 +47,13 @@ import io.silkkv.v1.HandOverShardResponse;
 import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.MergeShardsResponse;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PlacementGrpc;
+import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.ReleasePlacementRequest;
 import io.silkkv.v1.SetDrainingRequest;
 import io.silkkv.v1.SetDrainingResponse;
+import io.silkkv.v1.SetPlacementPausedRequest;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.SplitShardResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
@@ -394,6 +399,48 @@ public final class AdminClient implements AutoCloseable {
     SetDrainingRequest request =
         SetDrainingRequest.newBuilder().setNodeId(nodeId).setDraining(draining).build();
     decide(admin -> admin.setDraining(request), SetDrainingResponse::getShardMapVersion);
+  }
+
+  /**
+   * What the coordinator does and why.
+   *
+   * @throws OpsException when there is none
+   */
+  public PlacementReport placement() {
+    return atLeader(ShardMap.META_SHARD_ID, AdminClient::explainPlacement);
+  }
+
+  /** The same from one try at a node; empty when that fails, as at an older release. */
+  public Optional<PlacementReport> placementAt(NodeInfo node) {
+    try {
+      return Optional.of(explainPlacement(withDeadline(channel(node))));
+    } catch (StatusRuntimeException e) {
+      LOG.debug("{} does not explain the placement", node.nodeId(), e);
+      return Optional.empty();
+    }
+  }
+
+  private static PlacementReport explainPlacement(Channel channel) {
+    return PlacementGrpc.newBlockingStub(channel)
+        .explainPlacement(ExplainPlacementRequest.getDefaultInstance());
+  }
+
+  /** Stops or resumes automatic placement. */
+  public void pausePlacement(boolean paused) {
+    var request = SetPlacementPausedRequest.newBuilder().setPaused(paused).build();
+    MessageLite unused =
+        atLeader(
+            ShardMap.META_SHARD_ID,
+            leader -> PlacementGrpc.newBlockingStub(leader).setPlacementPaused(request));
+  }
+
+  /** Lets the planner change shards that were placed by hand; all of them if none is named. */
+  public void releasePlacement(List<Long> shardIds) {
+    var request = ReleasePlacementRequest.newBuilder().addAllShardIds(shardIds).build();
+    MessageLite unused =
+        atLeader(
+            ShardMap.META_SHARD_ID,
+            leader -> PlacementGrpc.newBlockingStub(leader).releasePlacement(request));
   }
 
   /** Takes a node without replicas out of the cluster. */

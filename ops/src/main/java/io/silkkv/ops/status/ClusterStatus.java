@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,11 @@ public final class ClusterStatus {
             .map(StatusOrFailure::status)
             .allMatch(node -> node != null && node.getReady() && node.getFault().isEmpty())
         && map.all().stream().noneMatch(shard -> leader(shard.groupNumber()).isEmpty());
+  }
+
+  /** The node that leads the meta shard. */
+  public Optional<NodeInfo> coordinator() {
+    return Optional.ofNullable(map.findNode(leader(ShardMap.META_SHARD_ID)));
   }
 
   ShardMap map() {

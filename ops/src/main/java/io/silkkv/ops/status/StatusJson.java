@@ -21,6 +21,11 @@ public final class StatusJson {
 
   /** The document, indented. */
   public static String of(ClusterStatus status) {
+    return of(status, List.of());
+  }
+
+  /** The same, with the lines of {@link PlacementText#attention}. */
+  public static String of(ClusterStatus status, List<String> placement) {
     ShardMap map = status.map();
     JsonObject root = new JsonObject();
     root.addProperty("cluster_id", map.clusterId().toString());
@@ -35,6 +40,9 @@ public final class StatusJson {
     JsonArray groups = new JsonArray();
     map.groups().forEach(group -> groups.add(group(status, group.number())));
     root.add("groups", groups);
+    JsonArray notes = new JsonArray();
+    placement.forEach(notes::add);
+    root.add("placement_notes", notes);
     return new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create().toJson(root);
   }
 

@@ -45,15 +45,21 @@ public final class StatusText {
    * @param allShards never to be brief
    */
   public static String of(ClusterStatus status, boolean allShards) {
-    return new StatusText(status, allShards).text();
+    return of(status, allShards, List.of());
   }
 
-  private String text() {
+  /** The same, with the lines of {@link PlacementText#attention} first among the notes. */
+  public static String of(ClusterStatus status, boolean allShards, List<String> placement) {
+    return new StatusText(status, allShards).text(placement);
+  }
+
+  private String text(List<String> placement) {
     List<Shard> wanted =
         brief ? map.all().stream().filter(this::needsAttention).toList() : map.all();
     List<Shard> shown = brief ? wanted.stream().limit(MOST_SHARDS).toList() : wanted;
     String notes =
         Stream.of(
+                placement,
                 regrowth(),
                 groupChanges(),
                 shardChanges(shown),

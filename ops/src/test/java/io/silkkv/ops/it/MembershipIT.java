@@ -55,7 +55,11 @@ class MembershipIT {
             dir.resolve("cluster"),
             4,
             4,
-            List.of("cluster.groups=2", "raft.keep-log-entries=10", "engine.memtable-bytes=1MiB"));
+            List.of(
+                "placement.automatic=false",
+                "cluster.groups=2",
+                "raft.keep-log-entries=10",
+                "engine.memtable-bytes=1MiB"));
   }
 
   @AfterAll

@@ -75,6 +75,7 @@ class OperatorMistakesIT {
             "node.id=n" + machine % 5,
             "node.data-dir=" + dir.resolve("data" + machine),
             "io.policy=none",
+            "placement.automatic=false",
             "raft.keep-log-entries=10",
             "raft.transfer-rate=256KiB/s");
     Path file = Files.writeString(dir.resolve("node.yaml"), yaml);

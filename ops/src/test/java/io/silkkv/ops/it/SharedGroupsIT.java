@@ -41,7 +41,12 @@ class SharedGroupsIT {
     ClusterWish wish = ClusterWish.exactly(4, TestPorts.inARow(40), 8);
     try (TestCluster cluster =
         TestCluster.inThisJvm(
-            dir, wish, "cluster.groups=1", "io.probe-millis=0", "node.shutdown-millis=1")) {
+            dir,
+            wish,
+            "placement.automatic=false",
+            "cluster.groups=1",
+            "io.probe-millis=0",
+            "node.shutdown-millis=1")) {
       AdminClient admin = cluster.admin();
       ShardMap first = admin.map().shards();
       try (Writer writer = new Writer(cluster.client(), first)) {

@@ -10,6 +10,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -118,6 +119,16 @@ final class EngineReference implements StorageEngine {
   @Override
   public LogPosition checkpoint(Path target) {
     return ask(engine -> engine.checkpoint(target));
+  }
+
+  @Override
+  public long bytesIn(Slice start, Slice end) {
+    return ask(engine -> engine.bytesIn(start, end));
+  }
+
+  @Override
+  public List<Slice> keysBySize(Slice start, Slice end, int count) {
+    return ask(engine -> engine.keysBySize(start, end, count));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.silkkv.client;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Flow;
@@ -67,6 +68,47 @@ public final class AsyncKvClient {
     return put(utf8(key), utf8(value));
   }
 
+  /** See {@link KvClient#put(byte[], byte[], Duration)}. */
+  public CompletableFuture<Long> put(byte[] key, byte[] value, Duration ttl) {
+    return submit(() -> Requests.put(key, value, ttl, deadline()));
+  }
+
+  /** See {@link KvClient#put(byte[], byte[], Duration)}. */
+  public CompletableFuture<Long> put(String key, String value, Duration ttl) {
+    return put(utf8(key), utf8(value), ttl);
+  }
+
+  /** See {@link KvClient#touch(byte[], Duration)}. */
+  public CompletableFuture<Boolean> touch(byte[] key, Duration ttl) {
+    return submit(() -> Requests.touch(key, ttl, deadline()));
+  }
+
+  /** See {@link KvClient#touch(byte[], Duration)}. */
+  public CompletableFuture<Boolean> touch(String key, Duration ttl) {
+    return touch(utf8(key), ttl);
+  }
+
+  /** See {@link KvClient#increment(byte[], long)}. */
+  public CompletableFuture<Long> increment(byte[] key, long delta) {
+    return submit(() -> Requests.increment(key, delta, null, deadline()));
+  }
+
+  /** See {@link KvClient#increment(byte[], long)}. */
+  public CompletableFuture<Long> increment(String key, long delta) {
+    return increment(utf8(key), delta);
+  }
+
+  /** See {@link KvClient#increment(byte[], long, Duration)}. */
+  public CompletableFuture<Long> increment(byte[] key, long delta, Duration ttlIfNew) {
+    return submit(
+        () -> Requests.increment(key, delta, Objects.requireNonNull(ttlIfNew), deadline()));
+  }
+
+  /** See {@link KvClient#increment(byte[], long, Duration)}. */
+  public CompletableFuture<Long> increment(String key, long delta, Duration ttlIfNew) {
+    return increment(utf8(key), delta, ttlIfNew);
+  }
+
   /** See {@link KvClient#delete(byte[])}. */
   public CompletableFuture<Long> delete(byte[] key) {
     return submit(() -> Requests.delete(key, deadline()));
@@ -94,6 +136,38 @@ public final class AsyncKvClient {
    */
   public Flow.Publisher<KvEntry> scan(ScanOptions options) {
     return subscriber -> ScanSubscription.start(core, options, readMode, deadlineNanos, subscriber);
+  }
+
+  /** See {@link KvClient#count}. */
+  public CompletableFuture<Long> count(ScanOptions options) {
+    CompletableFuture<Long> total = new CompletableFuture<>();
+    try {
+      Requests.check(options);
+      countOn(new ScanPosition(core, options, readMode, deadlineNanos), total);
+    } catch (KvException.InvalidRequest refused) {
+      total.completeExceptionally(refused);
+    }
+    return total;
+  }
+
+  private void countOn(ScanPosition position, CompletableFuture<Long> total) {
+    if (position.isAtEnd() || total.isCancelled()) {
+      position.abandon(null);
+      total.complete(position.passed());
+      return;
+    }
+    var unused =
+        submit(() -> position.nextPage().counting())
+            .whenComplete(
+                (page, failure) -> {
+                  if (failure == null) {
+                    var unusedEntries = position.pass(page);
+                    countOn(position, total);
+                  } else {
+                    position.abandon(null);
+                    total.completeExceptionally(failure);
+                  }
+                });
   }
 
   private <T> CompletableFuture<T> submit(Supplier<Operation<T>> request) {

@@ -51,5 +51,11 @@ public enum ErrorReason {
   /** The nodes refused the client's certificate, token or lack of TLS, or the client theirs. */
   UNAUTHENTICATED,
   /** The user lacks a right. */
-  PERMISSION_DENIED
+  PERMISSION_DENIED,
+  /** An increment met a value that is no 64-bit decimal number. */
+  NOT_A_NUMBER,
+  /** The result of an increment does not fit 64 bits. */
+  COUNTER_OVERFLOW,
+  /** The cluster's feature level is too low for the call. */
+  UNSUPPORTED
 }

@@ -48,7 +48,10 @@ final class GetOperation extends Operation<Optional<KvEntry>> {
     return response.getFound()
         ? Optional.of(
             new KvEntry(
-                key.toByteArray(), response.getValue().toByteArray(), response.getVersion()))
+                key.toByteArray(),
+                response.getValue().toByteArray(),
+                response.getVersion(),
+                response.getMillisLeft()))
         : Optional.empty();
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Confined to the I/O thread.
  */
 final class JoinedWrites {
-  private static final int MAX_WRITES = 64;
+  private static final int MAX_WRITES = Limits.MAX_INCREMENTS;
 
   private final List<WriteOperation<?>> writes = new ArrayList<>();
   private int bytes;
@@ -30,7 +30,9 @@ final class JoinedWrites {
     return !write.isAwaited()
         && request.getConditionsCount() == 0
         && request.getMutationsCount() == 1
-        && !request.getMutations(0).hasDeleteRange();
+        && !request.getMutations(0).hasDeleteRange()
+        // That of an absent key takes no version.
+        && !request.getMutations(0).hasTouch();
   }
 
   /** Appends a write if it suits and fits: the batch must stay a small call. */
@@ -88,6 +90,16 @@ final class JoinedWrites {
   /** The changes of a batch have consecutive versions. */
   private StreamReply part(WriteResponse whole, int index) {
     long version = whole.getVersion() - (writes.size() - 1 - index);
-    return StreamReply.newBuilder().setWrite(whole.toBuilder().setVersion(version)).build();
+    WriteResponse.Builder part = whole.toBuilder().setVersion(version).clearCounters();
+    if (increments(writes.get(index))) {
+      part.addCounters(
+          whole.getCounters(
+              (int) writes.stream().limit(index).filter(JoinedWrites::increments).count()));
+    }
+    return StreamReply.newBuilder().setWrite(part).build();
+  }
+
+  private static boolean increments(WriteOperation<?> write) {
+    return write.request().getMutations(0).hasIncrement();
   }
 }

@@ -5,6 +5,8 @@ import io.silkkv.v1.Condition;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.WriteRequest;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Changes that are made together or not at all, and the conditions under which they are made. All
@@ -32,6 +34,72 @@ public final class KvBatch {
   /** Sets the value of a key, both as UTF-8. */
   public KvBatch put(String key, String value) {
     return put(utf8(key), utf8(value));
+  }
+
+  /** Sets the value of a key for a time; see {@link KvClient#put(byte[], byte[], Duration)}. */
+  public KvBatch put(byte[] key, byte[] value, Duration ttl) {
+    request.addMutations(
+        Mutation.newBuilder()
+            .setExpiringPut(
+                Mutation.ExpiringPut.newBuilder()
+                    .setKey(copy(key))
+                    .setValue(copy(value))
+                    .setTtlMillis(millis(ttl))));
+    return this;
+  }
+
+  /** Sets the value of a key for a time, both as UTF-8. */
+  public KvBatch put(String key, String value, Duration ttl) {
+    return put(utf8(key), utf8(value), ttl);
+  }
+
+  /**
+   * Gives a key a new lifetime; nothing when it is absent. A batch touches up to 4 MiB of values.
+   */
+  public KvBatch touch(byte[] key, Duration ttl) {
+    request.addMutations(
+        Mutation.newBuilder()
+            .setTouch(Mutation.Touch.newBuilder().setKey(copy(key)).setTtlMillis(millis(ttl))));
+    return this;
+  }
+
+  /** Gives a key, given as UTF-8, a new lifetime. */
+  public KvBatch touch(String key, Duration ttl) {
+    return touch(utf8(key), ttl);
+  }
+
+  /**
+   * Adds to a counter; see {@link KvClient#increment(byte[], long)}. If it fails, the batch does. A
+   * batch has up to 64; {@link WriteResult#counters} has their results.
+   */
+  public KvBatch increment(byte[] key, long delta) {
+    return increment(Mutation.Increment.newBuilder().setKey(copy(key)).setDelta(delta));
+  }
+
+  /** Adds to a counter whose key is given as UTF-8. */
+  public KvBatch increment(String key, long delta) {
+    return increment(utf8(key), delta);
+  }
+
+  /** Adds to a counter, which gets a lifetime if this creates it. */
+  public KvBatch increment(byte[] key, long delta, Duration ttlIfNew) {
+    return increment(
+        Mutation.Increment.newBuilder()
+            .setKey(copy(key))
+            .setDelta(delta)
+            .setTtlMillis(millis(ttlIfNew)));
+  }
+
+  /**
+   * Adds to a counter whose key is given as UTF-8, and which gets a lifetime if this creates it.
+   */
+  public KvBatch increment(String key, long delta, Duration ttlIfNew) {
+    return increment(utf8(key), delta, ttlIfNew);
+  }
+
+  private KvBatch increment(Mutation.Increment.Builder increment) {
+    request.addMutations(Mutation.newBuilder().setIncrement(increment));
+    return this;
   }
 
   /** Removes a key; fine when it is absent. */
@@ -104,6 +172,14 @@ public final class KvBatch {
   private KvBatch condition(Condition.Builder condition) {
     request.addConditions(condition);
     return this;
+  }
+
+  /** A positive lifetime is rounded up, so that no key goes early. */
+  static long millis(Duration ttl) {
+    long whole = TimeUnit.MILLISECONDS.convert(ttl);
+    return ttl.isNegative() || whole == Long.MAX_VALUE || ttl.getNano() % 1_000_000 == 0
+        ? whole
+        : whole + 1;
   }
 
   private static ByteString copy(byte[] bytes) {

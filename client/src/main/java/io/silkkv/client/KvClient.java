@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -86,6 +87,65 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
+   * Sets the value of a key for a time, from 1 ms to 100 years. The key never goes earlier than
+   * that after this call began. A later put without a lifetime makes it permanent.
+   *
+   * @return the key's new version
+   */
+  public long put(byte[] key, byte[] value, Duration ttl) {
+    return core.call(Requests.put(key, value, ttl, deadline()));
+  }
+
+  /** Sets the value of a key for a time. */
+  public long put(String key, String value, Duration ttl) {
+    return put(utf8(key), utf8(value), ttl);
+  }
+
+  /**
+   * Gives a key a new lifetime, which counts from now, and a new version.
+   *
+   * @return false when the key is absent or has expired
+   */
+  public boolean touch(byte[] key, Duration ttl) {
+    return core.call(Requests.touch(key, ttl, deadline()));
+  }
+
+  /** Gives a key a new lifetime. */
+  public boolean touch(String key, Duration ttl) {
+    return touch(utf8(key), ttl);
+  }
+
+  /**
+   * Adds to a counter, exactly once. A counter is a 64-bit number as decimal text; an absent key
+   * counts as 0. The key keeps its lifetime.
+   *
+   * @return the new value
+   * @throws KvException.InvalidRequest with {@link ErrorReason#NOT_A_NUMBER} or {@link
+   *     ErrorReason#COUNTER_OVERFLOW}; nothing has changed
+   */
+  public long increment(byte[] key, long delta) {
+    return core.call(Requests.increment(key, delta, null, deadline()));
+  }
+
+  /** Adds to a counter, and returns its new value. */
+  public long increment(String key, long delta) {
+    return increment(utf8(key), delta);
+  }
+
+  /**
+   * Like {@link #increment(byte[], long)}, but a counter that this creates gets a lifetime: the
+   * window of a rate limit.
+   */
+  public long increment(byte[] key, long delta, Duration ttlIfNew) {
+    return core.call(Requests.increment(key, delta, Objects.requireNonNull(ttlIfNew), deadline()));
+  }
+
+  /** Adds to a counter, which gets a lifetime if this creates it. */
+  public long increment(String key, long delta, Duration ttlIfNew) {
+    return increment(utf8(key), delta, ttlIfNew);
+  }
+
+  /**
    * Removes a key; fine when it is absent.
    *
    * @return the version of the removal
@@ -132,6 +192,23 @@ public final class KvClient implements AutoCloseable {
   /** The entries of a range as a stream. Close it when you stop before its end. */
   public Stream<KvEntry> stream(ScanOptions options) {
     return scan(options).stream();
+  }
+
+  /**
+   * How many entries a scan would visit. The nodes count, page by page, and send no keys. Each page
+   * has the client's deadline.
+   */
+  public long count(ScanOptions options) {
+    Requests.check(options);
+    ScanPosition position = new ScanPosition(core, options, readMode, deadlineNanos);
+    try {
+      while (!position.isAtEnd()) {
+        var unused = position.pass(core.call(position.nextPage().counting()));
+      }
+      return position.passed();
+    } finally {
+      position.abandon(null);
+    }
   }
 
   /**

@@ -1,20 +1,28 @@
 package io.silkkv.client;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A key with its value. The arrays are the entry's own and are not copied: whoever changes them
- * changes this entry. Equal when all three parts are.
+ * changes this entry. Equal when key, value and version are.
  */
 public final class KvEntry {
   private final byte[] key;
   private final byte[] value;
   private final long version;
+  private final long millisLeft;
 
   /** An entry of these parts; the arrays are not copied. */
   public KvEntry(byte[] key, byte[] value, long version) {
+    this(key, value, version, 0);
+  }
+
+  KvEntry(byte[] key, byte[] value, long version, long millisLeft) {
+    this.millisLeft = millisLeft;
     this.key = key;
     this.value = value;
     this.version = version;
@@ -33,6 +41,11 @@ public final class KvEntry {
   /** Grows with every write to the key; what {@link KvBatch#ifVersion} compares. */
   public long version() {
     return version;
+  }
+
+  /** How long the key still had to live when it was read; empty when it has no lifetime. */
+  public Optional<Duration> timeLeft() {
+    return millisLeft == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millisLeft));
   }
 
   /** The key as UTF-8 text. */

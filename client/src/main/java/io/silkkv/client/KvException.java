@@ -157,10 +157,26 @@ public abstract sealed class KvException extends RuntimeException {
   /** The exception for an error of a node (or of the way to it). */
   static KvException of(ErrorDetail detail, boolean maybeApplied) {
     ErrorReason reason = reason(detail.getReason());
+    if (reason == ErrorReason.INVALID_ARGUMENT && detail.getField().matches("mutations\\[\\d+]")) {
+      // This client sends no empty mutation, so the node does not know its kind.
+      return new InvalidRequest(
+          ErrorReason.UNSUPPORTED,
+          "lifetimes and increments need feature level 4, but a node is older: upgrade all nodes",
+          detail.getField(),
+          maybeApplied);
+    }
     String message = detail.getMessage().isEmpty() ? reason.toString() : detail.getMessage();
     return switch (reason) {
-      case INVALID_ARGUMENT, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE, CROSS_SHARD_BATCH ->
+      case INVALID_ARGUMENT,
+          KEY_TOO_LARGE,
+          VALUE_TOO_LARGE,
+          BATCH_TOO_LARGE,
+          CROSS_SHARD_BATCH,
+          UNSUPPORTED ->
           new InvalidRequest(reason, message, detail.getField(), maybeApplied);
+      // The shard gives all attempts of a write this outcome.
+      case NOT_A_NUMBER, COUNTER_OVERFLOW ->
+          new InvalidRequest(reason, message, detail.getField(), false);
       case NOT_LEADER,
           NO_LEADER,
           STALE_EPOCH,
@@ -203,6 +219,9 @@ public abstract sealed class KvException extends RuntimeException {
       case VIEW_EXPIRED -> ErrorReason.VIEW_EXPIRED;
       case UNAUTHENTICATED -> ErrorReason.UNAUTHENTICATED;
       case PERMISSION_DENIED -> ErrorReason.PERMISSION_DENIED;
+      case NOT_A_NUMBER -> ErrorReason.NOT_A_NUMBER;
+      case COUNTER_OVERFLOW -> ErrorReason.COUNTER_OVERFLOW;
+      case UNSUPPORTED -> ErrorReason.UNSUPPORTED;
       // A newer node may know reasons that this client does not.
       case INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> ErrorReason.INTERNAL;
     };

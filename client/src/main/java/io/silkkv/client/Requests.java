@@ -7,9 +7,11 @@ import io.silkkv.v1.Mutation;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,14 +81,46 @@ final class Requests {
   }
 
   static WriteOperation<WriteResult> write(KvBatch batch, long deadlineNanos) {
+    return write(batch, Requests::result, deadlineNanos);
+  }
+
+  private static <T> WriteOperation<T> write(
+      KvBatch batch, Function<WriteResponse, T> outcome, long deadlineNanos) {
     WriteRequest request = batch.toRequest();
     refuse(LIMITS.check(request));
-    return new WriteOperation<>(request, Requests::result, deadlineNanos);
+    return new WriteOperation<>(request, outcome, deadlineNanos);
+  }
+
+  static WriteOperation<Long> put(byte[] key, byte[] value, Duration ttl, long deadlineNanos) {
+    check(key, ttl);
+    return write(KvBatch.create().put(key, value, ttl), WriteResponse::getVersion, deadlineNanos);
+  }
+
+  static WriteOperation<Boolean> touch(byte[] key, Duration ttl, long deadlineNanos) {
+    check(key, ttl);
+    return write(
+        KvBatch.create().ifPresent(key).touch(key, ttl), WriteResponse::getApplied, deadlineNanos);
+  }
+
+  static WriteOperation<Long> increment(
+      byte[] key, long delta, @Nullable Duration ttl, long deadlineNanos) {
+    check(key, ttl);
+    KvBatch batch = KvBatch.create();
+    return write(
+        ttl == null ? batch.increment(key, delta) : batch.increment(key, delta, ttl),
+        response -> response.getCounters(0),
+        deadlineNanos);
+  }
+
+  /** So that an error names the caller's argument, and not its place in a batch. */
+  private static void check(byte[] key, @Nullable Duration ttl) {
+    refuse(LIMITS.checkKey("key", ByteString.copyFrom(key)));
+    refuse(ttl == null ? null : Limits.checkTtl("ttl", KvBatch.millis(ttl)));
   }
 
   private static WriteResult result(WriteResponse response) {
     return response.getApplied()
-        ? WriteResult.applied(response.getVersion())
+        ? WriteResult.applied(response.getVersion(), response.getCountersList())
         : WriteResult.conditionFailed(response.getFailedCondition(), response.getFoundVersion());
   }
 

@@ -52,6 +52,9 @@ final class RetryPolicy {
           VALUE_TOO_LARGE,
           BATCH_TOO_LARGE,
           CROSS_SHARD_BATCH,
+          NOT_A_NUMBER,
+          COUNTER_OVERFLOW,
+          UNSUPPORTED,
           VIEW_EXPIRED,
           PERMISSION_DENIED,
           DISK_FULL ->

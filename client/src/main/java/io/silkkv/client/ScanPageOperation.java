@@ -26,6 +26,7 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
   private final @Nullable ByteString end;
   private final long limit;
   private final @Nullable PinnedView view;
+  private boolean counts;
   private ByteString askedStart;
   private @Nullable ByteString askedEnd;
 
@@ -35,8 +36,9 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
    * @param entries in the order of the scan
    * @param next where the scan goes on; null when it is at its end
    * @param view what the next page reads; null when it reads the state of its own moment
+   * @param keys how many it covers, as entries or counted
    */
-  record Page(List<KvEntry> entries, @Nullable Range next, @Nullable PinnedView view) {}
+  record Page(List<KvEntry> entries, long keys, @Nullable Range next, @Nullable PinnedView view) {}
 
   /** What is left to scan; a null end is no bound. */
   record Range(ByteString start, @Nullable ByteString end) {}
@@ -58,6 +60,12 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
     this.askedEnd = end;
   }
 
+  /** Before the start: the node is to count the keys instead of sending them. */
+  ScanPageOperation counting() {
+    counts = true;
+    return this;
+  }
+
   @Override
   Shard target(ShardMap map) {
     Shard shard = options.isReverse() ? map.findBefore(end) : map.find(start);
@@ -74,7 +82,8 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
             .setStart(askedStart)
             .setReverse(options.isReverse())
             .setLimit(limit)
-            .setKeysOnly(options.isKeysOnly())
+            .setKeysOnly(counts || options.isKeysOnly())
+            .setCount(counts)
             .setPageBytes(options.pageBytes())
             .setPin(options.isSnapshot());
     if (view != null) {
@@ -100,10 +109,14 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
     for (Entry entry : page.getEntriesList()) {
       entries.add(
           new KvEntry(
-              entry.getKey().toByteArray(), entry.getValue().toByteArray(), entry.getVersion()));
+              entry.getKey().toByteArray(),
+              entry.getValue().toByteArray(),
+              entry.getVersion(),
+              entry.getMillisLeft()));
     }
     return new Page(
         entries,
+        entries.size() + page.getCount(),
         page.getMore() ? after(page.getResumeKey()) : afterShard(),
         page.hasView() ? page.getView() : null);
   }

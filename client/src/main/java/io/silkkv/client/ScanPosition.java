@@ -31,6 +31,11 @@ final class ScanPosition {
     return rest == null;
   }
 
+  /** Keys of the pages so far. */
+  long passed() {
+    return (options.limit() == 0 ? Long.MAX_VALUE : options.limit()) - left;
+  }
+
   /** The call for the next page, not yet started. */
   ScanPageOperation nextPage() {
     ScanPageOperation page =
@@ -46,7 +51,7 @@ final class ScanPosition {
 
   /** Moves behind a page, and returns its entries. */
   List<KvEntry> pass(ScanPageOperation.Page page) {
-    left -= page.entries().size();
+    left -= page.keys();
     rest = left > 0 ? page.next() : null;
     view = page.view();
     if (rest == null) {

@@ -1,5 +1,7 @@
 package io.silkkv.client;
 
+import java.util.List;
+
 /**
  * What became of a write.
  *
@@ -8,10 +10,22 @@ package io.silkkv.client;
  * @param failedCondition when not applied, which condition failed first, counted from 0 in the
  *     order of the {@code if...} calls; else -1
  * @param foundVersion when not applied, the version of that condition's key, 0 when it is absent
+ * @param counters when applied, the new value of each increment, in their order
  */
-public record WriteResult(boolean applied, long version, int failedCondition, long foundVersion) {
-  static WriteResult applied(long version) {
-    return new WriteResult(true, version, -1, 0);
+public record WriteResult(
+    boolean applied, long version, int failedCondition, long foundVersion, List<Long> counters) {
+  /** Keeps its own list. */
+  public WriteResult {
+    counters = List.copyOf(counters);
+  }
+
+  /** Of a write without increments. */
+  public WriteResult(boolean applied, long version, int failedCondition, long foundVersion) {
+    this(applied, version, failedCondition, foundVersion, List.of());
+  }
+
+  static WriteResult applied(long version, List<Long> counters) {
+    return new WriteResult(true, version, -1, 0, counters);
   }
 
   static WriteResult conditionFailed(int index, long foundVersion) {

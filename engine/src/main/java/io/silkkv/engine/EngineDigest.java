@@ -22,7 +22,8 @@ import java.util.function.LongSupplier;
 /**
  * What a stopped engine's files say, as one number: replicas of a shard that reflect the log up to
  * the same sequence must have the same. The digest is SHA-256 over all live keys in order: the key,
- * the value, each after its length (4 bytes, big endian), and the version (8 bytes).
+ * the value, each after its length (4 bytes, big endian), the version (8 bytes), and when a key
+ * with a lifetime expires (8 bytes). A key counts until it is deleted.
  *
  * @param flushed how far the files reflect the log
  * @param entries live keys
@@ -87,6 +88,9 @@ public record EngineDigest(LogPosition flushed, long entries, String sha256) {
         update(sha256, cursor.key());
         update(sha256, cursor.value());
         sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(0, cursor.version()));
+        if (cursor.expiresAt() != 0) {
+          sha256.update(ByteBuffer.allocate(Long.BYTES).putLong(0, cursor.expiresAt()));
+        }
         entries++;
       }
       return new EngineDigest(engine.flushed(), entries, HexFormat.of().formatHex(sha256.digest()));

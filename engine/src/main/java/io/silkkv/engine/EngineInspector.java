@@ -5,6 +5,7 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.io.FileSystem;
@@ -212,7 +213,16 @@ public final class EngineInspector {
       long written = 0;
       for (entries.seekToFirst(); entries.valid() && written < limit; entries.next()) {
         String value =
-            entries.kind().isTombstone() ? "" : " " + entries.value().length() + " bytes";
+            switch (entries.kind()) {
+              case DELETE -> "";
+              case PUT -> " " + entries.value().length() + " bytes";
+              case EXPIRING ->
+                  " "
+                      + ExpiringValue.value(entries.value()).length()
+                      + " bytes, until "
+                      + ExpiringValue.expiresAt(entries.value())
+                      + " ms";
+            };
         lines.accept(
             text(entries.key()) + " @" + entries.sequence() + " " + entries.kind() + value);
         written++;

@@ -3,6 +3,8 @@ package io.silkkv.engine;
 import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ExpiringValue;
+import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
@@ -24,8 +26,9 @@ import java.util.List;
 
 /**
  * Makes one engine directory from checkpoints of disjoint key ranges. Tables inside their part's
- * range are linked, those outside are dropped, and those that cross a bound are rewritten. No range
- * tombstone reaches into another part, so the unrelated sequences of two parts never meet at a key.
+ * range are linked, those outside are dropped, and those that cross a bound are rewritten, as are
+ * those whose lifetimes move to another clock. No range tombstone reaches into another part, so the
+ * unrelated sequences of two parts never meet at a key.
  *
  * <p>Every table keeps its level. Level 0 is ordered by largest sequence, which stays right: an
  * entry there is newer than all entries of any older table that has its key.
@@ -44,8 +47,15 @@ public final class EngineMerge {
    * The keys of {@code [start, end)} in a checkpoint.
    *
    * @param checkpoint made by {@link io.silkkv.engine.api.StorageEngine#checkpoint}; only read
+   * @param clockShift how far the new engine's clock is ahead of this part's; its keys keep their
+   *     time left
    */
-  public record Part(Path checkpoint, Slice start, Slice end) {
+  public record Part(Path checkpoint, Slice start, Slice end, long clockShift) {
+    /** One whose clock goes on. */
+    public Part(Path checkpoint, Slice start, Slice end) {
+      this(checkpoint, start, end, 0);
+    }
+
     /**
      * @throws IllegalArgumentException when the range is empty
      */
@@ -120,7 +130,7 @@ public final class EngineMerge {
     }
     Path source = part.checkpoint().resolve(FileNames.table(table.number()));
     boolean startsInside = table.smallest().compareTo(part.start()) >= 0;
-    if (startsInside && table.endsBefore(part.end())) {
+    if (startsInside && table.endsBefore(part.end()) && !needsShift(part, source, table)) {
       files.link(source, nextPath());
       tables.add(new VersionEdit.Added(level, table.withNumber(nextNumber())));
       return;
@@ -132,12 +142,21 @@ public final class EngineMerge {
       RangeDeletions ranges = reader.properties().ranges().within(from, part.end());
       entries.seek(from, Long.MAX_VALUE);
       if (isBefore(entries, part.end()) || !ranges.isEmpty()) {
-        SSTableProperties written = copy(entries, part.end(), ranges);
+        SSTableProperties written = copy(entries, part, ranges);
         long covered = shape.bytesCovered(level, ranges);
         tables.add(
             new VersionEdit.Added(
                 level, TableMetadata.of(nextNumber(), written, table.createdSeconds(), covered)));
       }
+    }
+  }
+
+  private boolean needsShift(Part part, Path source, TableMetadata table) throws IOException {
+    if (part.clockShift() == 0) {
+      return false;
+    }
+    try (SSTableReader reader = open(source, table.largestSequence())) {
+      return reader.hasExpiring();
     }
   }
 
@@ -147,7 +166,7 @@ public final class EngineMerge {
         files.openUncached(table), table.toString(), cacheId, resources.cache(), WHY, sequence);
   }
 
-  private SSTableProperties copy(InternalIterator entries, Slice end, RangeDeletions ranges)
+  private SSTableProperties copy(InternalIterator entries, Part part, RangeDeletions ranges)
       throws IOException {
     Path path = nextPath();
     // The layout of flushes is the quickest to write.
@@ -155,8 +174,14 @@ public final class EngineMerge {
         new SSTableWriter(
             files.createUncached(path, WHY), path.toString(), options.tableOptions(Tier.UPPER));
     try {
-      for (; isBefore(entries, end); entries.next()) {
-        writer.add(entries.key(), entries.sequence(), entries.kind(), entries.value());
+      for (; isBefore(entries, part.end()); entries.next()) {
+        Slice value = entries.value();
+        if (entries.kind() == ValueKind.EXPIRING) {
+          value =
+              ExpiringValue.encode(
+                  ExpiringValue.expiresAt(value) + part.clockShift(), ExpiringValue.value(value));
+        }
+        writer.add(entries.key(), entries.sequence(), entries.kind(), value);
       }
       return writer.finish(ranges);
     } finally {

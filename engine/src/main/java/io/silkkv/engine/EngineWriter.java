@@ -68,12 +68,12 @@ final class EngineWriter {
     for (WriteBatch.Mutation mutation : batch.mutations()) {
       long at = ++sequence;
       mutation.accept(
-          put -> memtable.add(ValueKind.PUT, put.key(), at, put.value()),
+          put -> memtable.add(put, at),
           delete -> memtable.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
           range -> memtable.addRange(range.start(), range.end(), at));
     }
     writtenBytes.setRelease(writtenBytes.getPlain() + memtable.sizeBytes() - before);
-    state.publish(position);
+    state.publish(position, batch.clock());
     if (!batch.isEmpty()) {
       memory.wrote();
     }

@@ -1,6 +1,8 @@
 package io.silkkv.engine;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ExpiringValue;
+import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
@@ -50,6 +52,12 @@ public final class ImageReader {
   @FunctionalInterface
   public interface Sink {
     void accept(Slice key, Slice value) throws IOException, InterruptedException;
+
+    /** A key with a lifetime, which may be over. By default it is taken like any other. */
+    default void acceptExpiring(Slice key, Slice value, long expiresAt)
+        throws IOException, InterruptedException {
+      accept(key, value);
+    }
   }
 
   /** Fetches into an empty directory, which every scan leaves empty. */
@@ -146,10 +154,14 @@ public final class ImageReader {
         decided = entries.key().copy();
         boolean live =
             switch (entries.kind()) {
-              case PUT -> deleted.newestOf(decided, sequence) <= entries.sequence();
+              case PUT, EXPIRING -> deleted.newestOf(decided, sequence) <= entries.sequence();
               case DELETE -> false;
             };
-        if (live) {
+        if (live && entries.kind() == ValueKind.EXPIRING) {
+          Slice stored = entries.value();
+          sink.acceptExpiring(
+              decided, ExpiringValue.value(stored), ExpiringValue.expiresAt(stored));
+        } else if (live) {
           sink.accept(decided, entries.value());
         }
       }

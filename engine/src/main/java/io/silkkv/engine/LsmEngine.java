@@ -366,6 +366,16 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public @Nullable VersionedValue stored(Slice key) {
+    return state.stored(key);
+  }
+
+  @Override
+  public void startClock(long millis) {
+    state.publish(state.applied(), millis);
+  }
+
+  @Override
   public List<@Nullable VersionedValue> getAll(List<Slice> keys) {
     return getAll(keys, length -> {});
   }

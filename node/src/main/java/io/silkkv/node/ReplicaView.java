@@ -84,6 +84,11 @@ record ReplicaView(ShardReplica replica) implements Replica {
   }
 
   @Override
+  public long clockMillis() {
+    return replica.clockMillis();
+  }
+
+  @Override
   public @Nullable Slice end() {
     return replica.end();
   }

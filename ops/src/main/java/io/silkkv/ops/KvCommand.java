@@ -20,6 +20,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,7 +39,7 @@ import picocli.CommandLine.ParseResult;
     mixinStandardHelpOptions = true,
     preprocessor = DataArgument.LeadingDashes.class,
     footer = {"", "Write -- before a key or value that looks like an option (--word, -h, -V)."},
-    synopsisSubcommandLabel = "(get | put | del | scan)")
+    synopsisSubcommandLabel = "(get | put | touch | incr | del | scan)")
 final class KvCommand {
   private static final int DEADLINE_SECONDS = 5;
 
@@ -61,6 +62,8 @@ final class KvCommand {
               paramLabel = "FILE",
               description = "Write the value there, byte for byte.")
           @Nullable Path file,
+      @Option(names = "--details", description = "Print version and time left before the value.")
+          boolean details,
       @Parameters(paramLabel = "KEY") DataArgument key)
       throws IOException {
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
@@ -68,6 +71,18 @@ final class KvCommand {
       if (found.isEmpty()) {
         console.err().println("not found: " + ByteText.printable(key.typed()));
         return ExitCode.NOT_FOUND;
+      }
+      if (details) {
+        console.out().println("version " + found.get().version());
+        console
+            .out()
+            .println(
+                "time left "
+                    + found
+                        .get()
+                        .timeLeft()
+                        .map(left -> left.toMillis() + "ms")
+                        .orElse("unlimited"));
       }
       if (file != null) {
         save(file, found.get().value());
@@ -92,14 +107,76 @@ final class KvCommand {
               paramLabel = "FILE",
               description = "Take the value from there; - is standard input.")
           @Nullable Path file,
+      @Option(names = "--ttl", paramLabel = "TIME", description = "Lifetime, such as 30s or 7d.")
+          @Nullable DataArgument ttl,
       @Parameters(paramLabel = "KEY") DataArgument key,
       @Parameters(paramLabel = "VALUE", arity = "0..1") @Nullable DataArgument value) {
     if ((value == null) == (file == null)) {
       throw new OpsException(ExitCode.BAD_INPUT, "give either VALUE or --file");
     }
     byte[] bytes = value == null ? content(Objects.requireNonNull(file)) : value.bytes(hex);
+    Duration lifetime = ttl == null ? null : Lifetime.parse(ttl);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      console.out().println("version " + client.put(key.bytes(hex), bytes));
+      long version =
+          lifetime == null
+              ? client.put(key.bytes(hex), bytes)
+              : client.put(key.bytes(hex), bytes, lifetime);
+      console.out().println("version " + version);
+      return ExitCode.OK;
+    }
+  }
+
+  @Command(
+      name = "touch",
+      description = "Gives a key a new lifetime; exit code 1 when there is no such key.",
+      mixinStandardHelpOptions = true)
+  int touch(
+      @Mixin Cluster cluster,
+      @Option(names = "--hex", description = "The key is hex digits.") boolean hex,
+      @Option(
+              names = "--ttl",
+              required = true,
+              paramLabel = "TIME",
+              description = "Lifetime, such as 30s or 7d.")
+          DataArgument ttl,
+      @Parameters(paramLabel = "KEY") DataArgument key) {
+    Duration lifetime = Lifetime.parse(ttl);
+    try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+      if (client.touch(key.bytes(hex), lifetime)) {
+        return ExitCode.OK;
+      }
+      console.err().println("not found: " + ByteText.printable(key.typed()));
+      return ExitCode.NOT_FOUND;
+    }
+  }
+
+  @Command(
+      name = "incr",
+      description = "Adds to a counter, and prints its new value. An absent key counts as 0.",
+      mixinStandardHelpOptions = true)
+  int incr(
+      @Mixin Cluster cluster,
+      @Option(names = "--hex", description = "The key is hex digits.") boolean hex,
+      @Option(
+              names = "--ttl",
+              paramLabel = "TIME",
+              description = "Lifetime, if this creates the key.")
+          @Nullable DataArgument ttl,
+      @Parameters(paramLabel = "KEY") DataArgument key,
+      @Parameters(
+              paramLabel = "DELTA",
+              arity = "0..1",
+              defaultValue = "1",
+              description = "May be negative; default 1.")
+          long delta) {
+    Duration lifetime = ttl == null ? null : Lifetime.parse(ttl);
+    try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+      console
+          .out()
+          .println(
+              lifetime == null
+                  ? client.increment(key.bytes(hex), delta)
+                  : client.increment(key.bytes(hex), delta, lifetime));
       return ExitCode.OK;
     }
   }
@@ -245,7 +322,7 @@ final class KvCommand {
       options = end == null ? options : options.to(end.bytes(hex));
       options = reverse ? options.reversed() : options;
       options = snapshot ? options.snapshot() : options;
-      options = keysOnly || count ? options.keysOnly() : options;
+      options = keysOnly ? options.keysOnly() : options;
       return options.limit(limit);
     }
   }
@@ -258,21 +335,19 @@ final class KvCommand {
   int scan(@Mixin Cluster cluster, @Mixin ReadArguments read, @Mixin ScanArguments arguments)
       throws IOException {
     ScanOptions options = arguments.toOptions();
-    long count = 0;
+    if (arguments.count) {
+      try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+        console.out().println(read.of(client).count(options));
+        return ExitCode.OK;
+      }
+    }
     // Not closed: standard output is not this command's to close.
     OutputStream out = new BufferedOutputStream(console.out(), 1 << 16);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS);
         KvScan scan = read.of(client).scan(options)) {
       while (scan.hasNext()) {
-        KvEntry entry = scan.next();
-        count++;
-        if (!arguments.count) {
-          print(out, entry, arguments);
-        }
+        print(out, scan.next(), arguments);
       }
-    }
-    if (arguments.count) {
-      console.out().println(count);
     }
     out.flush();
     if (console.out().checkError()) {

@@ -2,6 +2,7 @@ package io.silkkv.ops;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvException;
 import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.Backup;
@@ -96,6 +97,7 @@ final class RestoreCommand implements Callable<Integer> {
               backup,
               reader,
               admin,
+              () -> cluster.connect(DEADLINE_SECONDS),
               Ingester.Options.DEFAULT
                   .withFloor(seen + bump)
                   .withScratch(scratch)
@@ -208,7 +210,7 @@ final class RestoreCommand implements Callable<Integer> {
             () -> progress.line(clock.getAsLong(), reader.fetched() - before, restore.keys()));
     try (line) {
       return step.run();
-    } catch (OpsException | IOException e) {
+    } catch (OpsException | KvException | IOException e) {
       console.report("the restore is incomplete; run it again once this is fixed:");
       throw e;
     }

@@ -100,7 +100,8 @@ public final class ReplicaServer implements AutoCloseable {
                 engines,
                 engines,
                 options.replicas().sessions(),
-                listener::fatal),
+                listener::fatal,
+                nanoTime),
             room);
     this.open = new OpenReplicas(nanoTime);
     this.fetcher =
@@ -191,6 +192,8 @@ public final class ReplicaServer implements AutoCloseable {
     started.everyTick(checkpoints::tick);
     started.everyTick(() -> machines.values().forEach(KvStateMachine::tick));
     started.everyTick(open::tick);
+    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), nanoTime);
+    started.everyTick(() -> expirer.tick(open.shards()));
     started.everyTick(
         new StagedSweeper(staged(), this::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))
             ::tick);

@@ -87,7 +87,8 @@ public final class ShardReplica implements AutoCloseable {
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
-    CompletableFuture<CommandResult> result = now.propose(shardId(), command);
+    CompletableFuture<CommandResult> result =
+        now.propose(shardId(), command.needsTime() ? command.at(store.clock().stamp()) : command);
     if (!result.isCompletedExceptionally()) {
       proposedCommands.increment();
     }
@@ -196,6 +197,11 @@ public final class ShardReplica implements AutoCloseable {
     return store.applied().index();
   }
 
+  /** The time by which the shard's keys expire, in milliseconds, as this replica counts it now. */
+  public long clockMillis() {
+    return store.clock().millis();
+  }
+
   /** This shard's part of the entries that were written here since the start, and applied. */
   public long loggedBytes() {
     return store.loggedBytes().get();
@@ -293,6 +299,10 @@ public final class ShardReplica implements AutoCloseable {
   /** Makes everything that is applied now durable in files; completes with the shard's clock. */
   public CompletableFuture<LogPosition> flush() {
     return store.flush();
+  }
+
+  ReplicaStore store() {
+    return store;
   }
 
   void moveTo(GroupReplica next) {

@@ -120,7 +120,13 @@ public final class KvErrors {
     return switch (reason) {
       case INVALID_ARGUMENT, KEY_TOO_LARGE, VALUE_TOO_LARGE, BATCH_TOO_LARGE, CROSS_SHARD_BATCH ->
           Status.Code.INVALID_ARGUMENT;
-      case STALE_EPOCH, SHARD_NOT_FOUND, SESSION_EXPIRED, VIEW_EXPIRED ->
+      case STALE_EPOCH,
+          SHARD_NOT_FOUND,
+          SESSION_EXPIRED,
+          VIEW_EXPIRED,
+          NOT_A_NUMBER,
+          COUNTER_OVERFLOW,
+          UNSUPPORTED ->
           Status.Code.FAILED_PRECONDITION;
       case NOT_LEADER, NO_LEADER, UNAVAILABLE, SHUTTING_DOWN, TOO_MANY_HOPS, TOO_STALE ->
           Status.Code.UNAVAILABLE;

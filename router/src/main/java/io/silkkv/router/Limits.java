@@ -40,6 +40,12 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
    */
   public static final int ITEM_BYTES = 16;
 
+  /** The longest lifetime of a key: 100 years. */
+  public static final long MAX_TTL_MILLIS = 36_525L * 24 * 60 * 60 * 1000;
+
+  /** Increments of one write: the shard remembers the result of each for a retry. */
+  public static final int MAX_INCREMENTS = 64;
+
   /** What a cluster accepts unless it is told less. */
   public static final Limits DEFAULT = new Limits(MAX_KEY_BYTES, MAX_VALUE_BYTES, MAX_BATCH_BYTES);
 
@@ -101,6 +107,21 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return null;
   }
 
+  /** Checks one lifetime; {@code field} names it in the error. */
+  public static @Nullable ErrorDetail checkTtl(String field, long millis) {
+    if (millis >= 1 && millis <= MAX_TTL_MILLIS) {
+      return null;
+    }
+    return KvErrors.badField(
+        Reason.INVALID_ARGUMENT,
+        field,
+        field
+            + " is "
+            + millis
+            + " ms, but a lifetime must be 1 ms to 100 years: "
+            + (millis < 1 ? "to end a key now, delete it" : "leave it out to keep a key for ever"));
+  }
+
   /** Checks the keys of a batch get; no key at all is fine. */
   public @Nullable ErrorDetail check(BatchGetRequest request) {
     long bytes = 0;
@@ -129,10 +150,22 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       fault = check("conditions[" + i + "]", condition);
       bytes += ITEM_BYTES + (long) condition.getKey().size() + condition.getValueEquals().size();
     }
+    int increments = 0;
     for (int i = 0; fault == null && i < request.getMutationsCount(); i++) {
       Mutation mutation = request.getMutations(i);
       fault = check("mutations[" + i + "]", mutation);
       bytes += ITEM_BYTES + size(mutation);
+      increments += mutation.hasIncrement() ? 1 : 0;
+    }
+    if (fault == null && increments > MAX_INCREMENTS) {
+      return KvErrors.badField(
+          Reason.BATCH_TOO_LARGE,
+          "mutations",
+          "mutations has "
+              + increments
+              + " increments, the limit is "
+              + MAX_INCREMENTS
+              + ": split it into smaller batches");
     }
     return fault != null ? fault : checkBatch("mutations", bytes);
   }
@@ -179,10 +212,32 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       }
       case DELETE -> checkKey(field + ".delete.key", mutation.getDelete().getKey());
       case DELETE_RANGE -> checkRange(field + ".delete_range", mutation.getDeleteRange());
+      case EXPIRING_PUT -> {
+        Mutation.ExpiringPut put = mutation.getExpiringPut();
+        ErrorDetail fault = checkTimed(field + ".expiring_put", put.getKey(), put.getTtlMillis());
+        yield fault != null ? fault : checkValue(field + ".expiring_put.value", put.getValue());
+      }
+      case TOUCH ->
+          checkTimed(
+              field + ".touch", mutation.getTouch().getKey(), mutation.getTouch().getTtlMillis());
+      case INCREMENT -> {
+        Mutation.Increment add = mutation.getIncrement();
+        yield add.hasTtlMillis()
+            ? checkTimed(field + ".increment", add.getKey(), add.getTtlMillis())
+            : checkKey(field + ".increment.key", add.getKey());
+      }
       case KIND_NOT_SET ->
           KvErrors.badField(
-              Reason.INVALID_ARGUMENT, field, field + " is empty: set put, delete or delete_range");
+              Reason.INVALID_ARGUMENT,
+              field,
+              field
+                  + " is empty: set put, delete or delete_range, or expiring_put, touch or increment");
     };
+  }
+
+  private @Nullable ErrorDetail checkTimed(String field, ByteString key, long ttlMillis) {
+    ErrorDetail fault = checkKey(field + ".key", key);
+    return fault != null ? fault : checkTtl(field + ".ttl_millis", ttlMillis);
   }
 
   private @Nullable ErrorDetail checkRange(String field, Mutation.DeleteRange range) {
@@ -231,7 +286,12 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   private static long size(Mutation mutation) {
     return switch (mutation.getKindCase()) {
       case PUT -> (long) mutation.getPut().getKey().size() + mutation.getPut().getValue().size();
+      case EXPIRING_PUT ->
+          (long) mutation.getExpiringPut().getKey().size()
+              + mutation.getExpiringPut().getValue().size();
       case DELETE -> mutation.getDelete().getKey().size();
+      case TOUCH -> mutation.getTouch().getKey().size();
+      case INCREMENT -> mutation.getIncrement().getKey().size();
       case DELETE_RANGE ->
           (long) mutation.getDeleteRange().getStart().size()
               + mutation.getDeleteRange().getEnd().size();

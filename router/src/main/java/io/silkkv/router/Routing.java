@@ -153,6 +153,9 @@ public final class Routing {
       case PUT -> mutation.getPut().getKey();
       case DELETE_RANGE -> mutation.getDeleteRange().getStart();
       case DELETE -> mutation.getDelete().getKey();
+      case EXPIRING_PUT -> mutation.getExpiringPut().getKey();
+      case TOUCH -> mutation.getTouch().getKey();
+      case INCREMENT -> mutation.getIncrement().getKey();
       case KIND_NOT_SET -> ByteString.EMPTY;
     };
   }
@@ -165,7 +168,7 @@ public final class Routing {
     ByteString end = shard.end();
     ByteString rangeEnd = mutation.getDeleteRange().getEnd();
     return switch (mutation.getKindCase()) {
-      case PUT, DELETE, KIND_NOT_SET -> true;
+      case PUT, DELETE, EXPIRING_PUT, TOUCH, INCREMENT, KIND_NOT_SET -> true;
       case DELETE_RANGE ->
           end == null || (!rangeEnd.isEmpty() && KeyOrder.compare(rangeEnd, end) <= 0);
     };

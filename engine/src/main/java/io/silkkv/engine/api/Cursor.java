@@ -35,6 +35,11 @@ public interface Cursor extends AutoCloseable {
   /** Sequence of the mutation that wrote the value. Requires {@link #valid()}. */
   long version();
 
+  /** See {@link WriteBatch.Put}; 0 without a lifetime. Requires {@link #valid()}. */
+  default long expiresAt() {
+    return 0;
+  }
+
   @Override
   void close();
 

@@ -11,6 +11,11 @@ public interface ReadView extends AutoCloseable {
   /** Sequence of the last mutation that this view shows. */
   long sequence();
 
+  /** The engine's clock when the view was opened. No key expires within a view. */
+  default long clock() {
+    return 0;
+  }
+
   /**
    * The value of a key, or null when it is absent.
    *
@@ -22,6 +27,15 @@ public interface ReadView extends AutoCloseable {
    * A cursor over {@code [lower, upper)}; null means open on that side. It starts without position.
    */
   Cursor cursor(@Nullable Slice lower, @Nullable Slice upper);
+
+  /**
+   * A cursor that meets every key from {@code lower} on that has a lifetime, ended or not. It skips
+   * the tables without such keys, so it may also meet other keys, and old versions: ask {@link
+   * StorageEngine#stored}. It does not fill the block cache.
+   */
+  default Cursor expiring(Slice lower) {
+    return cursor(lower, null);
+  }
 
   @Override
   void close();

@@ -90,6 +90,17 @@ public interface StorageEngine extends AutoCloseable {
   /** The newest value of a key, or null when it is absent. May read files. */
   @Nullable VersionedValue get(Slice key);
 
+  /** Like {@link #get}, but also finds a value that has expired. Only a delete removes one. */
+  default @Nullable VersionedValue stored(Slice key) {
+    return get(key);
+  }
+
+  /**
+   * Sets the {@linkplain WriteBatch#clock clock} before the first read or write. The engine does
+   * not store it: the owner does, in its attachment. At 0 no key has expired.
+   */
+  default void startClock(long millis) {}
+
   /**
    * The newest values of several keys, all as of one moment, in the order of the keys; null for
    * what is absent. May read files, each block once.

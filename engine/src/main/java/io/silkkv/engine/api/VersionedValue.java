@@ -5,5 +5,11 @@ package io.silkkv.engine.api;
  *
  * @param value the bytes; stay valid for as long as the holder likes
  * @param version sequence of the mutation that wrote it; 0 from an engine that keeps none
+ * @param expiresAt see {@link WriteBatch.Put}; 0 without a lifetime
  */
-public record VersionedValue(Slice value, long version) {}
+public record VersionedValue(Slice value, long version, long expiresAt) {
+  /** Without a lifetime. */
+  public VersionedValue(Slice value, long version) {
+    this(value, version, 0);
+  }
+}

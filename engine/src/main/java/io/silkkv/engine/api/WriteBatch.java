@@ -24,8 +24,18 @@ public final class WriteBatch {
     void accept(Consumer<Put> put, Consumer<Delete> delete, Consumer<DeleteRange> range);
   }
 
-  /** Sets a key to a value. */
-  public record Put(Slice key, Slice value) implements Mutation {
+  /**
+   * Sets a key to a value.
+   *
+   * @param expiresAt readers see the key until the {@linkplain WriteBatch#clock clock} has passed
+   *     this; 0 for ever
+   */
+  public record Put(Slice key, Slice value, long expiresAt) implements Mutation {
+    /** Without a lifetime. */
+    public Put(Slice key, Slice value) {
+      this(key, value, 0);
+    }
+
     @Override
     public <R> R match(
         Function<Put, R> put, Function<Delete, R> delete, Function<DeleteRange, R> range) {
@@ -38,8 +48,17 @@ public final class WriteBatch {
     }
   }
 
-  /** Removes a key; no error when it is absent. */
-  public record Delete(Slice key) implements Mutation {
+  /**
+   * Removes a key; no error when it is absent.
+   *
+   * @param expired whether the reason is the end of its lifetime; the engine does not store that
+   */
+  public record Delete(Slice key, boolean expired) implements Mutation {
+    /** One that a user asked for. */
+    public Delete(Slice key) {
+      this(key, false);
+    }
+
     @Override
     public <R> R match(
         Function<Put, R> put, Function<Delete, R> delete, Function<DeleteRange, R> range) {
@@ -84,6 +103,7 @@ public final class WriteBatch {
 
   private final List<Mutation> mutations = new ArrayList<>();
   private long sizeBytes;
+  private long clock;
 
   public WriteBatch put(Slice key, Slice value) {
     return add(new Put(key, value));
@@ -108,6 +128,17 @@ public final class WriteBatch {
     sizeBytes += mutation.key().length();
     sizeBytes += mutation.match(Put::value, delete -> Slice.EMPTY, DeleteRange::end).length();
     return this;
+  }
+
+  /** Moves the engine's clock forward, at the moment in which the edits become visible. */
+  public WriteBatch at(long clockMillis) {
+    clock = clockMillis;
+    return this;
+  }
+
+  /** The owner's time in milliseconds, by which keys expire; 0 leaves the clock as it is. */
+  public long clock() {
+    return clock;
   }
 
   /** The edits in order; a live view. */

@@ -3,7 +3,10 @@ package io.silkkv.engine.base;
 /** What an internal entry says about its key. The codes are part of the file format. */
 public enum ValueKind {
   DELETE(0),
-  PUT(1);
+  PUT(1),
+
+  /** A put with an {@link ExpiringValue}. Like any put, it stays until it is deleted. */
+  EXPIRING(2);
 
   private final int code;
 
@@ -19,7 +22,7 @@ public enum ValueKind {
   public boolean isTombstone() {
     return switch (this) {
       case DELETE -> true;
-      case PUT -> false;
+      case PUT, EXPIRING -> false;
     };
   }
 
@@ -30,6 +33,7 @@ public enum ValueKind {
     return switch (code) {
       case 0 -> DELETE;
       case 1 -> PUT;
+      case 2 -> EXPIRING;
       default -> throw new IllegalArgumentException("unknown value kind " + code);
     };
   }

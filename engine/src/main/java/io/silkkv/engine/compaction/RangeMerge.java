@@ -159,7 +159,7 @@ final class RangeMerge {
   private boolean isZeroed(MergingIterator all, long sequence) {
     boolean standsAlone =
         switch (all.kind()) {
-          case PUT -> true;
+          case PUT, EXPIRING -> true;
           case DELETE -> false;
         };
     return zeroes

@@ -1,6 +1,8 @@
 package io.silkkv.engine.memtable;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletion;
@@ -52,6 +54,9 @@ public final class MemTable {
   /** Written by the single writer, after the tombstone. */
   private final AtomicLong lastTombstone = new AtomicLong();
 
+  /** Written by the single writer, before the sequence that makes such an entry visible. */
+  private volatile boolean hasExpiring;
+
   /**
    * @param pool where the memory comes from
    * @param limitBytes size in bytes from which on {@link #isFull} is true; a soft limit
@@ -81,7 +86,27 @@ public final class MemTable {
     entryCount.setRelease(entryCount.getPlain() + 1);
     if (kind.isTombstone()) {
       lastTombstone.setRelease(sequence);
+    } else if (kind == ValueKind.EXPIRING && !hasExpiring) {
+      hasExpiring = true;
     }
+  }
+
+  /** Adds a put, with its lifetime if it has one. */
+  public void add(WriteBatch.Put put, long sequence) {
+    if (put.expiresAt() == 0) {
+      add(ValueKind.PUT, put.key(), sequence, put.value());
+    } else {
+      add(
+          ValueKind.EXPIRING,
+          put.key(),
+          sequence,
+          ExpiringValue.encode(put.expiresAt(), put.value()));
+    }
+  }
+
+  /** Whether an entry has a lifetime. */
+  public boolean hasExpiring() {
+    return hasExpiring;
   }
 
   /** Deletes the keys of {@code [start, end)} that are older than a sequence. */

@@ -6,7 +6,9 @@ import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.iterator.InternalIterator;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A view of {@link PublishedState}. Holds a reference to the newest state until it is closed. */
@@ -14,14 +16,16 @@ public final class PinnedView implements ReadView {
   private final PublishedState owner;
   private final String name;
   private final long sequence;
+  private final long clock;
 
   /** Null when closed. */
   private final AtomicReference<@Nullable ReadState> state;
 
-  PinnedView(PublishedState owner, String name, long sequence, ReadState state) {
+  PinnedView(PublishedState owner, String name, long sequence, long clock, ReadState state) {
     this.owner = owner;
     this.name = name;
     this.sequence = sequence;
+    this.clock = clock;
     this.state = new AtomicReference<>(state);
   }
 
@@ -31,10 +35,15 @@ public final class PinnedView implements ReadView {
   }
 
   @Override
+  public long clock() {
+    return clock;
+  }
+
+  @Override
   public @Nullable VersionedValue get(Slice key) {
     ReadState held = acquire();
     try {
-      return held.get(key, sequence, IoClass.CLIENT_READ);
+      return held.get(key, sequence, clock, IoClass.CLIENT_READ);
     } finally {
       held.release();
     }
@@ -42,10 +51,23 @@ public final class PinnedView implements ReadView {
 
   @Override
   public Cursor cursor(@Nullable Slice lower, @Nullable Slice upper) {
+    return cursor(clock, lower, upper, held -> held.iterator(lower, upper, IoClass.CLIENT_READ));
+  }
+
+  @Override
+  public Cursor expiring(Slice lower) {
+    return cursor(0, lower, null, held -> held.expiring(lower, IoClass.CLIENT_READ));
+  }
+
+  private Cursor cursor(
+      long time,
+      @Nullable Slice lower,
+      @Nullable Slice upper,
+      Function<ReadState, InternalIterator> entries) {
     ReadState held = acquire();
     boolean done = false;
     try {
-      Cursor cursor = new UserCursor(held, sequence, lower, upper);
+      Cursor cursor = new UserCursor(held, entries.apply(held), sequence, time, lower, upper);
       done = true;
       return cursor;
     } finally {

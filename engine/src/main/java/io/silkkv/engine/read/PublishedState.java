@@ -47,7 +47,10 @@ public final class PublishedState {
   private volatile @Nullable ReadState current;
 
   /** Written by the single writer after the entries that it covers. */
-  private volatile LogPosition applied;
+  private volatile Applied applied;
+
+  /** One value, so that no reader judges the data of one entry by the time of another. */
+  private record Applied(LogPosition position, long clock) {}
 
   /**
    * @param name what is closed when somebody comes too late; for messages
@@ -66,25 +69,35 @@ public final class PublishedState {
       ReadSources sources) {
     this.name = name;
     this.current = new ReadState(List.of(active), version, keyVersions, sources);
-    this.applied = applied;
+    this.applied = new Applied(applied, 0);
     active.release();
   }
 
   /** How far the log is visible. */
   public LogPosition applied() {
-    return applied;
+    return applied.position;
   }
 
   /** Makes everything up to a position visible. By the single writer. */
-  public void publish(LogPosition position) {
-    applied = position;
+  public void publish(LogPosition position, long clock) {
+    applied = new Applied(position, Math.max(clock, applied.clock));
   }
 
   /** The newest value of a key. */
   public @Nullable VersionedValue get(Slice key) {
     Moment now = now();
     try {
-      return now.state.get(key, now.sequence, IoClass.CLIENT_READ);
+      return now.state.get(key, now.sequence, now.clock, IoClass.CLIENT_READ);
+    } finally {
+      now.state.release();
+    }
+  }
+
+  /** The newest value of a key, even if it has expired. */
+  public @Nullable VersionedValue stored(Slice key) {
+    Moment now = now();
+    try {
+      return now.state.get(key, now.sequence, 0, IoClass.CLIENT_READ);
     } finally {
       now.state.release();
     }
@@ -94,7 +107,7 @@ public final class PublishedState {
   public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
     Moment now = now();
     try {
-      return now.state.getAll(keys, now.sequence, IoClass.CLIENT_READ, loaded);
+      return now.state.getAll(keys, now.sequence, now.clock, IoClass.CLIENT_READ, loaded);
     } finally {
       now.state.release();
     }
@@ -104,7 +117,7 @@ public final class PublishedState {
   public Probe probe(Slice key) {
     Moment now = now();
     try {
-      return now.state.probe(key, now.sequence);
+      return now.state.probe(key, now.sequence, now.clock);
     } finally {
       now.state.release();
     }
@@ -130,14 +143,14 @@ public final class PublishedState {
   }
 
   /** A state, with a reference for the caller, and a sequence that it holds. */
-  private record Moment(ReadState state, long sequence) {}
+  private record Moment(ReadState state, long sequence, long clock) {}
 
   private Moment now() {
     while (true) {
       ReadState state = acquire();
-      long sequence = applied.sequence();
+      Applied seen = applied;
       if (state == current) {
-        return new Moment(state, sequence);
+        return new Moment(state, seen.position.sequence(), seen.clock);
       }
       state.release();
     }
@@ -162,7 +175,8 @@ public final class PublishedState {
     try {
       // No rotation comes between the two: it needs the lock.
       ReadState state = acquire();
-      PinnedView view = new PinnedView(this, name, applied.sequence(), state);
+      Applied seen = applied;
+      PinnedView view = new PinnedView(this, name, seen.position.sequence(), seen.clock, state);
       views.add(view);
       return view;
     } finally {

@@ -3,6 +3,7 @@ package io.silkkv.engine.read;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
@@ -83,14 +84,14 @@ final class ReadState {
   }
 
   /** The newest value of a key that is not newer than a sequence. */
-  @Nullable VersionedValue get(Slice key, long sequence, IoClass why) {
+  @Nullable VersionedValue get(Slice key, long sequence, long clock, IoClass why) {
     Found found = unflushed(key, sequence, why);
-    return value(found != null ? found : version.get(key, sequence, why, sources));
+    return value(found != null ? found : version.get(key, sequence, why, sources), clock);
   }
 
   /** {@link #get} of several keys, in their order. Blocks that they share are read once. */
   List<@Nullable VersionedValue> getAll(
-      List<Slice> keys, long sequence, IoClass why, IntConsumer loaded) {
+      List<Slice> keys, long sequence, long clock, IoClass why, IntConsumer loaded) {
     List<Integer> order = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
       order.add(i);
@@ -105,7 +106,7 @@ final class ReadState {
     version.getAll(sorted, found, sequence, why, sources, loaded);
     @Nullable VersionedValue[] values = new VersionedValue[keys.size()];
     for (int i = 0; i < found.length; i++) {
-      values[order.get(i)] = value(found[i]);
+      values[order.get(i)] = value(found[i], clock);
     }
     return Arrays.asList(values);
   }
@@ -137,18 +138,25 @@ final class ReadState {
     return null;
   }
 
-  private @Nullable VersionedValue value(@Nullable Found found) {
+  private @Nullable VersionedValue value(@Nullable Found found, long clock) {
     if (found == null) {
       return null;
     }
+    long written = keyVersions ? found.sequence() : 0;
     return switch (found.kind()) {
-      case PUT -> new VersionedValue(found.value(), keyVersions ? found.sequence() : 0);
+      case PUT -> new VersionedValue(found.value(), written);
+      case EXPIRING -> {
+        long expiresAt = ExpiringValue.expiresAt(found.value());
+        yield ExpiringValue.isOver(expiresAt, clock)
+            ? null
+            : new VersionedValue(ExpiringValue.value(found.value()), written, expiresAt);
+      }
       case DELETE -> null;
     };
   }
 
   /** What memtables and cached blocks say. */
-  Probe probe(Slice key, long sequence) {
+  Probe probe(Slice key, long sequence, long clock) {
     Found found = inMemtables(key, sequence);
     for (int i = 0; i < ingested.size(); i++) {
       if (mayBeNewer(ingested.get(i), key, found)) {
@@ -164,7 +172,7 @@ final class ReadState {
     if (found != null && found.isUnknown()) {
       return UNKNOWN;
     }
-    VersionedValue value = value(found);
+    VersionedValue value = value(found, clock);
     return value == null ? ABSENT : new Probe.Found(value);
   }
 
@@ -186,6 +194,14 @@ final class ReadState {
     memtables.forEach(memtable -> parts.add(memtable.iterator()));
     ingested.forEach(table -> parts.add(table.iterator(why, true)));
     parts.addAll(version.iterators(lower, upper, why, true));
+    return new MergingIterator(parts);
+  }
+
+  /** The entries of the parts that hold any with a lifetime, from a key on. */
+  MergingIterator expiring(Slice lower, IoClass why) {
+    List<InternalIterator> parts = new ArrayList<>();
+    memtables.stream().filter(MemTable::hasExpiring).forEach(each -> parts.add(each.iterator()));
+    parts.addAll(version.expiringIterators(lower, why));
     return new MergingIterator(parts);
   }
 

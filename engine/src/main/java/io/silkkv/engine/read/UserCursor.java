@@ -2,7 +2,8 @@ package io.silkkv.engine.read;
 
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.base.ExpiringValue;
+import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import java.util.List;
@@ -29,6 +30,7 @@ final class UserCursor implements Cursor {
   private final List<RangeDeletions> ranges;
   private final ReadState state;
   private final long sequence;
+  private final long clock;
   private final @Nullable Slice lower;
   private final @Nullable Slice upper;
 
@@ -41,18 +43,28 @@ final class UserCursor implements Cursor {
 
   private @Nullable Slice value;
   private long version;
+  private boolean expiring;
 
   /**
    * @param state what to read; its reference goes over when this returns
+   * @param entries of that state
    * @param sequence newest visible sequence
+   * @param clock keys that expired before this are not shown
    * @param lower first key within the bounds, or null
    * @param upper first key behind the bounds, or null
    */
-  UserCursor(ReadState state, long sequence, @Nullable Slice lower, @Nullable Slice upper) {
+  UserCursor(
+      ReadState state,
+      InternalIterator entries,
+      long sequence,
+      long clock,
+      @Nullable Slice lower,
+      @Nullable Slice upper) {
     this.state = state;
-    this.entries = state.iterator(lower, upper, IoClass.CLIENT_READ);
+    this.entries = entries;
     this.ranges = state.ranges();
     this.sequence = sequence;
+    this.clock = clock;
     this.lower = lower == null ? null : lower.copy();
     this.upper = upper == null ? null : upper.copy();
   }
@@ -163,6 +175,7 @@ final class UserCursor implements Cursor {
       } else {
         key = at.copy();
         version = entries.sequence();
+        expiring = entries.kind() == ValueKind.EXPIRING;
         valid = true;
         return;
       }
@@ -194,6 +207,7 @@ final class UserCursor implements Cursor {
         entries.seek(candidate, sequence);
         newest = isLive(candidate) ? entries.value().copy() : null;
         newestVersion = entries.sequence();
+        expiring = entries.kind() == ValueKind.EXPIRING;
         entries.seekForPrev(candidate, NEWEST);
         break;
       }
@@ -203,6 +217,7 @@ final class UserCursor implements Cursor {
       }
       newest = isLive(candidate) ? entries.value().copy() : null;
       newestVersion = entries.sequence();
+      expiring = entries.kind() == ValueKind.EXPIRING;
       entries.prev();
     }
     if (newest != null) {
@@ -221,6 +236,16 @@ final class UserCursor implements Cursor {
 
   @Override
   public Slice value() {
+    return expiring ? ExpiringValue.value(stored()) : stored();
+  }
+
+  @Override
+  public long expiresAt() {
+    checkValid();
+    return expiring ? ExpiringValue.expiresAt(stored()) : 0;
+  }
+
+  private Slice stored() {
     checkValid();
     Slice copy = value;
     return copy == null ? entries.value() : copy;
@@ -254,6 +279,9 @@ final class UserCursor implements Cursor {
   private boolean isLive(Slice at) {
     return switch (entries.kind()) {
       case PUT -> survivesRanges(at);
+      case EXPIRING ->
+          !ExpiringValue.isOver(ExpiringValue.expiresAt(entries.value()), clock)
+              && survivesRanges(at);
       case DELETE -> false;
     };
   }

@@ -3,9 +3,9 @@ package io.silkkv.engine.sstable;
 import io.silkkv.engine.api.Compression;
 
 /**
- * The bytes of a table file, format versions 2 and 3. Fixed-width integers ({@code u8}, {@code
- * u32}, {@code u64}) are little-endian; {@code varint} is {@link io.silkkv.engine.base.Varint};
- * {@code x{n}} is n times x; {@code len(x)} is the size of x in bytes.
+ * The bytes of a table file, format versions 2 to 4. Fixed-width integers ({@code u8}, {@code u32},
+ * {@code u64}) are little-endian; {@code varint} is {@link io.silkkv.engine.base.Varint}; {@code
+ * x{n}} is n times x; {@code len(x)} is the size of x in bytes.
  *
  * <pre>{@code
  * table       = block(data){1..} [block(dictionary)] block(filter){..} block(index){1..} block(top)
@@ -32,7 +32,8 @@ import io.silkkv.engine.api.Compression;
  * entry       = shared:varint suffix_len:varint value_len:varint tag:varint suffix value
  *               ; shared: leading bytes of the key taken over from the entry before, as many as
  * ;         both have in common; 0 at a restart
- *               ; tag: zigzag(sequence - base) << 3 | kind; kind: 0 = deletion, 1 = put
+ *               ; tag: zigzag(sequence - base) << 3 | kind; kind: 0 = deletion, 1 = put,
+ *               ;      2 = put with a lifetime, whose value is an ExpiringValue
  *               ; of data:  suffix completes the user key, value is the user's
  *               ; of index: the key, with its sequence, is at or after the last entry of the data
  *               ;           block and before the first entry of the next; kind is put;
@@ -70,6 +71,8 @@ import io.silkkv.engine.api.Compression;
  * Readers add the sequence that the manifest states for the table. The layout is that of version 2;
  * the number keeps a release that would not add the sequence from opening the table.
  *
+ * <p>Version 4 is version 2 with at least one entry of kind 2. No other table has such an entry.
+ *
  * <p>Later versions may change everything but this: a table ends with version, checksum of the 52
  * bytes before it, and magic. So a file of a newer release is told apart from a damaged one.
  */
@@ -77,8 +80,11 @@ final class SSTableFormat {
   /** The version that flushes and compactions write. */
   static final int VERSION = 2;
 
-  /** The version of tables for an ingest, and the newest that is read. */
+  /** The version of tables for an ingest. */
   static final int INGEST_VERSION = 3;
+
+  /** The version of tables with expiring entries, and the newest that is read. */
+  static final int EXPIRING_VERSION = 4;
 
   /** Oldest version that is read; version 1 had no compression and was never released. */
   static final int OLDEST_VERSION = 2;

@@ -108,6 +108,11 @@ public final class SSTableReader implements AutoCloseable {
     return file.name();
   }
 
+  /** Whether an entry has a lifetime. */
+  public boolean hasExpiring() {
+    return footer.version() == SSTableFormat.EXPIRING_VERSION;
+  }
+
   /** Whether it was written by {@link SSTableWriter#forIngest}. */
   public boolean isForIngest() {
     return footer.version() == SSTableFormat.INGEST_VERSION;

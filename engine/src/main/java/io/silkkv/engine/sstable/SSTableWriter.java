@@ -23,7 +23,7 @@ public final class SSTableWriter {
   private final BlockPacker packer;
   private final SSTableOptions options;
   private final BodyWriter body;
-  private final int version;
+  private int version;
 
   /** Holds the first entries while they are few; null without a dictionary, and afterwards. */
   private @Nullable DictionarySampler sampler;
@@ -238,6 +238,9 @@ public final class SSTableWriter {
   private void count(Slice key, long sequence, ValueKind kind, Slice value) {
     if (entries == 0) {
       smallest = key.copy();
+    }
+    if (kind == ValueKind.EXPIRING) {
+      version = SSTableFormat.EXPIRING_VERSION;
     }
     entries++;
     deletions += kind.isTombstone() ? 1 : 0;

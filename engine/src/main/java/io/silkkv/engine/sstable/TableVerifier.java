@@ -2,6 +2,8 @@ package io.silkkv.engine.sstable;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ExpiringValue;
+import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -125,6 +127,10 @@ final class TableVerifier {
     Slice key = data.key();
     if (lastKey != null && data.compareTo(lastKey, lastSequence) <= 0) {
       throw data.corruptEntry("entries are out of order: " + key + " after " + lastKey);
+    }
+    if (data.kind() == ValueKind.EXPIRING
+        && (!table.hasExpiring() || data.value().length() < ExpiringValue.HEADER_BYTES)) {
+      throw data.corruptEntry("key " + key + " cannot have a lifetime");
     }
     checkFilter(key);
     visitor.accept(key, data.value());

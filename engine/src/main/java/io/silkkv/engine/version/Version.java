@@ -260,6 +260,23 @@ public final class Version {
     return all;
   }
 
+  /** Iterators over the tables from a key on that hold entries with a lifetime. */
+  public List<InternalIterator> expiringIterators(Slice lower, IoClass why) {
+    List<InternalIterator> all = new ArrayList<>();
+    for (int level = 0; level < Levels.COUNT; level++) {
+      List<TableFile> met =
+          meeting(level, lower, null, why).stream()
+              .filter(file -> file.reader().hasExpiring())
+              .toList();
+      if (level == 0) {
+        met.forEach(file -> all.add(file.iterator(why, false)));
+      } else if (!met.isEmpty()) {
+        all.add(new LevelIterator(met.stream().map(TableFile::metadata).toList(), met, why, false));
+      }
+    }
+    return all;
+  }
+
   private List<TableFile> meeting(
       int level, @Nullable Slice lower, @Nullable Slice upper, IoClass why) {
     List<TableFile> met = tables.get(level);

@@ -155,8 +155,8 @@ final class SSTableCorruptionTest {
   @Test
   void aNewerVersionIsNamed() {
     assertThatExceptionOfType(FormatTooNewException.class)
-        .isThrownBy(() -> Tables.open(withVersion(4)))
-        .withMessageContaining("version 4")
+        .isThrownBy(() -> Tables.open(withVersion(9)))
+        .withMessageContaining("version 9")
         .withMessageContaining(Tables.FILE.toString());
     assertThatExceptionOfType(FormatTooNewException.class)
         .isThrownBy(() -> Tables.open(withVersion(-1)));

@@ -100,8 +100,16 @@ record User(
       case DELETE -> toChange(mutation.getDelete().getKey());
       case DELETE_RANGE ->
           toClear(mutation.getDeleteRange().getStart(), mutation.getDeleteRange().getEnd());
+      case EXPIRING_PUT -> toChange(mutation.getExpiringPut().getKey());
+      case TOUCH -> toChange(mutation.getTouch().getKey());
+      case INCREMENT -> toIncrement(mutation.getIncrement().getKey());
       case KIND_NOT_SET -> null;
     };
+  }
+
+  private @Nullable String toIncrement(ByteString key) {
+    String lacking = toRead(key);
+    return lacking == null ? toChange(key) : lacking + ", because an increment reads it";
   }
 
   private @Nullable String toChange(ByteString key) {

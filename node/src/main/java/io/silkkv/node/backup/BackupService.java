@@ -201,7 +201,10 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
         out,
         () -> {
           Image image = cut(request.getCutId()).image(request.getShardId());
-          var response = ExportImageResponse.newBuilder().setSequence(image.sequence());
+          var response =
+              ExportImageResponse.newBuilder()
+                  .setSequence(image.sequence())
+                  .setClockMillis(image.clock());
           image
               .export()
               .forEach((name, size) -> response.addFilesBuilder().setName(name).setSize(size));

@@ -47,6 +47,11 @@ final class Image implements AutoCloseable {
     return view.sequence();
   }
 
+  /** The time by which its keys expire. */
+  long clock() {
+    return view.clock();
+  }
+
   /** Returns the sizes of its files by name. May be repeated. */
   synchronized Map<String, Long> export() throws IOException {
     if (sizes.isEmpty()) {

@@ -1,8 +1,8 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.node.shard.Replica;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.GetResponse;
 import java.util.ArrayList;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchRead {
   private final PendingCall call;
-  private final StorageEngine engine;
+  private final Replica replica;
   private final AtomicLong replyBytes;
   private final List<ByteString> keys;
   private final @Nullable GetResponse[] values;
@@ -30,9 +30,9 @@ final class BatchRead {
   /**
    * @param replyBytes of the values so far, shared by the parts of one batch get
    */
-  BatchRead(PendingCall call, StorageEngine engine, AtomicLong replyBytes) {
+  BatchRead(PendingCall call, Replica replica, AtomicLong replyBytes) {
     this.call = call;
-    this.engine = engine;
+    this.replica = replica;
     this.replyBytes = replyBytes;
     this.keys = call.call().getBatchGet().getKeysList();
     this.values = new GetResponse[keys.size()];
@@ -45,7 +45,7 @@ final class BatchRead {
    */
   void probe(long mostBytes) {
     for (; probed < values.length && bytes < mostBytes; probed++) {
-      GetResponse found = GetPath.probe(engine, keys.get(probed));
+      GetResponse found = GetPath.probe(replica, keys.get(probed));
       if (found == null) {
         missing.add(probed);
       } else if (found.getFound()) {
@@ -69,9 +69,11 @@ final class BatchRead {
       missing.add(probed++);
     }
     List<@Nullable VersionedValue> found =
-        engine.getAll(missing.stream().map(i -> Bytes.slice(keys.get(i))).toList(), this::count);
+        replica
+            .engine()
+            .getAll(missing.stream().map(i -> Bytes.slice(keys.get(i))).toList(), this::count);
     for (int i = 0; i < found.size(); i++) {
-      values[missing.get(i)] = GetPath.response(found.get(i));
+      values[missing.get(i)] = GetPath.response(replica, found.get(i));
     }
   }
 

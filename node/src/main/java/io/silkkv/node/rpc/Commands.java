@@ -7,6 +7,7 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.Update;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.CloseSession;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** From a write on the wire to a command of the shard's log. Keys and values are not copied. */
@@ -92,7 +94,7 @@ final class Commands {
 
   private static boolean needsRoom(Mutation mutation) {
     return switch (mutation.getKindCase()) {
-      case PUT -> true;
+      case PUT, EXPIRING_PUT, TOUCH, INCREMENT -> true;
       case DELETE, DELETE_RANGE, KIND_NOT_SET -> false;
     };
   }
@@ -103,12 +105,47 @@ final class Commands {
       CloseSession close = request.getCloseSession();
       return Command.closing(new SessionClose(uuid(close.getClientId()), close.getSettled()));
     }
+    SessionStamp session = request.hasSession() ? stamp(request.getSession()) : null;
+    if (Updates.anyIn(request)) {
+      return Command.updating(
+          session,
+          conditions(request),
+          request.getMutationsList().stream().map(Commands::update).toList());
+    }
     WriteBatch mutations = new WriteBatch();
     for (Mutation mutation : request.getMutationsList()) {
       mutations.add(mutation(mutation));
     }
-    return new Command(
-        request.hasSession() ? stamp(request.getSession()) : null, conditions(request), mutations);
+    return new Command(session, conditions(request), mutations);
+  }
+
+  /** The keys that applying a write looks up. */
+  static List<ByteString> keysRead(WriteRequest request) {
+    if (request.getConditionsCount() == 0 && !Updates.anyIn(request)) {
+      return List.of();
+    }
+    return Stream.concat(
+            request.getConditionsList().stream().map(io.silkkv.v1.Condition::getKey),
+            request.getMutationsList().stream()
+                .filter(each -> each.hasTouch() || each.hasIncrement())
+                .map(Routing::key))
+        .toList();
+  }
+
+  private static Update update(Mutation mutation) {
+    Slice key = Bytes.slice(Routing.key(mutation));
+    return switch (mutation.getKindCase()) {
+      case EXPIRING_PUT ->
+          new Update.PutFor(
+              key,
+              Bytes.slice(mutation.getExpiringPut().getValue()),
+              mutation.getExpiringPut().getTtlMillis());
+      case TOUCH -> new Update.Touch(key, mutation.getTouch().getTtlMillis());
+      case INCREMENT ->
+          new Update.Increment(
+              key, mutation.getIncrement().getDelta(), mutation.getIncrement().getTtlMillis());
+      case PUT, DELETE, DELETE_RANGE, KIND_NOT_SET -> new Update.Plain(mutation(mutation));
+    };
   }
 
   private static WriteBatch.Mutation mutation(Mutation mutation) {
@@ -117,7 +154,8 @@ final class Commands {
       case PUT -> new WriteBatch.Put(key, Bytes.slice(mutation.getPut().getValue()));
       case DELETE -> new WriteBatch.Delete(key);
       case DELETE_RANGE -> new WriteBatch.DeleteRange(key, end(mutation.getDeleteRange()));
-      case KIND_NOT_SET -> throw new IllegalArgumentException("a mutation is empty");
+      case EXPIRING_PUT, TOUCH, INCREMENT, KIND_NOT_SET ->
+          throw new IllegalArgumentException("not a plain mutation: " + mutation.getKindCase());
     };
   }
 

@@ -2,7 +2,6 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Probe;
-import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.node.request.RequestClass;
@@ -76,10 +75,9 @@ final class GetPath {
   private void get(PendingCall call, ReadSite site, ByteString key) {
     refuseIfFutile(call);
     Replica replica = site.replica();
-    StorageEngine engine = replica.engine();
-    GetResponse inMemory = options.separation() ? probe(engine, key) : null;
+    GetResponse inMemory = options.separation() ? probe(replica, key) : null;
     if (inMemory == null) {
-      queue(call, replica, () -> answer(call, site, key, read(call, engine, key)));
+      queue(call, replica, () -> answer(call, site, key, read(call, replica, key)));
       return;
     }
     int bytes = inMemory.getValue().size();
@@ -170,9 +168,7 @@ final class GetPath {
   /** All keys of the call lie in one shard. */
   private void batchGetInShard(PendingCall call, Shard shard, AtomicLong replyBytes) {
     reads.whenReadable(
-        call,
-        shard,
-        site -> batchGet(call, site, new BatchRead(call, site.replica().engine(), replyBytes)));
+        call, shard, site -> batchGet(call, site, new BatchRead(call, site.replica(), replyBytes)));
   }
 
   private void batchGet(PendingCall call, ReadSite site, BatchRead batch) {
@@ -237,21 +233,21 @@ final class GetPath {
   }
 
   /** What memory says; null when files must be asked. */
-  static @Nullable GetResponse probe(StorageEngine engine, ByteString key) {
-    Probe probe = engine.probe(Bytes.slice(key));
+  static @Nullable GetResponse probe(Replica replica, ByteString key) {
+    Probe probe = replica.engine().probe(Bytes.slice(key));
     if (probe instanceof Probe.Found found) {
-      return response(found.value());
+      return response(replica, found.value());
     }
     return probe instanceof Probe.Absent ? ABSENT : null;
   }
 
-  private static GetResponse read(PendingCall call, StorageEngine engine, ByteString key) {
-    GetResponse response = response(engine.get(Bytes.slice(key)));
+  private static GetResponse read(PendingCall call, Replica replica, ByteString key) {
+    GetResponse response = response(replica, replica.engine().get(Bytes.slice(key)));
     call.reserveValues(Footprint.ofValue(response.getValue().size()));
     return response;
   }
 
-  static GetResponse response(@Nullable VersionedValue value) {
+  static GetResponse response(Replica replica, @Nullable VersionedValue value) {
     if (value == null) {
       return ABSENT;
     }
@@ -259,6 +255,7 @@ final class GetPath {
         .setFound(true)
         .setValue(Bytes.byteString(value.value()))
         .setVersion(value.version())
+        .setMillisLeft(replica.millisLeft(value.expiresAt()))
         .build();
   }
 }

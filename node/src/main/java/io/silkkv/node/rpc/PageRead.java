@@ -8,6 +8,7 @@ import io.silkkv.v1.Entry;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,9 +23,11 @@ final class PageRead implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final Runnable release;
   private final Cursor cursor;
+  private final LongUnaryOperator millisLeft;
   private final ScanPage.Builder page = ScanPage.newBuilder();
   private final long deadlineNanos;
   private long bytes;
+  private long keys;
   private boolean started;
 
   /**
@@ -49,7 +52,9 @@ final class PageRead implements AutoCloseable {
       PageLimits limits,
       LongSupplier nanoTime,
       Runnable release,
-      Cursor cursor) {
+      Cursor cursor,
+      LongUnaryOperator millisLeft) {
+    this.millisLeft = millisLeft;
     this.request = request;
     this.shard = shard;
     this.limits = limits;
@@ -93,7 +98,10 @@ final class PageRead implements AutoCloseable {
   /** The page as it is; for when {@link #readOn} has said that more follows. */
   ScanPage endHere() {
     // Backward, the end of the next page is exclusive: it stops before the last key of this one.
-    return goOnAt(request.getReverse() ? lastKey() : Bytes.copy(cursor.key()));
+    if (request.getReverse()) {
+      return goOnAt(request.getCount() ? KeyOrder.next(Bytes.copy(cursor.key())) : lastKey());
+    }
+    return goOnAt(Bytes.copy(cursor.key()));
   }
 
   /** The heap that the cursor takes once it reads. */
@@ -135,9 +143,17 @@ final class PageRead implements AutoCloseable {
   }
 
   private void add() {
+    keys++;
+    if (request.getCount()) {
+      page.setCount(keys);
+      return;
+    }
     // Cursors reuse their bytes; the page outlives the step.
     Entry.Builder entry =
-        Entry.newBuilder().setKey(Bytes.copy(cursor.key())).setVersion(cursor.version());
+        Entry.newBuilder()
+            .setKey(Bytes.copy(cursor.key()))
+            .setVersion(cursor.version())
+            .setMillisLeft(millisLeft.applyAsLong(cursor.expiresAt()));
     bytes += cursor.key().length();
     if (!request.getKeysOnly()) {
       entry.setValue(Bytes.copy(cursor.value()));
@@ -149,14 +165,13 @@ final class PageRead implements AutoCloseable {
   /** The limit is an unsigned number; 0 means none. */
   private boolean limitReached() {
     long limit = request.getLimit();
-    return limit != 0 && Long.compareUnsigned(page.getEntriesCount(), limit) >= 0;
+    return limit != 0 && Long.compareUnsigned(keys, limit) >= 0;
   }
 
   private boolean isFull(long now) {
-    int entries = page.getEntriesCount();
-    return entries > 0
+    return keys > 0
         && (bytes >= limits.pageBytes()
-            || entries >= limits.pageEntries()
+            || page.getEntriesCount() >= limits.pageEntries()
             || now - deadlineNanos >= 0);
   }
 

@@ -11,6 +11,7 @@ import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.ScanRequest;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,21 +28,29 @@ final class ScanPages {
   }
 
   /** The first page of the request's range within {@code shard}, from the state as of now. */
-  PageRead begin(StorageEngine engine, ScanRequest request, Shard shard) {
+  PageRead begin(
+      StorageEngine engine, LongUnaryOperator millisLeft, ScanRequest request, Shard shard) {
     ReadView view = engine.view();
-    return begin(view, view::close, request, shard);
+    return begin(view, view::close, millisLeft, request, shard);
   }
 
   /**
    * A page from a view.
    *
    * @param release gives the view up; run when the page is closed, or cannot begin
+   * @param millisLeft of a key, from when it expires
    */
-  PageRead begin(ReadView view, Runnable release, ScanRequest request, Shard shard) {
+  PageRead begin(
+      ReadView view,
+      Runnable release,
+      LongUnaryOperator millisLeft,
+      ScanRequest request,
+      Shard shard) {
     boolean begun = false;
     try {
       Cursor cursor = view.cursor(lowerBound(request, shard), upperBound(request, shard));
-      PageRead page = new PageRead(request, shard, limits(request), nanoTime, release, cursor);
+      PageRead page =
+          new PageRead(request, shard, limits(request), nanoTime, release, cursor, millisLeft);
       begun = true;
       return page;
     } finally {

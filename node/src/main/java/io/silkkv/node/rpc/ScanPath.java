@@ -241,7 +241,9 @@ final class ScanPath {
 
     @Override
     @Nullable PageRead begin() {
-      PageRead read = pages.begin(site.replica().engine(), call.call().getScan(), shard);
+      PageRead read =
+          pages.begin(
+              site.replica().engine(), site.replica()::millisLeft, call.call().getScan(), shard);
       return mayShow(call, site, shard) ? read : refuse(read);
     }
 
@@ -266,7 +268,12 @@ final class ScanPath {
 
     final PageRead begin(Pinned taken) {
       pin = taken;
-      return pages.begin(taken.view(), this::leave, call.call().getScan(), taken.shard());
+      return pages.begin(
+          taken.view(),
+          this::leave,
+          taken.replica()::millisLeft,
+          call.call().getScan(),
+          taken.shard());
     }
 
     private void leave() {

@@ -153,7 +153,7 @@ final class ScanStream {
       rest.setStart(page.getResumeKey());
     }
     if (request.getLimit() != 0) {
-      rest.setLimit(request.getLimit() - page.getEntriesCount());
+      rest.setLimit(request.getLimit() - page.getEntriesCount() - page.getCount());
     }
     return rest.build();
   }

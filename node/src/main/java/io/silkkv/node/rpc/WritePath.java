@@ -20,7 +20,6 @@ import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Applied;
-import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
@@ -122,6 +121,12 @@ final class WritePath {
       forwarder.forward(call, shard);
       return;
     }
+    ErrorDetail unsupported = Updates.unsupported(call.call().getWrite(), locator.map());
+    if (unsupported != null) {
+      locator.refreshSoon();
+      call.fail(unsupported);
+      return;
+    }
     String noRoom = health.noRoom(shard);
     if (!noRoom.isEmpty() && Commands.needsRoom(call.call().getWrite())) {
       call.fail(Failures.diskFull(noRoom));
@@ -130,23 +135,23 @@ final class WritePath {
     if (call.call().getWrite().getMutationsCount() > 0) {
       loads.written(shard, Routing.key(call.call().getWrite().getMutations(0)));
     }
-    if (call.call().getWrite().getConditionsCount() == 0) {
+    List<ByteString> keys = Commands.keysRead(call.call().getWrite());
+    if (keys.isEmpty()) {
       submit(call, shard, replica);
     } else {
-      work.run(call, shard.shardId(), () -> prefetch(call, shard, replica));
+      work.run(call, shard.shardId(), () -> prefetch(call, shard, replica, keys));
     }
   }
 
   /**
-   * Brings what the conditions need into the cache. All shards of the group wait while an entry is
-   * applied, so that is no time to read a file, or to find it damaged.
+   * Brings what conditions, touches and increments need into the cache. All shards of the group
+   * wait while an entry is applied, so that is no time to read a file, or to find it damaged.
    */
-  private void prefetch(PendingCall call, Shard shard, Replica replica) {
+  private void prefetch(PendingCall call, Shard shard, Replica replica, List<ByteString> keys) {
     StorageEngine engine = replica.engine();
-    List<Condition> conditions = call.call().getWrite().getConditionsList();
-    if (conditions.size() <= MOST_PROBES
-        && conditions.stream()
-            .noneMatch(each -> engine.probe(Bytes.slice(each.getKey())) instanceof Probe.Unknown)) {
+    if (keys.size() <= MOST_PROBES
+        && keys.stream()
+            .noneMatch(each -> engine.probe(Bytes.slice(each)) instanceof Probe.Unknown)) {
       submit(call, shard, replica);
       return;
     }
@@ -157,8 +162,8 @@ final class WritePath {
         call.call().getSerializedSize(),
         () -> {
           call.became(CallKind.SHORT_WRITE);
-          for (int i = 0; i < conditions.size() && !call.isAnswered(); i++) {
-            var unused = engine.get(Bytes.slice(conditions.get(i).getKey()));
+          for (int i = 0; i < keys.size() && !call.isAnswered(); i++) {
+            var unused = engine.get(Bytes.slice(keys.get(i)));
           }
           if (!call.isAnswered()) {
             submit(call, shard, replica);
@@ -218,6 +223,15 @@ final class WritePath {
       locator.moved(call, shardId);
     } else if (result instanceof CommandResult.Applied applied) {
       reply(call, WriteResponse.newBuilder().setApplied(true).setVersion(applied.version()));
+    } else if (result instanceof CommandResult.Counted counted) {
+      reply(
+          call,
+          WriteResponse.newBuilder()
+              .setApplied(true)
+              .setVersion(counted.version())
+              .addAllCounters(counted.values()));
+    } else if (result instanceof CommandResult.Rejected rejected) {
+      call.fail(Updates.rejection(call.call().getWrite(), rejected));
     } else if (result instanceof CommandResult.ConditionFailed failed) {
       reply(
           call,

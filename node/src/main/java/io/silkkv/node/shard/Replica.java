@@ -62,6 +62,14 @@ public interface Replica {
 
   StorageEngine engine();
 
+  /** The time by which the shard's keys expire, as this replica counts it now. */
+  long clockMillis();
+
+  /** Until a key that readers still see expires: at least 1, but 0 without a lifetime. */
+  default long millisLeft(long expiresAt) {
+    return expiresAt == 0 ? 0 : Math.max(1, expiresAt - clockMillis());
+  }
+
   /**
    * The first key that the shard has given to another one; null when it never did. To be asked
    * after a read of {@link #engine()}: what was found from here on counts for nothing.

@@ -88,6 +88,10 @@ public final class PinnedViews implements AutoCloseable {
       return shard;
     }
 
+    public Replica replica() {
+      return replica;
+    }
+
     private long heldBytes() {
       return Math.max(0, replica.loggedBytes() - loggedBefore);
     }

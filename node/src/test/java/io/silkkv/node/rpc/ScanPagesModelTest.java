@@ -106,7 +106,7 @@ class ScanPagesModelTest {
   private ScanPage page(StorageEngine engine, ScanRequest request) {
     Shard shard =
         request.getReverse() ? map.findBefore(request.getEnd()) : map.find(request.getStart());
-    try (PageRead reading = pages.begin(engine, request, shard)) {
+    try (PageRead reading = pages.begin(engine, expiresAt -> 0, request, shard)) {
       ScanPage page = reading.readOn();
       while (page == null) {
         page = reading.readOn();

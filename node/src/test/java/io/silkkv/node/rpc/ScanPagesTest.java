@@ -59,7 +59,7 @@ class ScanPagesTest {
   @Test
   void aPageThatTakesTooLongIsSentAsItIs() {
     ScanPages slow = new ScanPages(TestCluster.options(), () -> clock.addAndGet(5_000_000));
-    ScanPage page = whole(slow.begin(engine, scan("", ""), shard));
+    ScanPage page = whole(slow.begin(engine, expiresAt -> 0, scan("", ""), shard));
 
     assertThat(page.getEntriesCount()).isBetween(1, 5);
     assertThat(page.getMore()).isTrue();
@@ -85,7 +85,7 @@ class ScanPagesTest {
 
   @Test
   void othersMayGoFirstAfterEachStretchAndTheStateStaysThatOfTheBeginning() {
-    try (PageRead page = pages.begin(engine, scan("", ""), shard)) {
+    try (PageRead page = pages.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
       assertThat(page.readOn()).isNull();
       engine.put("k100100", "changed");
       int stretches = 1;
@@ -104,7 +104,7 @@ class ScanPagesTest {
   @Test
   void aStretchEndsWhenItsTimeIsOver() {
     ScanPages slow = new ScanPages(TestCluster.options(), () -> clock.addAndGet(400_000));
-    try (PageRead page = slow.begin(engine, scan("", ""), shard)) {
+    try (PageRead page = slow.begin(engine, expiresAt -> 0, scan("", ""), shard)) {
       assertThat(page.readOn()).isNull();
       int stretches = 1;
       while (page.readOn() == null) {
@@ -115,7 +115,7 @@ class ScanPagesTest {
   }
 
   private ScanPage read(ScanRequest request) {
-    return whole(pages.begin(engine, request, shard));
+    return whole(pages.begin(engine, expiresAt -> 0, request, shard));
   }
 
   private static ScanPage whole(PageRead reading) {

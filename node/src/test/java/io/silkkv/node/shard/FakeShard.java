@@ -169,6 +169,11 @@ public final class FakeShard {
     }
 
     @Override
+    public long clockMillis() {
+      return 0;
+    }
+
+    @Override
     public long appliedIndex() {
       return applied.getOrDefault(peerId, leadersIndex);
     }

@@ -79,7 +79,7 @@ class ArchitectureTest {
           type ->
               type.getName()
                   .matches(
-                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas)(\\$.*)?"));
+                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas|Expirer)(\\$.*)?"));
 
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles =

@@ -13,6 +13,7 @@ import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -39,12 +40,40 @@ public final class BackupReader {
   }
 
   /**
-   * Reads a range of keys.
+   * Reads a range of keys, without those that had expired.
    *
    * @param end exclusive; empty for none
    * @throws OpsException when the backup is damaged or out of reach
    */
   public void read(ByteString start, ByteString end, ImageReader.Sink sink)
+      throws IOException, InterruptedException {
+    read(start, end, sink, (key, value, left) -> sink.accept(key, value));
+  }
+
+  /** Takes keys with a lifetime. The slices are valid during the call. */
+  @FunctionalInterface
+  interface ExpiringSink {
+    void accept(Slice key, Slice value, Duration left) throws IOException, InterruptedException;
+  }
+
+  /** Tells the keys of one shard apart by its clock at the cut. */
+  private record Sorter(long clock, ImageReader.Sink permanent, ExpiringSink expiring)
+      implements ImageReader.Sink {
+    @Override
+    public void accept(Slice key, Slice value) throws IOException, InterruptedException {
+      permanent.accept(key, value);
+    }
+
+    @Override
+    public void acceptExpiring(Slice key, Slice value, long expiresAt)
+        throws IOException, InterruptedException {
+      if (expiresAt >= clock) {
+        expiring.accept(key, value, Duration.ofMillis(Math.max(1, expiresAt - clock)));
+      }
+    }
+  }
+
+  void read(ByteString start, ByteString end, ImageReader.Sink permanent, ExpiringSink expiring)
       throws IOException, InterruptedException {
     try (Scratch downloads = Scratch.inUsersDirectory(scratch)) {
       ImageReader reader = new ImageReader(downloads.directory());
@@ -52,7 +81,12 @@ public final class BackupReader {
         Slice from = Collections.max(List.of(slice(start), slice(shard.start())));
         Slice to = Collections.min(List.of(bound(end), bound(shard.end())));
         if (from.compareTo(to) < 0) {
-          reader.scan(new StoredImage(shard), shard.sequence(), from, to, sink);
+          reader.scan(
+              new StoredImage(shard),
+              shard.sequence(),
+              from,
+              to,
+              new Sorter(shard.clockMillis(), permanent, expiring));
         }
       }
     } catch (CorruptionException e) {

@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** The steps that bring a backup into a cluster. Each may be repeated. */
 public final class Restore {
@@ -27,11 +28,18 @@ public final class Restore {
   private final Backup backup;
   private final BackupReader reader;
   private final AdminClient admin;
+  private final Supplier<KvClient> connect;
   private final Ingester.Options options;
   private final AtomicLong keys = new AtomicLong();
 
   /** The options carry the floor for versions. */
-  public Restore(Backup backup, BackupReader reader, AdminClient admin, Ingester.Options options) {
+  public Restore(
+      Backup backup,
+      BackupReader reader,
+      AdminClient admin,
+      Supplier<KvClient> connect,
+      Ingester.Options options) {
+    this.connect = connect;
     this.backup = backup;
     this.reader = reader;
     this.admin = admin;
@@ -120,6 +128,7 @@ public final class Restore {
 
   private Ingester.Totals ingest(ByteString start, ByteString end, Ingester.Options how)
       throws IOException, InterruptedException {
+    ExpiringKeys expiring = new ExpiringKeys();
     try (Ingester ingester = new Ingester(admin, how)) {
       reader.read(
           start,
@@ -127,8 +136,9 @@ public final class Restore {
           (key, value) -> {
             ingester.add(key, value);
             keys.incrementAndGet();
-          });
-      return ingester.finish();
+          },
+          (key, value, left) -> expiring.note(key, value));
+      return expiring.restore(reader, connect, keys, ingester.finish());
     }
   }
 

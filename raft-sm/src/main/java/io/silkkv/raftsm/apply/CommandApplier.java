@@ -13,6 +13,8 @@ import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.Update;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -22,9 +24,16 @@ import java.util.List;
  * shard's store.
  */
 public final class CommandApplier {
+  private static final WriteBatch NOTHING = new WriteBatch();
+
   private final StorageEngine engine;
   private final ShardState state;
   private final SessionTable sessions;
+
+  private WriteBatch written = NOTHING;
+
+  /** Of the values that touches of the present entry have read. */
+  private long touchedBytes;
 
   public CommandApplier(StorageEngine engine, ShardState state) {
     this.engine = engine;
@@ -36,7 +45,8 @@ public final class CommandApplier {
   public List<CommandResult> apply(ShardEntry entry, long term, long index) {
     sessions.advance(term, entry.leaderMillis());
     sessions.limit(entry.sessionBytes());
-    PendingWrites pending = new PendingWrites(engine);
+    PendingWrites pending = new PendingWrites(engine, state.clock().millis());
+    touchedBytes = 0;
     Split split = entry.split();
     if (split != null) {
       return List.of(apply(split, pending, term, index));
@@ -45,8 +55,20 @@ public final class CommandApplier {
     for (Command command : entry.commands()) {
       results.add(apply(command, pending));
     }
-    pending.write(term, index);
+    written = pending.write(term, index);
     return results;
+  }
+
+  /**
+   * What the last {@link #apply} gave to the engine, until it is {@linkplain #forget forgotten}.
+   */
+  public WriteBatch written() {
+    return written;
+  }
+
+  /** Lets go of the last entry, which may have megabytes. */
+  public void forget() {
+    written = NOTHING;
   }
 
   /** The keys are gone at once; a split that came twice changes nothing. */
@@ -55,7 +77,7 @@ public final class CommandApplier {
       pending.add(new WriteBatch.DeleteRange(split.at(), split.end()));
       state.giveAwayFrom(split.at());
     }
-    pending.write(term, index);
+    written = pending.write(term, index);
     return new Applied(pending.sequence());
   }
 
@@ -70,6 +92,10 @@ public final class CommandApplier {
       sessions.close(close);
       return new Applied(pending.sequence());
     }
+    state.watchFor(command.watchMillis());
+    TimeStamp time = command.time();
+    boolean timely = time == null || state.advance(time);
+    pending.moveClock(state.clock().millis());
     SessionStamp session = command.session();
     CommandResult known = session == null ? null : sessions.begin(session);
     if (known != null) {
@@ -78,11 +104,18 @@ public final class CommandApplier {
     if (!state.holds(command)) {
       return new CommandResult.Moved();
     }
+    if (!timely || (touchedBytes >= UpdateResolver.TOUCHED_BYTES && touches(command))) {
+      return new CommandResult.Deferred();
+    }
     CommandResult result = execute(command, pending);
     if (session != null) {
       sessions.record(session, result);
     }
     return result;
+  }
+
+  private static boolean touches(Command command) {
+    return command.updates().stream().anyMatch(Update.Touch.class::isInstance);
   }
 
   private CommandResult execute(Command command, PendingWrites pending) {
@@ -99,6 +132,12 @@ public final class CommandApplier {
         return new ConditionFailed(
             i, engine.keepsVersions() ? pending.version(condition.key()) : 0);
       }
+    }
+    if (!command.updates().isEmpty()) {
+      UpdateResolver updates = new UpdateResolver(pending);
+      CommandResult result = updates.apply(command);
+      touchedBytes += updates.touchedBytes();
+      return result;
     }
     for (Mutation mutation : command.mutations().mutations()) {
       pending.add(mutation);

@@ -1,15 +1,16 @@
 package io.silkkv.raftsm.apply;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
+import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.raftsm.command.Condition;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -18,14 +19,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A condition of a few bytes may name a value of megabytes. So no stored value is kept, only its
  * version and length. A key is read again only to compare it with a value of the same length, which
- * the entry had to carry. Memory is bounded by the entry's size plus one value.
+ * the entry had to carry. Memory is bounded by the entry's size plus one value, and the values that
+ * it touches.
  *
  * <p>Confined to the thread that applies.
  */
 final class PendingWrites {
-  private static final KeyState ABSENT = new KeyState(0, -1, null);
+  private static final KeyState ABSENT = new KeyState(0, -1, null, 0);
 
   private final StorageEngine engine;
+
+  /** What a draft follows; null when that is the engine. */
+  private final @Nullable PendingWrites before;
+
   private final WriteBatch batch = new WriteBatch();
   private final long firstSequence;
   private final NavigableMap<Slice, KeyState> known = new TreeMap<>();
@@ -36,23 +42,48 @@ final class PendingWrites {
   /** How many mutations the two maps reflect: an entry without conditions never fills them. */
   private int indexed;
 
+  private long clock;
+
   /**
    * @param length of the value; negative when the key is absent
    * @param value a view of the entry's own bytes; null when only the engine has the value
    */
-  private record KeyState(long version, int length, @Nullable Slice value) {
-    boolean present() {
-      return length >= 0;
-    }
+  private record KeyState(long version, int length, @Nullable Slice value, long expiresAt) {}
+
+  PendingWrites(StorageEngine engine, long clock) {
+    this(engine, null, engine.applied().sequence() + 1, clock);
   }
 
-  PendingWrites(StorageEngine engine) {
+  private PendingWrites(
+      StorageEngine engine, @Nullable PendingWrites before, long firstSequence, long clock) {
     this.engine = engine;
-    this.firstSequence = engine.applied().sequence() + 1;
+    this.before = before;
+    this.firstSequence = firstSequence;
+    this.clock = clock;
+  }
+
+  /**
+   * Further mutations, which see these, but count only once they are {@linkplain #addAll added}.
+   */
+  PendingWrites draft() {
+    return new PendingWrites(engine, this, sequence() + 1, clock);
   }
 
   void add(Mutation mutation) {
     batch.add(mutation);
+  }
+
+  void addAll(PendingWrites draft) {
+    draft.batch.mutations().forEach(batch::add);
+  }
+
+  /** The shard's time for what follows. */
+  void moveClock(long millis) {
+    clock = millis;
+  }
+
+  long clock() {
+    return clock;
   }
 
   /** Sequence of the last mutation. */
@@ -60,42 +91,77 @@ final class PendingWrites {
     return firstSequence + batch.count() - 1;
   }
 
-  /** Writes all mutations to the engine as one batch. */
-  void write(long term, long index) {
-    engine.write(batch, new LogPosition(term, index, sequence()));
+  /** Writes all mutations to the engine as one batch, and returns it. */
+  WriteBatch write(long term, long index) {
+    engine.write(batch.at(clock), new LogPosition(term, index, sequence()));
+    return batch;
   }
 
   boolean holds(Condition condition) {
     return condition.match(
-        absent -> !state(absent.key()).present(),
-        present -> state(present.key()).present(),
-        equals -> state(equals.key()).present() && version(equals.key()) == equals.version(),
+        absent -> !isLive(state(absent.key())),
+        present -> isLive(state(present.key())),
+        equals -> isLive(state(equals.key())) && version(equals.key()) == equals.version(),
         equals -> hasValue(equals.key(), equals.value()));
   }
 
   /** 0 when the key is absent. */
   long version(Slice key) {
-    return state(key).version();
+    KeyState state = state(key);
+    return isLive(state) ? state.version() : 0;
+  }
+
+  /** Null when the key is absent or has expired. */
+  @Nullable VersionedValue get(Slice key) {
+    VersionedValue stored = stored(key);
+    return stored == null || ExpiringValue.isOver(stored.expiresAt(), clock) ? null : stored;
+  }
+
+  /** Whether its time has passed, and nothing has deleted it yet. */
+  boolean hasExpired(Slice key) {
+    return ExpiringValue.isOver(state(key).expiresAt(), clock);
+  }
+
+  private boolean isLive(KeyState state) {
+    return state.length() >= 0 && !ExpiringValue.isOver(state.expiresAt(), clock);
   }
 
   private boolean hasValue(Slice key, Slice value) {
     KeyState state = recall(key);
-    if (state == null || (state.value() == null && state.length() == value.length())) {
-      VersionedValue stored = engine.get(key);
-      remember(key, stored);
-      return stored != null && stored.value().equals(value);
+    if (state != null && state.length() != value.length()) {
+      return false;
     }
-    return Objects.equals(value, state.value());
+    VersionedValue found = get(key);
+    return found != null && found.value().equals(value);
+  }
+
+  private @Nullable VersionedValue stored(Slice key) {
+    KeyState state = recall(key);
+    if (state == null || (state.value() == null && state.length() >= 0)) {
+      VersionedValue stored = storedBefore(key);
+      remember(key, stored);
+      return stored;
+    }
+    return state.value() == null
+        ? null
+        : new VersionedValue(state.value(), state.version(), state.expiresAt());
+  }
+
+  private @Nullable VersionedValue storedBefore(Slice key) {
+    return before == null ? engine.stored(key) : before.stored(key);
   }
 
   private KeyState state(Slice key) {
     KeyState state = recall(key);
-    return state != null ? state : remember(key, engine.get(key));
+    return state != null ? state : remember(key, storedBefore(key));
   }
 
+  @CanIgnoreReturnValue
   private KeyState remember(Slice key, @Nullable VersionedValue stored) {
     KeyState state =
-        stored == null ? ABSENT : new KeyState(stored.version(), stored.value().length(), null);
+        stored == null
+            ? ABSENT
+            : new KeyState(stored.version(), stored.value().length(), null, stored.expiresAt());
     known.put(key, state);
     return state;
   }
@@ -106,7 +172,10 @@ final class PendingWrites {
       long version = firstSequence + indexed;
       Mutation mutation = batch.mutations().get(indexed++);
       mutation.accept(
-          put -> known.put(put.key(), new KeyState(version, put.value().length(), put.value())),
+          put ->
+              known.put(
+                  put.key(),
+                  new KeyState(version, put.value().length(), put.value(), put.expiresAt())),
           delete -> known.put(delete.key(), ABSENT),
           this::index);
     }

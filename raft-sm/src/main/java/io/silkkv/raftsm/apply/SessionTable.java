@@ -5,6 +5,9 @@ import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
+import io.silkkv.raftsm.command.CommandResult.Counted;
+import io.silkkv.raftsm.command.CommandResult.Fault;
+import io.silkkv.raftsm.command.CommandResult.Rejected;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.CommandResult.TooManyClients;
 import io.silkkv.raftsm.command.EntryFormatException;
@@ -18,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,7 +52,9 @@ import org.jspecify.annotations.Nullable;
  * session  = client-id:16 bytes  idle-millis:varint  floor:varint  count:varint  result*
  * result   = sequence-step:varint  (from floor, then from the sequence before)
  *            ( 1:u8 version:varint                        (applied)
- *            | 2:u8 index:varint found-version:varint )   (condition failed)
+ *            | 2:u8 index:varint found-version:varint     (condition failed)
+ *            | 3:u8 version:varint count:varint value:u64*  (counted; feature level 4)
+ *            | 4:u8 index:varint fault:u8 )               (rejected; feature level 4)
  * </pre>
  *
  * <p>Not thread-safe: guarded by the mutex of {@link ReplicaStore}.
@@ -103,6 +109,20 @@ public final class SessionTable {
     private long lastUsedMillis;
     // Outcomes of sequences below are forgotten.
     private long floor;
+
+    int weight() {
+      return results.values().stream().mapToInt(SessionTable::weight).sum();
+    }
+  }
+
+  /** As how many outcomes one counts: three values of counters take the memory of another. */
+  private static int weight(CommandResult result) {
+    return result instanceof Counted counted ? 1 + counted.values().size() / 3 : 1;
+  }
+
+  /** The clock of the log. */
+  long logMillis() {
+    return logMillis;
   }
 
   public SessionTable(SessionOptions options) {
@@ -148,7 +168,7 @@ public final class SessionTable {
             (sequence, result) -> {
               CommandResult known = session.results.putIfAbsent(sequence, result);
               if (known == null) {
-                resultCount++;
+                resultCount += weight(result);
               } else if (!known.equals(result)) {
                 // One number for two writes: a retry must not get the outcome of the other.
                 raiseFloor(session, sequence + 1);
@@ -190,7 +210,7 @@ public final class SessionTable {
       if (logMillis - session.lastUsedMillis < idleLimitMillis) {
         return;
       }
-      resultCount -= session.results.size();
+      resultCount -= session.weight();
       eldestFirst.remove();
     }
   }
@@ -311,7 +331,7 @@ public final class SessionTable {
     if (session == null || session.results.put(stamp.sequence(), result) != null) {
       throw new IllegalStateException("result without begin: " + stamp);
     }
-    resultCount++;
+    resultCount += weight(result);
     if (session.results.size() > options.maxResultsPerSession()) {
       raiseFloor(session, session.results.firstKey() + 1);
     }
@@ -325,7 +345,7 @@ public final class SessionTable {
   void close(SessionClose close) {
     Session session = sessions.remove(close.clientId());
     if (session != null) {
-      resultCount -= session.results.size();
+      resultCount -= session.weight();
     } else if (isClosed(close.clientId()) || !admit()) {
       // Safe without room too: a write that is still to come would be applied for the first time.
       return;
@@ -348,7 +368,7 @@ public final class SessionTable {
     if (logMillis - eldest.lastUsedMillis < PLACE_KEPT_MILLIS) {
       return false;
     }
-    resultCount -= eldest.results.size();
+    resultCount -= eldest.weight();
     eldestFirst.remove();
     return true;
   }
@@ -393,8 +413,7 @@ public final class SessionTable {
     }
     session.floor = floor;
     while (!session.results.isEmpty() && session.results.firstKey() < floor) {
-      session.results.pollFirstEntry();
-      resultCount--;
+      resultCount -= weight(session.results.pollFirstEntry().getValue());
     }
   }
 
@@ -472,7 +491,7 @@ public final class SessionTable {
       sequence += step;
       session.results.put(sequence, decodeResult(in));
     }
-    resultCount += count;
+    resultCount += session.weight();
     return session;
   }
 
@@ -481,6 +500,11 @@ public final class SessionTable {
       out.u8(1).varint(applied.version());
     } else if (result instanceof ConditionFailed failed) {
       out.u8(2).varint(failed.index()).varint(failed.foundVersion());
+    } else if (result instanceof Counted counted) {
+      out.u8(3).varint(counted.version()).varint(counted.values().size());
+      counted.values().forEach(out::u64);
+    } else if (result instanceof Rejected rejected) {
+      out.u8(4).varint(rejected.index()).u8(rejected.fault().code());
     } else {
       throw new IllegalStateException("not a result to remember: " + result);
     }
@@ -491,8 +515,21 @@ public final class SessionTable {
     return switch (kind) {
       case 1 -> new Applied(in.varint());
       case 2 -> new ConditionFailed(decodeIndex(in), in.varint());
+      case 3 ->
+          new Counted(in.varint(), Stream.generate(in::u64).limit(in.count(Long.BYTES)).toList());
+      case 4 -> new Rejected(decodeIndex(in), decodeFault(in));
       default -> throw in.corrupt("unknown kind of result " + kind);
     };
+  }
+
+  private static Fault decodeFault(ByteReader in) {
+    int code = in.u8();
+    for (Fault fault : Fault.values()) {
+      if (fault.code() == code) {
+        return fault;
+      }
+    }
+    throw in.corrupt("unknown fault " + code);
   }
 
   private static int decodeIndex(ByteReader in) {

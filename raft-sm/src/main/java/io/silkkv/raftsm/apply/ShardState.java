@@ -8,30 +8,41 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.Update;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard knows beside its data: which writes of which clients it applied, and where its keys
- * end since it was split. Stored with every flush and in checkpoints:
+ * What a shard knows beside its data: which writes of which clients it applied, its clock, and
+ * where its keys end since it was split. Stored with every flush and in checkpoints:
  *
  * <pre>
  * state = session table                                    (it was never split)
  *       | version:u8 (2)  length:varint  end  session table
  *       | version:u8 (4)  length:varint  end  session table   (it outlived its solo group;
  *                                                              an empty end is none)
+ *       | version:u8 (5)  length:varint  end  shared:u8  clock  watched-until:varint
+ *         session table
+ *                                             (it was watched, or a key had a lifetime; level 4)
+ * clock = run:u64  stamps:varint  millis:varint
  * </pre>
  *
- * <p>A session table begins with its own version, which is never 2 or 4. Not thread-safe: guarded
- * by the mutex of the shard's store.
+ * <p>A session table begins with its own version, which is never 2, 4 or 5. Not thread-safe:
+ * guarded by the mutex of the shard's store.
  */
 public final class ShardState {
   static final int VERSION = 2;
   static final int SHARED_VERSION = 4;
+  static final int CLOCK_VERSION = 5;
 
   private final SessionTable sessions;
   private @Nullable Slice end;
   private boolean shared;
+  private ShardClock clock = ShardClock.UNUSED;
+
+  /** By the clock of the sessions; 0 when it never was. */
+  private long watchedUntil;
 
   private ShardState(SessionTable sessions, @Nullable Slice end) {
     this.sessions = sessions;
@@ -49,7 +60,45 @@ public final class ShardState {
 
   /** The state of a shard that takes the place of two neighbours. */
   public static ShardState merged(ShardState left, ShardState right) {
-    return new ShardState(SessionTable.merged(left.sessions, right.sessions), right.end);
+    var state = new ShardState(SessionTable.merged(left.sessions, right.sessions), right.end);
+    state.clock = ShardClock.merged(left.clock, right.clock);
+    state.watchFor(Math.max(left.watchedMillis(), right.watchedMillis()));
+    return state;
+  }
+
+  /** The state of a shard that a recovery cuts from this one's data. */
+  public ShardState recovered() {
+    var state = new ShardState(sessions, null);
+    state.clock = clock;
+    return state;
+  }
+
+  public ShardClock clock() {
+    return clock;
+  }
+
+  /** Whether its changes are to be kept for watchers. */
+  public boolean watched() {
+    return watchedMillis() > 0;
+  }
+
+  private long watchedMillis() {
+    return watchedUntil - sessions.logMillis();
+  }
+
+  void watchFor(long millis) {
+    if (millis > 0) {
+      watchedUntil = Math.max(watchedUntil, sessions.logMillis() + millis);
+    }
+  }
+
+  /** Moves the clock; false when the stamp cannot be trusted. */
+  boolean advance(TimeStamp stamp) {
+    ShardClock next = clock.after(stamp);
+    if (next != null) {
+      clock = next;
+    }
+    return next != null;
   }
 
   /** Whether the group with the shard's number was founded, and so needs its stored roster. */
@@ -85,16 +134,25 @@ public final class ShardState {
       }
     }
     for (Mutation mutation : command.mutations().mutations()) {
-      boolean all =
-          mutation.match(
-              put -> holds(put.key()),
-              delete -> holds(delete.key()),
-              range -> range.end().compareTo(bound) <= 0);
-      if (!all) {
+      if (!holds(mutation, bound)) {
+        return false;
+      }
+    }
+    for (Update update : command.updates()) {
+      if (!(update instanceof Update.Plain plain
+          ? holds(plain.mutation(), bound)
+          : holds(update.key()))) {
         return false;
       }
     }
     return true;
+  }
+
+  private boolean holds(Mutation mutation, Slice bound) {
+    return mutation.match(
+        put -> holds(put.key()),
+        delete -> holds(delete.key()),
+        range -> range.end().compareTo(bound) <= 0);
   }
 
   /** Whether no key of an ingest was given away. */
@@ -107,12 +165,18 @@ public final class ShardState {
   /** Equal states give equal bytes. */
   public byte[] encode() {
     byte[] table = sessions.encode();
-    if (end == null && !shared) {
+    boolean timed = clock.inUse() || watchedUntil != 0;
+    if (end == null && !shared && !timed) {
       return table;
     }
     Slice bound = end == null ? Slice.EMPTY : end;
-    ByteWriter out = new ByteWriter(table.length + bound.length() + 11);
-    out.u8(shared ? SHARED_VERSION : VERSION).bytes(bound);
+    ByteWriter out = new ByteWriter(table.length + bound.length() + 50);
+    if (timed) {
+      out.u8(CLOCK_VERSION).bytes(bound).u8(shared ? 1 : 0);
+      out.u64(clock.run()).varint(clock.stamps()).varint(clock.millis()).varint(watchedUntil);
+    } else {
+      out.u8(shared ? SHARED_VERSION : VERSION).bytes(bound);
+    }
     return out.raw(table, 0, table.length).finish();
   }
 
@@ -123,15 +187,24 @@ public final class ShardState {
    * @throws EntryFormatException when the bytes are damaged or of a newer format
    */
   public static ShardState decode(byte[] bytes, SessionOptions options) {
-    if (bytes.length == 0 || (bytes[0] != VERSION && bytes[0] != SHARED_VERSION)) {
+    if (bytes.length == 0
+        || (bytes[0] != VERSION && bytes[0] != SHARED_VERSION && bytes[0] != CLOCK_VERSION)) {
       return new ShardState(SessionTable.decode(bytes, options), null);
     }
     ByteReader in = new ByteReader("state of a shard", bytes, bytes.length);
-    int version = in.version(SHARED_VERSION);
+    int version = in.version(CLOCK_VERSION);
     Slice end = in.bytes().copy();
+    boolean shared = version == CLOCK_VERSION ? in.u8() != 0 : version == SHARED_VERSION;
+    ShardClock clock =
+        version == CLOCK_VERSION
+            ? new ShardClock(in.u64(), in.varint(), in.varint())
+            : ShardClock.UNUSED;
+    long watchedUntil = version == CLOCK_VERSION ? in.varint() : 0;
     byte[] table = Arrays.copyOfRange(bytes, bytes.length - in.remaining(), bytes.length);
     var state = new ShardState(SessionTable.decode(table, options), end.length() == 0 ? null : end);
-    state.shared = version == SHARED_VERSION;
+    state.shared = shared;
+    state.watchedUntil = watchedUntil;
+    state.clock = clock;
     return state;
   }
 }

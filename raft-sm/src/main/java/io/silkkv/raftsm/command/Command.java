@@ -13,17 +13,73 @@ import org.jspecify.annotations.Nullable;
  * @param mutations edits in order; may be empty
  * @param close the session that this command ends, in which case it has nothing else; null for a
  *     write
+ * @param updates applied in order after the mutations
+ * @param time moves the shard's clock first; the replica sets it when it is proposed
+ * @param watchMillis see {@link #watching}; else 0
  */
 public record Command(
     @Nullable SessionStamp session,
     List<Condition> conditions,
     WriteBatch mutations,
-    @Nullable SessionClose close) {
+    @Nullable SessionClose close,
+    List<Update> updates,
+    @Nullable TimeStamp time,
+    long watchMillis) {
   public Command {
     conditions = List.copyOf(conditions);
-    if (close != null && (session != null || !conditions.isEmpty() || !mutations.isEmpty())) {
+    updates = List.copyOf(updates);
+    if (close != null
+        && (session != null
+            || time != null
+            || watchMillis != 0
+            || !updates.isEmpty()
+            || !conditions.isEmpty()
+            || !mutations.isEmpty())) {
       throw new IllegalArgumentException("a command that closes a session cannot write: " + close);
     }
+  }
+
+  /** Without updates. */
+  public Command(
+      @Nullable SessionStamp session,
+      List<Condition> conditions,
+      WriteBatch mutations,
+      @Nullable SessionClose close) {
+    this(session, conditions, mutations, close, List.of(), null, 0);
+  }
+
+  /** A write of updates. Propose it only when the cluster's feature level allows. */
+  public static Command updating(
+      @Nullable SessionStamp session, List<Condition> conditions, List<Update> updates) {
+    return new Command(session, conditions, new WriteBatch(), null, updates, null, 0);
+  }
+
+  /**
+   * Makes the shard watched for at least so long, by the clock of its sessions. Propose it only
+   * when the cluster's feature level allows.
+   */
+  public static Command watching(long millis) {
+    if (millis < 1 || millis > Update.MAX_LIFETIME_MILLIS) {
+      throw new IllegalArgumentException("a shard is watched for 1 to 2^42 ms, not " + millis);
+    }
+    return new Command(null, List.of(), new WriteBatch(), null, List.of(), null, millis);
+  }
+
+  /** The same with a leader's time. */
+  public Command at(TimeStamp stamp) {
+    return new Command(session, conditions, mutations, close, updates, stamp, watchMillis);
+  }
+
+  /**
+   * Whether it begins a lifetime, which must count from the present and not from the last entry.
+   */
+  public boolean needsTime() {
+    return !updates.isEmpty() && updates.stream().anyMatch(update -> update.lifetimeMillis() > 0);
+  }
+
+  /** Whether only entries of feature level 4 can hold it. */
+  boolean isExtended() {
+    return time != null || watchMillis != 0 || !updates.isEmpty();
   }
 
   /** A write. */

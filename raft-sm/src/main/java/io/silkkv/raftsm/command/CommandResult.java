@@ -1,5 +1,7 @@
 package io.silkkv.raftsm.command;
 
+import java.util.List;
+
 /** What became of a command that the log holds. Every replica finds the same. */
 public sealed interface CommandResult {
   /**
@@ -9,6 +11,49 @@ public sealed interface CommandResult {
    *     the shard had reached
    */
   record Applied(long version) implements CommandResult {}
+
+  /**
+   * Like {@link Applied}, for a command with increments.
+   *
+   * @param values what each of them made of its counter
+   */
+  record Counted(long version, List<Long> values) implements CommandResult {
+    public Counted {
+      values = List.copyOf(values);
+    }
+  }
+
+  /**
+   * Nothing was applied, because an update does not fit what its key holds.
+   *
+   * @param index of that update, from 0 on
+   */
+  record Rejected(int index, Fault fault) implements CommandResult {}
+
+  /** Why an update was rejected. The codes are part of the session table's format. */
+  enum Fault {
+    NOT_A_NUMBER(1),
+    OVERFLOW(2),
+    /** The touches of the command would write too many bytes again. */
+    TOO_LARGE(3);
+
+    private final int code;
+
+    Fault(int code) {
+      this.code = code;
+    }
+
+    public int code() {
+      return code;
+    }
+  }
+
+  /**
+   * The command was not applied and is not remembered, but a later entry may take it: its time is
+   * that of a replica that had missed entries, or the entry's touches have written enough. The
+   * caller of the proposing replica is asked to retry.
+   */
+  record Deferred() implements CommandResult {}
 
   /**
    * Nothing was applied.

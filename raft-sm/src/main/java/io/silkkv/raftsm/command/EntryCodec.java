@@ -25,6 +25,8 @@ import java.util.zip.CRC32C;
  *             map-version:varint  change  crc32c:u32       ({@link ChangeCodec}; feature level 2)
  *           | version:u8 (6)  leader-millis:varint  session-bytes:varint
  *             ingest  crc32c:u32                           ({@link IngestCodec}; feature level 3)
+ *           | version:u8 (7)  leader-millis:varint  session-bytes:varint
+ *             count:varint  (shard (command | close | extended))*  crc32c:u32      (feature level 4)
  * shard     = id:varint     (versions 1 to 3 are for the shard that has the group's number)
  * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*
@@ -33,9 +35,10 @@ import java.util.zip.CRC32C;
  *           | 2:u8 key            (present)
  *           | 3:u8 key version:varint (version equals)
  *           | 4:u8 key value      (value equals)
- * mutation  = 1:u8 key value      (put)
- *           | 2:u8 key            (delete)
- *           | 3:u8 key key        (delete all keys from the first to before the second)
+ * extended  = flags:u8 (8, bit 0: session, bit 4: stamp)  the rest of a command
+ *             [stamp]  watch-millis:varint  count:varint  update*
+ *             (mutation and update: {@link UpdateCodec})
+ * stamp     = run:u64  after:varint  millis:varint
  * key, value = length:varint bytes
  * </pre>
  *
@@ -56,6 +59,7 @@ public final class EntryCodec {
   static final int SHARDS_VERSION = 4;
   static final int CHANGE_VERSION = 5;
   static final int INGEST_VERSION = 6;
+  static final int EXTENDED_VERSION = 7;
 
   /** An entry of one command is at most this much longer than the command. */
   public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 1 + 9 + 4;
@@ -65,6 +69,8 @@ public final class EntryCodec {
   private static final int FLAG_SESSION = 1;
   private static final int FLAG_CLOSE = 2;
   private static final int FLAG_SETTLED = 4;
+  private static final int FLAG_EXTENDED = 8;
+  private static final int FLAG_STAMP = 16;
   private static final int SMALLEST_COMMAND_BYTES = 3;
   private static final int SMALLEST_ITEM_BYTES = 2;
 
@@ -80,7 +86,11 @@ public final class EntryCodec {
           .finish();
     }
     SessionStamp session = command.session();
-    out.u8(session == null ? 0 : FLAG_SESSION);
+    TimeStamp time = command.time();
+    out.u8(
+        (session == null ? 0 : FLAG_SESSION)
+            | (command.isExtended() ? FLAG_EXTENDED : 0)
+            | (time == null ? 0 : FLAG_STAMP));
     if (session != null) {
       out.uuid(session.clientId()).varint(session.sequence()).varint(session.acknowledgedBelow());
     }
@@ -94,10 +104,13 @@ public final class EntryCodec {
     }
     out.varint(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {
-      mutation.accept(
-          put -> out.u8(1).bytes(put.key()).bytes(put.value()),
-          delete -> out.u8(2).bytes(delete.key()),
-          range -> out.u8(3).bytes(range.start()).bytes(range.end()));
+      UpdateCodec.encode(mutation, out);
+    }
+    if (time != null) {
+      out.u64(time.run()).varint(time.after()).varint(time.millis());
+    }
+    if (command.isExtended()) {
+      UpdateCodec.encode(command.updates(), out.varint(command.watchMillis()));
     }
     return out.finish();
   }
@@ -115,17 +128,19 @@ public final class EntryCodec {
       ShardCommand each = entry.commands().get(i);
       size = Math.addExact(size, encoded.get(i).length);
       shardBytes += varintSize(each.shardId());
-      if (each.shardId() != group) {
-        version = SHARDS_VERSION;
+      if (each.command().isExtended()) {
+        version = EXTENDED_VERSION;
+      } else if (each.shardId() != group) {
+        version = Math.max(version, SHARDS_VERSION);
       } else if (each.command().close() != null) {
         version = Math.max(version, CLOSE_VERSION);
       }
     }
-    size += version == SHARDS_VERSION ? shardBytes : 0;
+    size += version >= SHARDS_VERSION ? shardBytes : 0;
     ByteWriter out = begin(version, entry.leaderMillis(), entry.sessionBytes(), size);
     out.varint(encoded.size());
     for (int i = 0; i < encoded.size(); i++) {
-      if (version == SHARDS_VERSION) {
+      if (version >= SHARDS_VERSION) {
         out.varint(entry.commands().get(i).shardId());
       }
       out.raw(encoded.get(i), 0, encoded.get(i).length);
@@ -171,7 +186,7 @@ public final class EntryCodec {
     }
     ByteReader in = new ByteReader(WHAT, bytes, bytes.length - 4);
     // The version decides how everything else is laid out, the checksum included.
-    int version = in.version(INGEST_VERSION);
+    int version = in.version(EXTENDED_VERSION);
     ByteReader tail = new ByteReader(WHAT, bytes, bytes.length);
     tail.skip(bytes.length - 4);
     if (tail.u32() != checksum(bytes, bytes.length - 4)) {
@@ -197,7 +212,7 @@ public final class EntryCodec {
     int count = in.count(SMALLEST_COMMAND_BYTES);
     List<ShardCommand> commands = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
-      long shardId = version == SHARDS_VERSION ? in.varint() : group;
+      long shardId = version >= SHARDS_VERSION ? in.varint() : group;
       commands.add(new ShardCommand(shardId, decodeCommand(in, version)));
     }
     return commands;
@@ -208,7 +223,8 @@ public final class EntryCodec {
     if (version >= CLOSE_VERSION && (flags & ~FLAG_SETTLED) == FLAG_CLOSE) {
       return Command.closing(new SessionClose(in.uuid(), (flags & FLAG_SETTLED) != 0));
     }
-    if ((flags & ~FLAG_SESSION) != 0) {
+    boolean extended = version == EXTENDED_VERSION && (flags & FLAG_EXTENDED) != 0;
+    if ((flags & ~(FLAG_SESSION | (extended ? FLAG_EXTENDED | FLAG_STAMP : 0))) != 0) {
       throw in.corrupt("unknown command flags " + flags);
     }
     SessionStamp session = (flags & FLAG_SESSION) == 0 ? null : decodeSession(in);
@@ -220,15 +236,16 @@ public final class EntryCodec {
     int mutationCount = in.count(SMALLEST_ITEM_BYTES);
     WriteBatch mutations = new WriteBatch();
     for (int i = 0; i < mutationCount; i++) {
-      int kind = in.u8();
-      switch (kind) {
-        case 1 -> mutations.put(in.bytes(), in.bytes());
-        case 2 -> mutations.delete(in.bytes());
-        case 3 -> mutations.add(decodeRange(in));
-        default -> throw in.corrupt("unknown kind of mutation " + kind);
-      }
+      mutations.add(UpdateCodec.decodeMutation(in.u8(), in));
     }
-    return new Command(session, conditions, mutations);
+    if (!extended) {
+      return new Command(session, conditions, mutations);
+    }
+    TimeStamp time =
+        (flags & FLAG_STAMP) == 0 ? null : new TimeStamp(in.u64(), in.varint(), in.varint());
+    long watchMillis = in.varint();
+    return new Command(
+        session, conditions, mutations, null, UpdateCodec.decodeUpdates(in), time, watchMillis);
   }
 
   static WriteBatch.DeleteRange decodeRange(ByteReader in) {
@@ -268,26 +285,26 @@ public final class EntryCodec {
     }
     bytes += varintSize(command.conditions().size());
     for (Condition condition : command.conditions()) {
-      bytes += 1 + fieldBytes(condition.key());
+      bytes += 1 + UpdateCodec.bytes(condition.key());
       bytes +=
           condition.<Long>match(
               absent -> 0L,
               present -> 0L,
               equals -> (long) varintSize(equals.version()),
-              equals -> fieldBytes(equals.value()));
+              equals -> UpdateCodec.bytes(equals.value()));
     }
     bytes += varintSize(command.mutations().count());
     for (Mutation mutation : command.mutations().mutations()) {
-      bytes += 1 + fieldBytes(mutation.key());
-      bytes +=
-          mutation.<Long>match(
-              put -> fieldBytes(put.value()), delete -> 0L, range -> fieldBytes(range.end()));
+      bytes += UpdateCodec.bytes(mutation);
+    }
+    TimeStamp time = command.time();
+    if (time != null) {
+      bytes += Long.BYTES + varintSize(time.after()) + varintSize(time.millis());
+    }
+    if (command.isExtended()) {
+      bytes += varintSize(command.watchMillis()) + UpdateCodec.bytes(command.updates());
     }
     return (int) Math.min(bytes, Integer.MAX_VALUE - 8);
-  }
-
-  private static long fieldBytes(Slice bytes) {
-    return varintSize(bytes.length()) + (long) bytes.length();
   }
 
   private static int checksum(byte[] bytes, int length) {

@@ -89,6 +89,12 @@ public final class Proposal {
                   null));
         } else if (result instanceof CommandResult.TooManyClients) {
           future.completeExceptionally(tooManyClients());
+        } else if (result instanceof CommandResult.Deferred) {
+          future.completeExceptionally(
+              ProposalException.retryAfter(
+                  ProposalException.Reason.NOT_READY,
+                  1,
+                  "the command needs another log entry; retry"));
         } else {
           future.applied(result, times);
         }

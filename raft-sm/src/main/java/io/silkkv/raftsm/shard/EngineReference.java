@@ -92,6 +92,11 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public @Nullable VersionedValue stored(Slice key) {
+    return this.<@Nullable VersionedValue>ask(engine -> engine.stored(key));
+  }
+
+  @Override
   public Probe probe(Slice key) {
     return ask(engine -> engine.probe(key));
   }

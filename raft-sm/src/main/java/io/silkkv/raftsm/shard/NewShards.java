@@ -4,6 +4,7 @@ import io.silkkv.engine.EngineMerge;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,8 +28,12 @@ public final class NewShards {
   /** Makes a store equal to its parent; does nothing unless that is just at the index. */
   public void copy(ReplicaStore parent, long index, ReplicaStore child) throws IOException {
     Path made = setup.directories(child.shardId()).scratch(MADE);
-    if (parent.copyAt(index, made) != null) {
+    ReplicaStore.Copy copy = parent.copyAt(index, made);
+    if (copy != null) {
       child.replace(made, index, false);
+      child
+          .clock()
+          .inherit(copy.state().clock().stamps(), parent.clock().millisSince(copy.state().clock()));
     }
   }
 
@@ -62,16 +67,20 @@ public final class NewShards {
         return;
       }
       long sequence = Math.max(first.position().sequence(), second.position().sequence());
+      ShardState state = ShardState.merged(first.state(), second.state());
       setup
           .merger()
           .merge(
-              List.of(
-                  new EngineMerge.Part(leftFiles, left.start(), left.end()),
-                  new EngineMerge.Part(rightFiles, right.start(), right.end())),
+              List.of(part(left, leftFiles, first, state), part(right, rightFiles, second, state)),
               made,
               new LogPosition(term, index, sequence),
-              ShardState.merged(first.state(), second.state()).encode());
+              state.encode());
       child.replace(made, index, false);
+      long passed =
+          Math.min(
+              left.store().clock().millisSince(first.state().clock()),
+              right.store().clock().millisSince(second.state().clock()));
+      child.clock().inherit(state.clock().stamps(), passed);
     } catch (CorruptionException cause) {
       child.damaged(cause);
     } finally {
@@ -79,5 +88,12 @@ public final class NewShards {
         directories.deleteDirectory(used);
       }
     }
+  }
+
+  private static EngineMerge.Part part(
+      Parent parent, Path files, ReplicaStore.Copy copy, ShardState merged) {
+    ShardClock own = copy.state().clock();
+    long shift = own.inUse() ? merged.clock().millis() - own.millis() : 0;
+    return new EngineMerge.Part(files, parent.start(), parent.end(), shift);
   }
 }

@@ -11,16 +11,19 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.CommandApplier;
 import io.silkkv.raftsm.apply.IngestApplier;
+import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.expiry.Sweep;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -49,6 +52,7 @@ public final class ReplicaStore implements AutoCloseable {
   private final StoreSetup setup;
   private final CheckpointSwap swap;
   private final EngineReference reference = new EngineReference();
+  private final RunningClock clock;
   private final ReentrantLock mutex = new ReentrantLock();
 
   /** Held, outside of the mutex, by whoever uses the directory of incoming files. */
@@ -77,6 +81,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   // Written by any thread.
   private volatile boolean rotationWanted;
+  private volatile @Nullable Sweep sweep;
   private volatile LongConsumer appliedUpTo = index -> {};
 
   // Below: written under the mutex, read without it.
@@ -107,6 +112,9 @@ public final class ReplicaStore implements AutoCloseable {
     this.shardId = shardId;
     this.setup = setup;
     this.swap = setup.directories(shardId);
+    this.clock =
+        new RunningClock(
+            setup.nanoTime(), new SplittableRandom(UUID.randomUUID().getLeastSignificantBits()));
   }
 
   /** Whether there is data of a replica in its directory. */
@@ -259,6 +267,7 @@ public final class ReplicaStore implements AutoCloseable {
       if (results == null) {
         return null;
       }
+      passOnWritten(now.applier());
       publish(now);
       if (now.engine().wantsRotation()) {
         rotationWanted = true;
@@ -401,6 +410,28 @@ public final class ReplicaStore implements AutoCloseable {
     return reference;
   }
 
+  /** The time by which the shard's keys expire. */
+  public RunningClock clock() {
+    return clock;
+  }
+
+  /** Shows a sweep each batch from now on, until the engine is replaced; null for none. */
+  public void sweepBy(@Nullable Sweep next) {
+    sweep = next;
+  }
+
+  public boolean isSweptBy(Sweep one) {
+    return sweep == one;
+  }
+
+  private void passOnWritten(CommandApplier applier) {
+    Sweep now = sweep;
+    if (now != null) {
+      now.written(applier.written());
+    }
+    applier.forget();
+  }
+
   /** The last step that was taken; also known while the engine is closed. */
   public LogPosition applied() {
     return applied;
@@ -494,6 +525,8 @@ public final class ReplicaStore implements AutoCloseable {
       engine.close();
       throw failure;
     }
+    engine.startClock(state.clock().millis());
+    sweep = null;
     Open opened = new Open(engine, state, new CommandApplier(engine, state));
     shared = state.shared();
     Slice bound = state.end();
@@ -510,6 +543,7 @@ public final class ReplicaStore implements AutoCloseable {
   @GuardedBy("mutex")
   private void publish(Open now) {
     LogPosition position = now.engine().applied();
+    clock.follow(now.state().clock());
     if (!shown && position.index() >= seen) {
       shown = true;
       reference.set(now.engine());

@@ -4,12 +4,14 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.SessionOptions;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 
 /**
  * What the stores of a node share.
  *
  * @param shardsDirectory holds a directory for each shard, named by its id
  * @param fatal told when an engine cannot go on
+ * @param nanoTime a clock that never goes back
  */
 public record StoreSetup(
     FileSystem files,
@@ -17,7 +19,19 @@ public record StoreSetup(
     EngineOpener opener,
     EngineMerger merger,
     SessionOptions sessions,
-    BiConsumer<String, Throwable> fatal) {
+    BiConsumer<String, Throwable> fatal,
+    LongSupplier nanoTime) {
+  /** For stores that no leader asks for the time. */
+  public StoreSetup(
+      FileSystem files,
+      Path shardsDirectory,
+      EngineOpener opener,
+      EngineMerger merger,
+      SessionOptions sessions,
+      BiConsumer<String, Throwable> fatal) {
+    this(files, shardsDirectory, opener, merger, sessions, fatal, () -> 0);
+  }
+
   CheckpointSwap directories(long shardId) {
     return new CheckpointSwap(files, shardsDirectory.resolve(Long.toString(shardId)));
   }

@@ -2,15 +2,21 @@ package io.silkkv.raftsm.apply;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Applied;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
+import io.silkkv.raftsm.command.CommandResult.Fault;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.Update;
+import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +30,14 @@ import org.jspecify.annotations.Nullable;
  * says what they still know.
  */
 public final class CommandModel {
-  private final TreeMap<Slice, VersionedValue> data = new TreeMap<>();
+  private TreeMap<Slice, VersionedValue> data = new TreeMap<>();
   private final Map<List<Object>, CommandResult> results = new HashMap<>();
   private final Map<UUID, Long> floors = new HashMap<>();
   private final @Nullable SessionTable table;
   private long sequence;
+  private long clock;
+  private long run;
+  private boolean timely;
 
   public CommandModel() {
     this(null);
@@ -42,7 +51,14 @@ public final class CommandModel {
   }
 
   public Map<Slice, VersionedValue> data() {
-    return data;
+    Map<Slice, VersionedValue> live = new TreeMap<>(data);
+    live.keySet().removeIf(key -> live(key) == null);
+    return live;
+  }
+
+  private VersionedValue live(Slice key) {
+    VersionedValue found = data.get(key);
+    return found != null && found.expiresAt() != 0 && found.expiresAt() < clock ? null : found;
   }
 
   public List<CommandResult> apply(ShardEntry entry) {
@@ -58,6 +74,13 @@ public final class CommandModel {
   }
 
   private CommandResult apply(Command command) {
+    TimeStamp time = command.time();
+    // All stamps of the tests count on from the unused clock, so the first run stays.
+    timely = time == null || run == 0 || run == time.run();
+    if (time != null && timely) {
+      run = time.run();
+      clock = Math.max(clock, time.millis());
+    }
     SessionStamp session = command.session();
     if (session == null) {
       return execute(command);
@@ -66,7 +89,9 @@ public final class CommandModel {
       CommandResult answer = table.begin(session);
       if (answer == null) {
         answer = execute(command);
-        table.record(session, answer);
+        if (timely) {
+          table.record(session, answer);
+        }
       }
       return answer;
     }
@@ -84,7 +109,7 @@ public final class CommandModel {
     CommandResult known = results.get(id);
     if (known == null) {
       known = execute(command);
-      results.put(id, known);
+      results.put(id, timely ? known : null);
     }
     return known;
   }
@@ -98,21 +123,72 @@ public final class CommandModel {
   }
 
   private CommandResult execute(Command command) {
+    if (!timely) {
+      return new CommandResult.Deferred();
+    }
     for (Condition condition : command.conditions()) {
-      VersionedValue found = data.get(condition.key());
+      VersionedValue found = live(condition.key());
       boolean holds = holds(condition, found);
       if (!holds) {
         return new ConditionFailed(
             command.conditions().indexOf(condition), found == null ? 0 : found.version());
       }
     }
-    for (Mutation mutation : command.mutations().mutations()) {
-      sequence++;
-      mutation.accept(
-          put -> data.put(put.key(), new VersionedValue(put.value(), sequence)),
-          delete -> data.remove(delete.key()),
-          range -> data.subMap(range.start(), range.end()).clear());
+    command.mutations().mutations().forEach(this::write);
+    return update(command.updates());
+  }
+
+  private void write(Mutation mutation) {
+    sequence++;
+    mutation.accept(
+        put -> data.put(put.key(), new VersionedValue(put.value(), sequence, put.expiresAt())),
+        delete -> data.remove(delete.key()),
+        range -> data.subMap(range.start(), range.end()).clear());
+  }
+
+  private CommandResult update(List<Update> updates) {
+    TreeMap<Slice, VersionedValue> before = new TreeMap<>(data);
+    long sequenceBefore = sequence;
+    List<Long> counters = new ArrayList<>();
+    for (int i = 0; i < updates.size(); i++) {
+      Fault fault = update(updates.get(i), counters);
+      if (fault != null) {
+        data = before;
+        sequence = sequenceBefore;
+        return new CommandResult.Rejected(i, fault);
+      }
     }
-    return new Applied(sequence);
+    return counters.isEmpty()
+        ? new Applied(sequence)
+        : new CommandResult.Counted(sequence, counters);
+  }
+
+  private Fault update(Update update, List<Long> counters) {
+    Slice key = update.key();
+    VersionedValue found = live(key);
+    long expiresAt = update.lifetimeMillis() == 0 ? 0 : clock + update.lifetimeMillis();
+    if (update instanceof Update.Plain plain) {
+      write(plain.mutation());
+    } else if (update instanceof Update.PutFor put) {
+      write(new WriteBatch.Put(key, put.value(), expiresAt));
+    } else if (update instanceof Update.Touch && found != null) {
+      write(new WriteBatch.Put(key, found.value(), expiresAt));
+    } else if (update instanceof Update.Expire && found == null && data.containsKey(key)) {
+      write(new WriteBatch.Delete(key));
+    } else if (update instanceof Update.Increment increment) {
+      String text = found == null ? "0" : found.value().toUtf8();
+      if (!text.matches("0|-?[1-9][0-9]*")) {
+        return Fault.NOT_A_NUMBER;
+      }
+      BigInteger sum = new BigInteger(text).add(BigInteger.valueOf(increment.delta()));
+      if (sum.bitLength() > 63) {
+        return Fault.OVERFLOW;
+      }
+      counters.add(sum.longValue());
+      write(
+          new WriteBatch.Put(
+              key, Slice.utf8(sum.toString()), found == null ? expiresAt : found.expiresAt()));
+    }
+    return null;
   }
 }

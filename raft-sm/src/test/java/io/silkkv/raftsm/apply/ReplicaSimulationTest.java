@@ -81,13 +81,17 @@ class ReplicaSimulationTest {
     if (waiting > 0 && random.nextInt(3) == 0) {
       return before.get(before.size() - 1 - random.nextInt(waiting));
     }
-    Command plain = RandomCommands.one(random);
+    Command plain = RandomCommands.timed(random, log.size());
     long sequence = before.size() + 1L;
     Command stamped =
         new Command(
             new SessionStamp(new UUID(9, client), sequence, Math.max(0, sequence - WINDOW)),
             plain.conditions(),
-            plain.mutations());
+            plain.mutations(),
+            null,
+            plain.updates(),
+            plain.time(),
+            0);
     before.add(stamped);
     return random.nextInt(10) == 0 ? plain : stamped;
   }
@@ -211,7 +215,8 @@ class ReplicaSimulationTest {
           Cursor cursor = view.cursor(null, null)) {
         for (cursor.first(); cursor.valid(); cursor.next()) {
           content.put(
-              cursor.key().copy(), new VersionedValue(cursor.value().copy(), cursor.version()));
+              cursor.key().copy(),
+              new VersionedValue(cursor.value().copy(), cursor.version(), cursor.expiresAt()));
         }
       }
       return content;

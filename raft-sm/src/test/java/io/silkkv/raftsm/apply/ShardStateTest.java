@@ -39,7 +39,7 @@ class ShardStateTest {
 
   @Test
   void aNewerOrCutStateIsRefused() {
-    assertThatThrownBy(() -> decode("0500")).hasMessageContaining("format version 5");
+    assertThatThrownBy(() -> decode("0600")).hasMessageContaining("format version 6");
     assertThatThrownBy(() -> decode("04026d")).isInstanceOf(EntryFormatException.class);
   }
 

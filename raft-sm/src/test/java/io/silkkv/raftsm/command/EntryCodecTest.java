@@ -205,12 +205,12 @@ class EntryCodecTest {
   @Test
   void anEntryOfANewerReleaseIsNamed() {
     byte[] entry = Entries.encode(1, 0, List.of());
-    entry[0] = 7;
+    entry[0] = 9;
 
     assertThatThrownBy(() -> Entries.decode(entry))
         .isInstanceOfSatisfying(
             EntryFormatException.class, e -> assertThat(e.fault()).isEqualTo(Fault.TOO_NEW))
-        .hasMessageContaining("format version 7")
+        .hasMessageContaining("format version 9")
         .hasMessageContaining("use a newer SilkKV");
   }
 

@@ -47,6 +47,33 @@ public final class RandomCommands {
     return new Command(session, conditions, mutations);
   }
 
+  /** Half of them have updates, and most of those a time around {@code millis}. */
+  public static Command timed(Random random, long millis) {
+    Command plain = one(random);
+    if (random.nextBoolean()) {
+      return plain;
+    }
+    List<Update> updates = new ArrayList<>();
+    plain.mutations().mutations().forEach(mutation -> updates.add(new Update.Plain(mutation)));
+    while (random.nextInt(4) > 0) {
+      updates.add(random.nextInt(updates.size() + 1), update(random));
+    }
+    Command command = Command.updating(plain.session(), plain.conditions(), updates);
+    long run = random.nextInt(20) == 0 ? 2 : 1;
+    return command.at(new TimeStamp(millis < 10 ? 1 : run, 0, millis + random.nextInt(3)));
+  }
+
+  private static Update update(Random random) {
+    long lifetime = 1L + random.nextInt(8);
+    long delta = random.nextInt(4) == 0 ? Long.MAX_VALUE : random.nextInt(9) - 4;
+    return switch (random.nextInt(5)) {
+      case 0 -> new Update.PutFor(key(random), value(random), lifetime);
+      case 1 -> new Update.Touch(key(random), lifetime);
+      case 2 -> new Update.Increment(key(random), delta, random.nextBoolean() ? lifetime : 0);
+      default -> new Update.Expire(key(random));
+    };
+  }
+
   public static Condition condition(Random random) {
     return switch (random.nextInt(4)) {
       case 0 -> new Condition.Absent(key(random));

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -43,7 +44,11 @@ class ReplicaStoreCrashTest {
     List<List<CommandResult>> answers = new ArrayList<>();
     open();
     for (int step = 0; step < 400; step++) {
-      List<Command> commands = RandomCommands.some(random, random.nextInt(6));
+      long now = step;
+      List<Command> commands =
+          Stream.generate(() -> RandomCommands.timed(random, now))
+              .limit(random.nextInt(6))
+              .toList();
       ShardEntry entry = Entries.decode(Entries.encode(1_000 + step, 0, commands));
       log.add(entry);
       answers.add(model.apply(entry));
@@ -88,7 +93,8 @@ class ReplicaStoreCrashTest {
         Cursor cursor = view.cursor(null, null)) {
       for (cursor.first(); cursor.valid(); cursor.next()) {
         content.put(
-            cursor.key().copy(), new VersionedValue(cursor.value().copy(), cursor.version()));
+            cursor.key().copy(),
+            new VersionedValue(cursor.value().copy(), cursor.version(), cursor.expiresAt()));
       }
     }
     return content;

@@ -28,9 +28,22 @@ public record Backup(
    * @param sequence of the last write in the backup
    * @param nodeId whose replica was copied
    * @param files an engine directory
+   * @param clockMillis the time by which its keys expire, at the cut; 0 when none had a lifetime
    */
   public record Shard(
-      long id, ByteString start, ByteString end, long sequence, String nodeId, List<File> files) {
+      long id,
+      ByteString start,
+      ByteString end,
+      long sequence,
+      String nodeId,
+      List<File> files,
+      long clockMillis) {
+    /** One without lifetimes. */
+    public Shard(
+        long id, ByteString start, ByteString end, long sequence, String nodeId, List<File> files) {
+      this(id, start, end, sequence, nodeId, files, 0);
+    }
+
     public Shard {
       files = List.copyOf(files);
     }

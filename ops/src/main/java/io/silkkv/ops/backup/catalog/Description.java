@@ -23,7 +23,7 @@ import java.util.function.Function;
  * file   = '{"sha256":"' hash '",' LF rest     hash: of the bytes of rest
  * rest   = '"backup":' backup '}' LF
  * backup = {format: 1, id, taken: ISO-8601, cluster, featureLevel, access: hex, shards: [shard]}
- * shard  = {id, start: hex, end: hex, sequence, node, files: [{name, bytes, sha256}]}
+ * shard  = {id, start: hex, end: hex, sequence, [clock], node, files: [{name, bytes, sha256}]}
  * </pre>
  *
  * Later formats keep the first line, so that damage is never taken for a newer format.
@@ -54,6 +54,9 @@ final class Description {
     json.addProperty("start", hex(shard.start()));
     json.addProperty("end", hex(shard.end()));
     json.addProperty("sequence", shard.sequence());
+    if (shard.clockMillis() != 0) {
+      json.addProperty("clock", shard.clockMillis());
+    }
     json.addProperty("node", shard.nodeId());
     json.add("files", array(shard.files(), Description::writeFile));
   }
@@ -100,7 +103,8 @@ final class Description {
         bytes(json.get("end")),
         json.get("sequence").getAsLong(),
         json.get("node").getAsString(),
-        list(json.get("files"), Description::readFile));
+        list(json.get("files"), Description::readFile),
+        json.has("clock") ? json.get("clock").getAsLong() : 0);
   }
 
   private static Backup.File readFile(JsonObject json) {

@@ -147,7 +147,8 @@ final class Copy {
     }
     node.dropImage(shardId).awaitWithRetries();
     ByteString end = Objects.requireNonNullElse(shard.end(), ByteString.EMPTY);
-    return new Backup.Shard(shardId, shard.start(), end, image.getSequence(), node.id(), files);
+    return new Backup.Shard(
+        shardId, shard.start(), end, image.getSequence(), node.id(), files, image.getClockMillis());
   }
 
   private void copyFile(CutNode node, long shardId, Backup.File file)

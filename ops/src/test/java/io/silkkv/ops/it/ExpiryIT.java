@@ -1,0 +1,107 @@
+package io.silkkv.ops.it;
+
+import static io.silkkv.ops.it.Invocation.silkkv;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.client.ErrorReason;
+import io.silkkv.client.KvBatch;
+import io.silkkv.client.KvClient;
+import io.silkkv.client.KvException;
+import io.silkkv.client.KvScan;
+import io.silkkv.client.ScanOptions;
+import io.silkkv.router.Feature;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Lifetimes, counters and counts on real nodes. */
+class ExpiryIT {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  @TempDir Path dir;
+
+  private TestCluster cluster(int nodes, int shards) throws Exception {
+    TestCluster cluster = RestoreIT.cluster(dir.resolve("cluster"), nodes, shards);
+    TestCluster.within(TestCluster.START_LIMIT)
+        .until(() -> cluster.admin().map().shards().allows(Feature.EXPIRY));
+    return cluster;
+  }
+
+  private static long shard(TestCluster cluster, String key) {
+    return cluster.admin().map().shards().find(ByteString.copyFromUtf8(key)).shardId();
+  }
+
+  private static Duration left(KvClient client, String key) {
+    return client.get(key).orElseThrow().timeLeft().orElseThrow();
+  }
+
+  @Test
+  void aLifetimeRunsOnThroughFailoverSplitMergeAndRestore() throws Exception {
+    try (TestCluster cluster = cluster(3, 1)) {
+      KvClient client = cluster.client();
+      long start = System.nanoTime();
+      client.put("a", "v", HOUR);
+      client.put("z", "v", HOUR);
+      client.put("short", "v", Duration.ofSeconds(2));
+      long shard = shard(cluster, "a");
+      cluster.lead(cluster.followers(shard).get(0), shard);
+      TestCluster.within(TestCluster.START_LIMIT).until(() -> client.get("short").isEmpty());
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(2));
+
+      silkkv("shard", "split", shard, "m", cluster).ends(0, "");
+      client.put("y", "v", HOUR);
+      silkkv("shard", "merge", shard, shard(cluster, "z"), cluster).ends(0, "");
+      silkkv("backup", dir.resolve("backups"), cluster).ends(0, "");
+      client.deletePrefix(new byte[0]);
+      silkkv("restore", dir.resolve("backups"), cluster, "--overwrite", "-y").ends(0, "3 keys");
+
+      for (String key : List.of("a", "z")) {
+        assertThat(left(client, key))
+            .isBetween(
+                HOUR.minusNanos(System.nanoTime() - start).minusMillis(5), HOUR.minusSeconds(2));
+      }
+      assertThat(client.get("short")).isEmpty();
+    }
+  }
+
+  @Test
+  void countersCountsAndBadInput() throws Exception {
+    try (TestCluster cluster = cluster(1, 3)) {
+      KvClient client = cluster.client();
+      List<CompletableFuture<Long>> sums =
+          Stream.generate(() -> client.async().increment("n", 1, HOUR)).limit(200).toList();
+      assertThat(sums.stream().map(CompletableFuture::join))
+          .containsExactlyElementsOf(LongStream.rangeClosed(1, 200).boxed().toList());
+      silkkv("kv", "incr", "n", "-5", cluster).ends(0, "195");
+      assertThat(left(client, "n")).isLessThanOrEqualTo(HOUR);
+      silkkv("kv", "incr", "n", Long.MAX_VALUE, cluster).ends(2, "overflow");
+      silkkv("kv", "put", "--ttl", "-3s", "n", "x", cluster).ends(2, "--ttl is '-3s'");
+      assertThatThrownBy(() -> client.put("n", "x", Duration.ZERO))
+          .hasMessageContaining("ttl is 0 ms");
+      assertThatThrownBy(() -> client.write(KvBatch.create().put("n", "007").increment("n", 1)))
+          .isInstanceOfSatisfying(
+              KvException.InvalidRequest.class,
+              e -> assertThat(e.reason()).isEqualTo(ErrorReason.NOT_A_NUMBER));
+      assertThat(client.get("n").orElseThrow().valueText()).isEqualTo("195");
+
+      silkkv("kv", "put", "--ttl", "2h", "0", "x", cluster).ends(0, "version");
+      silkkv("kv", "touch", "--ttl", "1h", "0", cluster).ends(0, "");
+      silkkv("kv", "touch", "--ttl", "1h", "none", cluster).ends(1, "not found");
+      silkkv("kv", "get", "--details", "0", cluster).ends(0, "time left 3");
+      client.put(new byte[] {-1}, new byte[0]);
+      try (KvScan scan = client.scan(ScanOptions.all())) {
+        assertThat(scan.stream().map(entry -> entry.timeLeft().isPresent()))
+            .containsExactly(true, true, false);
+      }
+      silkkv("kv", "scan", "--count", cluster).ends(0, "3");
+      assertThat(client.async().count(ScanOptions.all().reversed().limit(2)).join()).isEqualTo(2);
+    }
+  }
+}

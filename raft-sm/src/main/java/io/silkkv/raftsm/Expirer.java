@@ -1,0 +1,164 @@
+package io.silkkv.raftsm;
+
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.raftsm.apply.RunningClock;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.expiry.Sweep;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves the clocks of the shards that this node leads, and deletes their expired keys. A shard
+ * without lifetimes gets no entry and no scan. One thread sweeps all shards in turn; each has one
+ * batch of deletes in flight at most. Thread-safe.
+ */
+final class Expirer {
+  private static final Logger LOG = LoggerFactory.getLogger(Expirer.class);
+
+  /** Heap for the due keys of all shards. */
+  private static final long MEMORY_BYTES =
+      Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
+
+  /** So late a key is hidden at most when the sweep is behind, and so much a restart loses. */
+  private static final long STAMP_MILLIS = 1_000;
+
+  /** The thread rests so many times as long as it has worked. */
+  private static final int REST = 3;
+
+  private static final long LONGEST_REST_NANOS = 100_000_000;
+
+  private final Executor thread;
+  private final LongSupplier nanoTime;
+  private final Map<ShardReplica, Duty> duties = new ConcurrentHashMap<>();
+
+  Expirer(Executor thread, LongSupplier nanoTime) {
+    this.thread = thread;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Call it every 100 ms, from one thread; never waits. */
+  void tick(Collection<ShardReplica> replicas) {
+    for (Duty duty : List.copyOf(duties.values())) {
+      if (!duty.isCurrent()) {
+        duties.remove(duty.replica);
+        duty.store.sweepBy(null);
+      }
+    }
+    for (ShardReplica replica : replicas) {
+      if (replica.store().clock().logged().inUse() && serves(replica)) {
+        duties.computeIfAbsent(replica, Duty::new).tick();
+      }
+    }
+  }
+
+  private static boolean serves(ShardReplica replica) {
+    return replica.leads() && replica.group().serves(replica.shardId());
+  }
+
+  /** The work for one shard, while this node leads it with the same engine. */
+  private final class Duty {
+    private final ShardReplica replica;
+    private final ReplicaStore store;
+    private final RunningClock clock;
+    private final Sweep sweep;
+    private final AtomicBoolean stamping = new AtomicBoolean();
+    private final AtomicBoolean sweeping = new AtomicBoolean();
+
+    /** Never false again. */
+    private volatile boolean failed;
+
+    Duty(ShardReplica replica) {
+      this.replica = replica;
+      this.store = replica.store();
+      this.clock = store.clock();
+      this.sweep = new Sweep(store.engine(), () -> MEMORY_BYTES / Math.max(1, duties.size()));
+      store.sweepBy(sweep);
+    }
+
+    boolean isCurrent() {
+      return !failed && store.isSweptBy(sweep) && serves(replica);
+    }
+
+    void tick() {
+      if (!sweep.isIdle()
+          && clock.millisSince(clock.logged()) >= STAMP_MILLIS
+          && stamping.compareAndSet(false, true)) {
+        var unused = propose(List.of()).thenRun(() -> stamping.set(false));
+      }
+      // A damaged shard is about to be replaced; until then each scan would fail again.
+      if (sweep.hasWork(clock.millis())
+          && store.damage() == null
+          && sweeping.compareAndSet(false, true)) {
+        schedule();
+      }
+    }
+
+    private void schedule() {
+      try {
+        thread.execute(this::step);
+      } catch (RejectedExecutionException busyOrStopped) {
+        sweeping.set(false);
+      }
+    }
+
+    private void step() {
+      long start = nanoTime.getAsLong();
+      try {
+        List<Update> deletes = isCurrent() ? sweep.step(clock.millis()) : List.of();
+        if (deletes.isEmpty()) {
+          goOn(deletes, true);
+        } else {
+          var unused = propose(deletes).thenAccept(applied -> goOn(deletes, applied));
+        }
+      } catch (CorruptionException cause) {
+        failed = true;
+        store.damaged(cause);
+      } catch (EngineClosedException replaced) {
+        failed = true;
+      } catch (RuntimeException e) {
+        failed = true;
+        LOG.warn(
+            "shard {}: the search for expired keys failed, and begins again", replica.shardId(), e);
+      }
+      LockSupport.parkNanos(Math.min(REST * (nanoTime.getAsLong() - start), LONGEST_REST_NANOS));
+    }
+
+    /** A few keys wait for the next tick, so that they share an entry. */
+    private void goOn(List<Update> deletes, boolean applied) {
+      if (!applied) {
+        sweep.retry(deletes);
+      }
+      if (applied && isCurrent() && sweep.isBehind()) {
+        schedule();
+      } else {
+        sweeping.set(false);
+      }
+    }
+
+    /** Completes with whether it was applied. */
+    private CompletableFuture<Boolean> propose(List<Update> deletes) {
+      return replica
+          .propose(Command.updating(null, List.of(), deletes).at(clock.stamp()))
+          .handle(
+              (result, failure) -> {
+                // Followers count on from when they apply a stamp.
+                replica.tellCommitted();
+                return result instanceof CommandResult.Applied;
+              });
+    }
+  }
+}

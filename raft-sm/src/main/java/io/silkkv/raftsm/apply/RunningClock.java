@@ -1,0 +1,104 @@
+package io.silkkv.raftsm.apply;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.command.TimeStamp;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+
+/**
+ * A {@link ShardClock} as one replica counts it on between stamps, with its monotonic clock. A
+ * stamp is applied after it was made, so a follower is never ahead of its leader. When it takes
+ * over, the election has counted, and only the delay of one stamp is lost. No two machines' clocks
+ * are compared.
+ *
+ * <p>Thread-safe. The monitor is a leaf.
+ */
+public final class RunningClock {
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
+  private final RandomGenerator runs;
+
+  /** Written under the monitor. */
+  private volatile ShardClock logged = ShardClock.UNUSED;
+
+  /** Written under the monitor. */
+  private volatile Run own;
+
+  /** The shard's time was {@code millis} or later when the monotonic clock showed {@code nanos}. */
+  private record Run(long id, long after, long millis, long nanos) {
+    long millisAt(long now) {
+      return millis + TimeUnit.NANOSECONDS.toMillis(now - nanos);
+    }
+  }
+
+  /**
+   * @param runs differs from replica to replica, and from start to start
+   */
+  public RunningClock(LongSupplier nanoTime, RandomGenerator runs) {
+    this.nanoTime = nanoTime;
+    this.runs = runs;
+    this.own = new Run(runs.nextLong(), 0, 0, nanoTime.getAsLong());
+  }
+
+  /** As of the last applied entry. */
+  public ShardClock logged() {
+    return logged;
+  }
+
+  /** The shard's time now. */
+  public long millis() {
+    return own.millisAt(nanoTime.getAsLong());
+  }
+
+  /** For a command that this replica proposes now. */
+  public TimeStamp stamp() {
+    Run run = own;
+    return new TimeStamp(run.id, run.after, run.millisAt(nanoTime.getAsLong()));
+  }
+
+  /** Takes note of the clock after an entry, or in a checkpoint. One caller at a time. */
+  public void follow(ShardClock clock) {
+    if (clock.stamps() != logged.stamps() || clock.run() != logged.run()) {
+      moveTo(clock);
+    }
+  }
+
+  private synchronized void moveTo(ShardClock clock) {
+    Run before = own;
+    if (clock.run() != before.id) {
+      long now = nanoTime.getAsLong();
+      // Of one leader's stamps, the one that arrived fastest tells most.
+      boolean keep =
+          logged.inUse() && clock.run() == logged.run() && before.millisAt(now) > clock.millis();
+      own =
+          keep
+              ? new Run(runs.nextLong(), clock.stamps(), before.millis, before.nanos)
+              : new Run(runs.nextLong(), clock.stamps(), clock.millis(), now);
+    }
+    logged = clock;
+  }
+
+  /** How long ago the last stamp of a clock was made, at least; no limit when it has none. */
+  public synchronized long millisSince(ShardClock clock) {
+    if (!clock.inUse()) {
+      return Long.MAX_VALUE;
+    }
+    return clock.equals(logged) ? millis() - clock.millis() : 0;
+  }
+
+  /**
+   * Counts the time between its parents' last stamps and the making of a new shard. Does nothing if
+   * the shard has stamps of its own already.
+   *
+   * @param stamps of the parents together
+   */
+  public synchronized void inherit(long stamps, long millisSinceStamp) {
+    if (logged.inUse() && logged.stamps() == stamps) {
+      own =
+          new Run(
+              runs.nextLong(), stamps, logged.millis() + millisSinceStamp, nanoTime.getAsLong());
+    }
+  }
+}

@@ -1,0 +1,36 @@
+package io.silkkv.raftsm.apply;
+
+import io.silkkv.raftsm.command.TimeStamp;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The time by which a shard's keys expire. Only the log moves it, so all replicas agree. Between
+ * two stamps it never moves further than real time did.
+ *
+ * <p>That holds within a run of stamps, which come from one monotonic clock. A new run must begin
+ * at the newest stamp, as its replica saw it applied ({@link RunningClock}). A replica that missed
+ * stamps, such as a deposed leader, may be ahead of them, and would end their lifetimes early.
+ *
+ * @param run of the newest stamp
+ * @param stamps how many were accepted; 0 until a key of the shard gets a lifetime
+ */
+public record ShardClock(long run, long stamps, long millis) {
+  public static final ShardClock UNUSED = new ShardClock(0, 0, 0);
+
+  public boolean inUse() {
+    return stamps > 0;
+  }
+
+  /** The clock after a stamp; null when the stamp cannot be trusted. */
+  @Nullable ShardClock after(TimeStamp stamp) {
+    boolean follows = stamp.after() == stamps || (inUse() && stamp.run() == run);
+    return follows
+        ? new ShardClock(stamp.run(), stamps + 1, Math.max(millis, stamp.millis()))
+        : null;
+  }
+
+  /** Of a shard that takes the place of two. The keys of the one that is behind must be shifted. */
+  static ShardClock merged(ShardClock left, ShardClock right) {
+    return new ShardClock(0, left.stamps + right.stamps, Math.max(left.millis, right.millis));
+  }
+}

@@ -1,0 +1,120 @@
+package io.silkkv.raftsm.apply;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.CommandResult.Fault;
+import io.silkkv.raftsm.command.Update;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the updates of one command into mutations: of all of them, or of none. Confined to the
+ * thread that applies.
+ */
+final class UpdateResolver {
+  /**
+   * A touch of a few bytes writes a value of megabytes again. A command may write so much that way,
+   * and an entry takes no further touches once it has.
+   */
+  static final long TOUCHED_BYTES = 4 << 20;
+
+  private static final int LONGEST_NUMBER = Long.toString(Long.MIN_VALUE).length();
+
+  private final PendingWrites entry;
+  private final PendingWrites own;
+  private final long clock;
+  private long touchedBytes;
+  private final List<Long> counters = new ArrayList<>();
+
+  UpdateResolver(PendingWrites entry) {
+    this.entry = entry;
+    this.own = entry.draft();
+    this.clock = entry.clock();
+  }
+
+  /** Of the values that the command's touches have read. */
+  long touchedBytes() {
+    return touchedBytes;
+  }
+
+  /** Adds the command's edits to the entry, unless one is rejected. */
+  CommandResult apply(Command command) {
+    command.mutations().mutations().forEach(own::add);
+    List<Update> updates = command.updates();
+    for (int i = 0; i < updates.size(); i++) {
+      Fault fault = resolve(updates.get(i));
+      if (fault != null) {
+        return new CommandResult.Rejected(i, fault);
+      }
+    }
+    entry.addAll(own);
+    return !counters.isEmpty()
+        ? new CommandResult.Counted(entry.sequence(), counters)
+        : new CommandResult.Applied(entry.sequence());
+  }
+
+  private @Nullable Fault resolve(Update update) {
+    if (update instanceof Update.Increment increment) {
+      return increment(increment);
+    } else if (update instanceof Update.Touch touch) {
+      return touch(touch);
+    } else if (update instanceof Update.PutFor put) {
+      own.add(new WriteBatch.Put(put.key(), put.value(), expiresAt(put)));
+    } else if (update instanceof Update.Plain plain) {
+      own.add(plain.mutation());
+    } else if (own.hasExpired(update.key())) {
+      own.add(new WriteBatch.Delete(update.key(), true));
+    }
+    return null;
+  }
+
+  private long expiresAt(Update update) {
+    return update.lifetimeMillis() == 0 ? 0 : clock + update.lifetimeMillis();
+  }
+
+  private @Nullable Fault touch(Update.Touch touch) {
+    VersionedValue found = own.get(touch.key());
+    if (found != null) {
+      touchedBytes += found.value().length();
+      own.add(new WriteBatch.Put(touch.key(), found.value(), expiresAt(touch)));
+    }
+    return touchedBytes > TOUCHED_BYTES ? Fault.TOO_LARGE : null;
+  }
+
+  private @Nullable Fault increment(Update.Increment increment) {
+    VersionedValue found = own.get(increment.key());
+    OptionalLong before = found == null ? OptionalLong.of(0) : number(found.value());
+    if (before.isEmpty()) {
+      return Fault.NOT_A_NUMBER;
+    }
+    long sum;
+    try {
+      sum = Math.addExact(before.getAsLong(), increment.delta());
+    } catch (ArithmeticException overflow) {
+      return Fault.OVERFLOW;
+    }
+    long expiresAt = found == null ? expiresAt(increment) : found.expiresAt();
+    own.add(new WriteBatch.Put(increment.key(), Slice.utf8(Long.toString(sum)), expiresAt));
+    counters.add(sum);
+    return null;
+  }
+
+  /** Only the one way in which a number is written: which digits the JDK knows must not matter. */
+  private static OptionalLong number(Slice value) {
+    if (value.length() > LONGEST_NUMBER) {
+      return OptionalLong.empty();
+    }
+    String text = value.toUtf8();
+    try {
+      long number = Long.parseLong(text);
+      return Long.toString(number).equals(text) ? OptionalLong.of(number) : OptionalLong.empty();
+    } catch (NumberFormatException none) {
+      return OptionalLong.empty();
+    }
+  }
+}

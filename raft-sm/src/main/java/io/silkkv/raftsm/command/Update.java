@@ -1,0 +1,63 @@
+package io.silkkv.raftsm.command;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+
+/**
+ * An edit that depends on the shard's clock or data. Applying it yields a mutation or none. Propose
+ * one only at feature level 4.
+ */
+public sealed interface Update {
+  /** About 140 years. Sums with the clock never overflow. */
+  long MAX_LIFETIME_MILLIS = 1L << 42;
+
+  Slice key();
+
+  /** The lifetime that it gives; 0 for none. */
+  default long lifetimeMillis() {
+    return 0;
+  }
+
+  /** A mutation that keeps its place among updates. */
+  record Plain(WriteBatch.Mutation mutation) implements Update {
+    @Override
+    public Slice key() {
+      return mutation.key();
+    }
+  }
+
+  /** Sets a key to a value for a time. */
+  record PutFor(Slice key, Slice value, long lifetimeMillis) implements Update {
+    public PutFor {
+      checkLifetime(lifetimeMillis, 1);
+    }
+  }
+
+  /** Gives a key a new lifetime; nothing when it is absent. */
+  record Touch(Slice key, long lifetimeMillis) implements Update {
+    public Touch {
+      checkLifetime(lifetimeMillis, 1);
+    }
+  }
+
+  /**
+   * Adds to the decimal number in a key, which keeps its lifetime. An absent key counts as 0.
+   *
+   * @param lifetimeMillis of a key that this creates; 0 for none
+   */
+  record Increment(Slice key, long delta, long lifetimeMillis) implements Update {
+    public Increment {
+      checkLifetime(lifetimeMillis, 0);
+    }
+  }
+
+  /** Deletes a key if it has expired, so one that was renewed meanwhile stays. */
+  record Expire(Slice key) implements Update {}
+
+  private static void checkLifetime(long millis, long least) {
+    if (millis < least || millis > MAX_LIFETIME_MILLIS) {
+      throw new IllegalArgumentException(
+          "a lifetime must be " + least + " to 2^42 ms, not " + millis);
+    }
+  }
+}

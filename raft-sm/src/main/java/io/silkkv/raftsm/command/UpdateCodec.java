@@ -1,0 +1,115 @@
+package io.silkkv.raftsm.command;
+
+import static io.silkkv.raftsm.command.ByteWriter.varintSize;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.api.WriteBatch.Mutation;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The bytes of mutations and updates within a log entry; see {@link EntryCodec}.
+ *
+ * <pre>
+ * mutation = 1:u8 key value                        (put)
+ *          | 2:u8 key                              (delete)
+ *          | 3:u8 key key                          (delete from the first to before the second)
+ * update   = mutation
+ *          | 4:u8 key value lifetime:varint        (put for a time)
+ *          | 5:u8 key lifetime:varint              (touch)
+ *          | 6:u8 key delta:u64 lifetime:varint    (increment; two's complement)
+ *          | 7:u8 key                              (delete if expired)
+ * </pre>
+ */
+final class UpdateCodec {
+  private static final int SMALLEST_BYTES = 2;
+
+  private UpdateCodec() {}
+
+  static void encode(Mutation mutation, ByteWriter out) {
+    mutation.accept(
+        put -> {
+          if (put.expiresAt() != 0) {
+            throw new IllegalArgumentException(
+                "the log decides when a key expires: propose an Update.PutFor");
+          }
+          out.u8(1).bytes(put.key()).bytes(put.value());
+        },
+        delete -> out.u8(2).bytes(delete.key()),
+        range -> out.u8(3).bytes(range.start()).bytes(range.end()));
+  }
+
+  static void encode(List<Update> updates, ByteWriter out) {
+    out.varint(updates.size());
+    for (Update update : updates) {
+      if (update instanceof Update.Plain plain) {
+        encode(plain.mutation(), out);
+      } else if (update instanceof Update.PutFor put) {
+        out.u8(4).bytes(put.key()).bytes(put.value()).varint(put.lifetimeMillis());
+      } else if (update instanceof Update.Touch touch) {
+        out.u8(5).bytes(touch.key()).varint(touch.lifetimeMillis());
+      } else if (update instanceof Update.Increment add) {
+        out.u8(6).bytes(add.key()).u64(add.delta()).varint(add.lifetimeMillis());
+      } else {
+        out.u8(7).bytes(((Update.Expire) update).key());
+      }
+    }
+  }
+
+  static Mutation decodeMutation(int kind, ByteReader in) {
+    return switch (kind) {
+      case 1 -> new WriteBatch.Put(in.bytes(), in.bytes());
+      case 2 -> new WriteBatch.Delete(in.bytes());
+      case 3 -> EntryCodec.decodeRange(in);
+      default -> throw in.corrupt("unknown kind of mutation " + kind);
+    };
+  }
+
+  static List<Update> decodeUpdates(ByteReader in) {
+    int count = in.count(SMALLEST_BYTES);
+    List<Update> updates = new ArrayList<>(count);
+    try {
+      for (int i = 0; i < count; i++) {
+        int kind = in.u8();
+        updates.add(
+            switch (kind) {
+              case 4 -> new Update.PutFor(in.bytes(), in.bytes(), in.varint());
+              case 5 -> new Update.Touch(in.bytes(), in.varint());
+              case 6 -> new Update.Increment(in.bytes(), in.u64(), in.varint());
+              case 7 -> new Update.Expire(in.bytes());
+              default -> new Update.Plain(decodeMutation(kind, in));
+            });
+      }
+    } catch (IllegalArgumentException e) {
+      throw in.corrupt(String.valueOf(e.getMessage()));
+    }
+    return updates;
+  }
+
+  static long bytes(Mutation mutation) {
+    return 1
+        + bytes(mutation.key())
+        + mutation.<Long>match(
+            put -> bytes(put.value()), delete -> 0L, range -> bytes(range.end()));
+  }
+
+  static long bytes(List<Update> updates) {
+    long bytes = varintSize(updates.size());
+    for (Update update : updates) {
+      if (update instanceof Update.Plain plain) {
+        bytes += bytes(plain.mutation());
+      } else {
+        bytes += 1 + bytes(update.key());
+        bytes += update instanceof Update.Expire ? 0 : varintSize(update.lifetimeMillis());
+        bytes += update instanceof Update.PutFor put ? bytes(put.value()) : 0;
+        bytes += update instanceof Update.Increment ? Long.BYTES : 0;
+      }
+    }
+    return bytes;
+  }
+
+  static long bytes(Slice field) {
+    return varintSize(field.length()) + (long) field.length();
+  }
+}

@@ -1,0 +1,105 @@
+package io.silkkv.raftsm.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.Update;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class ShardClockTest {
+  private long realMillis;
+
+  private RunningClock replica(Random random) {
+    long origin = random.nextLong();
+    return new RunningClock(() -> origin + realMillis * 1_000_000, new Random(random.nextLong()));
+  }
+
+  /**
+   * Any replica stamps, however far behind; stamps wait, overtake each other, and replicas restart.
+   */
+  @Test
+  void noLifetimeEndsEarly() {
+    record Made(TimeStamp stamp, long at) {}
+    Random random = new Random(1);
+    RunningClock[] replicas = {replica(random), replica(random), replica(random)};
+    int[] applied = new int[3];
+    List<ShardClock> log = new ArrayList<>(List.of(ShardClock.UNUSED));
+    List<Made> waiting = new ArrayList<>();
+    // A put's lifetime counts from the clock at its entry, and its call began before its stamp.
+    long largestLag = Long.MIN_VALUE;
+    for (int step = 0; step < 50_000; step++) {
+      realMillis += random.nextInt(50);
+      int one = random.nextInt(3);
+      if (random.nextInt(200) == 0) {
+        replicas[one] = replica(random);
+      }
+      applied[one] = Math.min(log.size() - 1, applied[one] + random.nextInt(4));
+      replicas[one].follow(log.get(applied[one]));
+      waiting.add(new Made(replicas[one].stamp(), realMillis));
+      while (!waiting.isEmpty() && random.nextInt(3) > 0) {
+        Made made = waiting.remove(random.nextInt(waiting.size()));
+        ShardClock next = log.get(log.size() - 1).after(made.stamp());
+        if (next != null) {
+          log.add(next);
+          largestLag = Math.max(largestLag, made.at() - next.millis());
+          assertThat(realMillis - next.millis()).isGreaterThanOrEqualTo(largestLag);
+        }
+      }
+    }
+    assertThat(log).hasSizeGreaterThan(5_000);
+  }
+
+  @Test
+  void aFailoverLosesOnlyTheDelayOfOneStamp() {
+    Random random = new Random(2);
+    List<RunningClock> replicas = List.of(replica(random), replica(random), replica(random));
+    ShardClock clock = ShardClock.UNUSED;
+    for (int term = 0; term < 100; term++) {
+      clock = clock.after(replicas.get(term % 3).stamp());
+      realMillis += 2;
+      for (RunningClock replica : replicas) {
+        replica.follow(clock);
+      }
+      realMillis += 998;
+    }
+    assertThat(clock.millis()).isEqualTo(99 * 998);
+  }
+
+  @Test
+  void goldenBytes() {
+    Slice key = Slice.utf8("k");
+    List<Update> updates =
+        List.of(
+            new Update.PutFor(key, Slice.utf8("v"), 9),
+            new Update.Touch(key, 8),
+            new Update.Increment(key, -1, 7),
+            new Update.Expire(key));
+    Command command = Command.updating(null, List.of(), updates).at(new TimeStamp(1, 0, 3));
+    assertThat(HexFormat.of().formatHex(EntryCodec.encode(command)))
+        .isEqualTo(
+            "180000"
+                + "00000000000000010003"
+                + "0004"
+                + "04016b017609"
+                + "05016b08"
+                + "06016bffffffffffffffff07"
+                + "07016b")
+        .hasSize(2 * EntryCodec.encodedBytes(command));
+
+    ShardState state = ShardState.decode(new byte[0], SessionOptions.DEFAULT);
+    assertThat(state.advance(command.time())).isTrue();
+    state.watchFor(5);
+    assertThat(HexFormat.of().formatHex(state.encode()))
+        .isEqualTo("050000" + "00000000000000010103" + "05" + "0100000000");
+    ShardState read = ShardState.decode(state.encode(), SessionOptions.DEFAULT);
+    assertThat(read.watched()).isTrue();
+    assertThat(read.recovered().clock()).isEqualTo(new ShardClock(1, 1, 3));
+  }
+}

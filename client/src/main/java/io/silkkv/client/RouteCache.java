@@ -5,6 +5,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
+import io.silkkv.router.MapChanges;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -13,7 +14,6 @@ import io.silkkv.router.UuidBytes;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.ShardLeader;
@@ -63,6 +63,10 @@ final class RouteCache {
 
   private List<Operation<?>> waiting = new ArrayList<>();
   private @Nullable ShardMap map;
+
+  /** The map as a node gave it, before errors healed it: changes apply to this one. */
+  private @Nullable ShardMap fetched;
+
   private boolean refreshing;
   private boolean refreshScheduled;
   private int failedRefreshes;
@@ -305,13 +309,15 @@ final class RouteCache {
     }
     requestMap(
         address,
-        map == null ? 0 : map.version(),
+        fetched,
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
             try {
               install(address, response);
             } catch (IllegalArgumentException notAMap) {
+              // Whatever was wrong with changes, the next answer is a whole map.
+              fetched = null;
               failures.add(noMap(address, String.valueOf(notAMap.getMessage())));
               ask(untried, failures);
             }
@@ -335,7 +341,7 @@ final class RouteCache {
   }
 
   private void requestMap(
-      String address, long knownVersion, StreamObserver<GetShardMapResponse> answer) {
+      String address, @Nullable ShardMap known, StreamObserver<GetShardMapResponse> answer) {
     if (closed) {
       return;
     }
@@ -346,15 +352,12 @@ final class RouteCache {
             .newCall(
                 AdminGrpc.getGetShardMapMethod(),
                 CallOptions.DEFAULT.withDeadlineAfter(TRY_MILLIS, TimeUnit.MILLISECONDS)),
-        GetShardMapRequest.newBuilder()
-            .setKnownVersion(knownVersion)
-            .setLeadersByGroup(true)
-            .build(),
+        MapChanges.request(known).build(),
         answer);
   }
 
   private void install(String address, GetShardMapResponse response) {
-    ShardMap received = response.hasMap() ? ShardMap.fromProto(response.getMap()) : null;
+    ShardMap received = MapChanges.read(fetched, response);
     ShardMap known = map;
     if (received != null) {
       // Here a malformed address is refused with its map; later it would be in the way of a call.
@@ -371,6 +374,9 @@ final class RouteCache {
               + received.clusterId()
               + ", not to "
               + known.clusterId());
+    }
+    if (received != null && (known == null || received.version() >= known.version())) {
+      fetched = received;
     }
     if (received != null && (known == null || received.version() > known.version())) {
       use(received);
@@ -416,7 +422,8 @@ final class RouteCache {
           resumeWaiting();
         };
     AtomicInteger missing = new AtomicInteger(first ? unknown.size() + 1 : 1);
-    unknown.forEach(address -> requestMap(address, 0, new Identification(address, missing, end)));
+    unknown.forEach(
+        address -> requestMap(address, null, new Identification(address, missing, end)));
     if (missing.decrementAndGet() == 0) {
       end.run();
     }

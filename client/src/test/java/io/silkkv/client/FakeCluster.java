@@ -5,6 +5,7 @@ import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
+import io.silkkv.router.MapHistory;
 import io.silkkv.router.Merging;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Routing;
@@ -17,6 +18,7 @@ import io.silkkv.v1.Condition;
 import io.silkkv.v1.Entry;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetResponse;
+import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
@@ -58,6 +60,7 @@ final class FakeCluster implements AutoCloseable {
   private final List<CloseSession> closes = new ArrayList<>();
   private ShardMap map;
   private long version;
+  private MapHistory history = MapHistory.NONE;
   private int applied;
   private int pageEntries = 10;
   private boolean forwarding;
@@ -203,11 +206,9 @@ final class FakeCluster implements AutoCloseable {
     return nodes.stream().mapToLong(FakeNode::calls).sum();
   }
 
-  synchronized GetShardMapResponse shardMap(FakeNode node, long knownVersion) {
-    GetShardMapResponse.Builder response = GetShardMapResponse.newBuilder().setNodeId(node.id());
-    if (knownVersion != map.version()) {
-      response.setMap(map.toProto());
-    }
+  synchronized GetShardMapResponse shardMap(FakeNode node, GetShardMapRequest request) {
+    history = history.with(map);
+    GetShardMapResponse.Builder response = history.answer(request, map).setNodeId(node.id());
     leaders.forEach(
         (shardId, nodeId) ->
             response.addLeaders(

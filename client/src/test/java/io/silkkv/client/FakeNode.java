@@ -141,7 +141,7 @@ final class FakeNode {
         GetShardMapRequest request, StreamObserver<GetShardMapResponse> observer) {
       mapRequests.incrementAndGet();
       if (!silent) {
-        observer.onNext(cluster.shardMap(FakeNode.this, request.getKnownVersion()));
+        observer.onNext(cluster.shardMap(FakeNode.this, request));
         observer.onCompleted();
       }
     }

@@ -1,20 +1,18 @@
 package io.silkkv.node;
 
-import io.grpc.stub.StreamObserver;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.rpc.AdminPeers;
+import io.silkkv.node.rpc.MapCall;
 import io.silkkv.node.rpc.NodeChannels;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.DataDirectoryException;
-import io.silkkv.router.Link;
+import io.silkkv.router.MapChanges;
 import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetShardMapRequest;
-import io.silkkv.v1.GetShardMapResponse;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -164,13 +162,14 @@ final class Fence {
   }
 
   private Optional<ShardMap> newerMap() {
+    boolean confirmed = maps.confirmed();
     ShardMap own = maps.map();
     Comparator<ShardMap> age =
         Comparator.comparingInt(ShardMap::recoveries).thenComparingLong(ShardMap::version);
     var answers =
         own.nodes().stream()
             .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
-            .map(node -> ask(node, own.version()))
+            .map(node -> ask(node, own, confirmed))
             .toList();
     return answers.stream()
         .flatMap(answer -> answer.join().stream())
@@ -178,35 +177,16 @@ final class Fence {
         .max(age);
   }
 
-  /** Empty when the node has the known version, or gives no usable answer in time. */
-  private CompletableFuture<Optional<ShardMap>> ask(NodeInfo node, long known) {
-    CompletableFuture<GetShardMapResponse> answer = new CompletableFuture<>();
-    AdminGrpc.newStub(channels.channel(node.nodeId(), Link.SHORT))
-        .withDeadlineAfter(SECONDS, TimeUnit.SECONDS)
-        .getShardMap(
-            GetShardMapRequest.newBuilder().setKnownVersion(known).setLeadersByGroup(true).build(),
-            new StreamObserver<>() {
-              @Override
-              public void onNext(GetShardMapResponse response) {
-                answer.complete(response);
-              }
-
-              @Override
-              public void onError(Throwable failure) {
-                answer.completeExceptionally(failure);
-              }
-
-              @Override
-              public void onCompleted() {
-                answer.complete(GetShardMapResponse.getDefaultInstance());
-              }
-            });
-    return answer
-        .thenApply(
-            response ->
-                Optional.of(response)
-                    .filter(GetShardMapResponse::hasMap)
-                    .map(full -> ShardMap.fromProto(full.getMap())))
+  /** Empty when the node has no news, or gives no usable answer in time. */
+  private CompletableFuture<Optional<ShardMap>> ask(
+      NodeInfo node, ShardMap known, boolean confirmed) {
+    GetShardMapRequest.Builder request = MapChanges.request(known);
+    if (!confirmed) {
+      // The map of the configuration is no version of the cluster's, so no changes fit it.
+      request.clearChangesOf();
+    }
+    return MapCall.ask(channels, node.nodeId(), request.build(), SECONDS)
+        .thenApply(response -> Optional.ofNullable(MapChanges.read(known, response)))
         .exceptionally(failure -> Optional.empty());
   }
 }

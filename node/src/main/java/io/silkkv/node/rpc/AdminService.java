@@ -117,14 +117,11 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       out.onError(KvErrors.toStatus(Failures.mapNotLoaded(nodeId)));
       return;
     }
-    ShardMap map = maps.map();
-    GetShardMapResponse.Builder response = GetShardMapResponse.newBuilder();
+    ShardMap map = request.getAsRecorded() ? maps.recorded() : maps.map();
+    GetShardMapResponse.Builder response = maps.history().answer(request, map);
     // The id of a node that was forgotten or replaced may be its successor's by now.
     if (map.nodes().stream().anyMatch(node -> node.peerId().equals(peerId))) {
       response.setNodeId(nodeId);
-    }
-    if (map.version() != request.getKnownVersion()) {
-      response.setMap(map.toProto());
     }
     for (Group group : map.groups()) {
       ShardLeader leader = leader(map, group);

@@ -134,7 +134,8 @@ public final class NodeServices implements AutoCloseable {
         new MapBootstrap(
             maps,
             replicas,
-            this::readMeta,
+            new MapPolling(
+                nodeId, maps, this::readMeta, (at, asked) -> MapCall.ask(channels, at, asked, 1)),
             new MapBootstrap.Policy(identity.createCluster(), options.mapRefresh()),
             timer,
             nanoTime);

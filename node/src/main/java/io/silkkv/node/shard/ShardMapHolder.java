@@ -1,5 +1,6 @@
 package io.silkkv.node.shard;
 
+import io.silkkv.router.MapHistory;
 import io.silkkv.router.Moves;
 import io.silkkv.router.ShardMap;
 import java.util.List;
@@ -24,6 +25,7 @@ public final class ShardMapHolder {
   // Written under the lock; read without it.
   private volatile ShardMap map;
   private volatile ShardMap recorded;
+  private volatile MapHistory history;
   private volatile Moves moves = Moves.NONE;
   private volatile boolean confirmed;
   private volatile boolean readSinceStart;
@@ -35,6 +37,7 @@ public final class ShardMapHolder {
   public ShardMapHolder(ShardMap initial, boolean confirmed) {
     this.map = initial;
     this.recorded = initial;
+    this.history = confirmed ? MapHistory.NONE.with(initial) : MapHistory.NONE;
     this.confirmed = confirmed;
   }
 
@@ -46,6 +49,11 @@ public final class ShardMapHolder {
   /** Without the {@link #moves}. */
   public ShardMap recorded() {
     return recorded;
+  }
+
+  /** What changed between the last confirmed maps. */
+  public MapHistory history() {
+    return history;
   }
 
   /** Addresses that this node knows before its map does. */
@@ -118,6 +126,7 @@ public final class ShardMapHolder {
         readSinceStart = true;
         return false;
       }
+      history = history.with(read);
       recorded = read;
       move(Moves.NONE);
       confirmed = true;

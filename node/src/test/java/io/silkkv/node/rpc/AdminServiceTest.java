@@ -8,6 +8,8 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.router.MapChanges;
+import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
@@ -97,6 +99,18 @@ class AdminServiceTest {
 
     assertThat(response.hasMap()).isFalse();
     assertThat(response.getLeadersCount()).isEqualTo(3);
+  }
+
+  @Test
+  void aCallerThatIsBehindGetsTheChangesAlone() {
+    ShardMap newer = Membership.drain(cluster.map, "n2", true);
+    cluster.node(1).maps.update(newer);
+
+    GetShardMapResponse response =
+        cluster.node(1).admin().getShardMap(MapChanges.request(cluster.map).build());
+
+    assertThat(response.hasMap()).isFalse();
+    assertThat(MapChanges.read(cluster.map, response)).isEqualTo(newer);
   }
 
   @Test

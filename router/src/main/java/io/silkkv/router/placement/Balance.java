@@ -65,9 +65,12 @@ final class Balance {
         round.nodes.saying(NodeFigures::ready).stream()
             .filter(id -> !round.nodes.drains(id))
             .toList();
-    this.mean = nodes.stream().mapToDouble(this::amount).average().orElse(0);
+    // A small disk that takes no more must not lower what counts as fair for the others.
+    List<String> open =
+        nodes.stream().filter(id -> round.nodes.canTake(id, round.settings.splitBytes())).toList();
+    this.mean = open.stream().mapToDouble(this::amount).average().orElse(0);
     this.zoneMeans =
-        nodes.stream()
+        open.stream()
             .collect(
                 Collectors.groupingBy(round.nodes::zone, Collectors.averagingDouble(this::amount)));
     for (Group group : round.map().groups()) {
@@ -80,13 +83,14 @@ final class Balance {
   }
 
   /**
-   * Plans the moves for bytes, then those for load, then those that save a group.
+   * Plans the moves for room, for bytes, for load, and those that save a group.
    *
    * @param merging shards that are not to move by themselves
    */
   static void plan(Round round, Set<Long> merging) {
     if (round.layout.measured() >= LEAST_MEASURED * round.map().shards().size()) {
       Balance bytes = new Balance(round, Measure.BYTES, merging);
+      bytes.relieve();
       bytes.spread();
       new Balance(round, Measure.LOAD, merging).spread();
       bytes.gather();
@@ -107,6 +111,19 @@ final class Balance {
     return measure.isUneven(layout.of(from), layout.of(to), round.settings)
         && amount(from) > fair(from, to)
         && amount(to) < fair(from, to);
+  }
+
+  /** A node that runs out of room gives replicas away, also to nodes that hold more. */
+  private void relieve() {
+    for (String node : nodes) {
+      if (round.nodes.isShortOfRoom(node) && !layout.gives(node)) {
+        List<Option> options = new ArrayList<>();
+        nodes.stream()
+            .sorted(round.nodes.emptiestFirst())
+            .forEach(to -> addOptions(node, to, options));
+        choose(options);
+      }
+    }
   }
 
   /** The nodes that are farthest from the mean choose their partners first. */
@@ -194,14 +211,7 @@ final class Balance {
         continue;
       }
       if (round.mayBegin(from, to)) {
-        String reason =
-            from
-                + " has "
-                + measure.describe(layout.of(from))
-                + " and "
-                + to
-                + " has "
-                + measure.describe(layout.of(to));
+        String reason = reason(from, to);
         if (shard == null) {
           round.moveGroup(option.group(), from, to, reason);
         } else {
@@ -210,6 +220,28 @@ final class Balance {
       }
       return;
     }
+  }
+
+  private String reason(String from, String to) {
+    if (isRelief(from)) {
+      return "the disk of " + from + " is nearly full";
+    }
+    return from
+        + " has "
+        + measure.describe(layout.of(from))
+        + " and "
+        + to
+        + " has "
+        + measure.describe(layout.of(to));
+  }
+
+  private boolean isRelief(String from) {
+    return measure == Measure.BYTES && round.nodes.isShortOfRoom(from);
+  }
+
+  /** What a move should at most take half of. */
+  private double gap(Option option) {
+    return amount(option.from()) - (isRelief(option.from()) ? 0 : amount(option.to()));
   }
 
   private boolean canMoveWhole(Option option) {
@@ -232,7 +264,7 @@ final class Balance {
     if (option.way() == Way.TO_NEW_NODES && !PlannedChanges.hasRoomForGroups(round.map())) {
       return null;
     }
-    double half = (amount(option.from()) - amount(option.to())) / 2;
+    double half = gap(option) / 2;
     Shard best = null;
     double nearest = Double.MAX_VALUE;
     for (Shard shard : round.shardsOf(option.group())) {
@@ -252,7 +284,7 @@ final class Balance {
   private boolean helps(Weight weight, Option option) {
     double size = measure.of(weight);
     return size >= measure.leastMove(round.settings)
-        && size <= MOST_OF_GAP * (amount(option.from()) - amount(option.to()))
+        && size <= MOST_OF_GAP * gap(option)
         && round.nodes.canTake(option.to(), weight.bytes())
         && (measure == Measure.LOAD || keepsLoad(weight, option.from(), option.to()));
   }

@@ -19,6 +19,9 @@ final class Nodes {
   /** A node that has missed a few rounds. */
   static final Duration GONE = Duration.ofSeconds(5);
 
+  /** No move leaves less of a disk free: compaction needs room, and so do further writes. */
+  private static final double RESERVE = 0.2;
+
   private final ShardMap map;
   private final Figures figures;
   private final Layout layout;
@@ -94,24 +97,41 @@ final class Nodes {
     return neighbours(what, from, to) <= neighbours(what, from, from);
   }
 
-  /** Twice the bytes must be free: compaction needs room, and so do the writes that follow. */
   boolean canTake(String nodeId, long bytes) {
-    return !drains(nodeId)
-        && says(
-            nodeId, node -> !node.full() && node.freeBytes() / 2 >= bytes + layout.bytesTo(nodeId));
+    return isOpen(nodeId) && freePart(nodeId, bytes) >= RESERVE;
   }
 
-  /** The nodes that could get a replica, in the order of the map. */
+  private boolean isOpen(String nodeId) {
+    return !drains(nodeId) && says(nodeId, node -> !node.full());
+  }
+
+  /** Whether a node has used half of the reserve, and should give replicas away. */
+  boolean isShortOfRoom(String nodeId) {
+    return answers(nodeId) && freePart(nodeId, 0) < RESERVE / 2;
+  }
+
+  /** The part of what the node can hold that is free once its copies and more bytes are there. */
+  private double freePart(String nodeId, long more) {
+    NodeFigures node = figures.nodes().get(nodeId);
+    double free = (double) (node == null ? 0 : node.freeBytes()) - layout.bytesTo(nodeId);
+    return (free - more) / Math.max(1, free + layout.of(nodeId).bytes());
+  }
+
+  /** The nodes that have room for a replica, in the order of the map. */
   List<String> candidates(Replicated what, long bytes) {
+    return open(what).stream().filter(id -> canTake(id, bytes)).toList();
+  }
+
+  /** As {@link #candidates}, with those that would use their reserve. */
+  List<String> open(Replicated what) {
     return map.nodes().stream()
         .map(NodeInfo::nodeId)
-        .filter(id -> what.replicaOn(id) == null && canTake(id, bytes))
+        .filter(id -> what.replicaOn(id) == null && isOpen(id))
         .toList();
   }
 
   /** The candidates whose zones have fewest of the replicas that stay, the emptiest first. */
-  List<String> targets(Replicated what, long bytes, String from) {
-    List<String> all = candidates(what, bytes);
+  List<String> best(List<String> all, Replicated what, String from) {
     int fewest = all.stream().mapToInt(id -> neighbours(what, from, id)).min().orElse(0);
     return all.stream()
         .filter(id -> neighbours(what, from, id) == fewest)

@@ -183,7 +183,7 @@ final class Replication {
 
   /** Empty too while the nodes of the best zones are busy: waiting is better than a worse zone. */
   private Optional<String> target(Group group, String from) {
-    return nodes.targets(group, bytes(group), from).stream()
+    return nodes.best(nodes.candidates(group, bytes(group)), group, from).stream()
         .filter(id -> round.layout.copiesTo(id) < COPIES_PER_NODE)
         .findFirst();
   }

@@ -48,10 +48,11 @@ final class Upkeep {
 
   /** An operator has asked for it, so it is tried even where room is scarce. */
   private static @Nullable String target(Round round, Shard shard, String from) {
-    List<String> targets =
-        round.nodes.targets(shard, round.layout.of(round.map().groupOf(shard)).bytes(), from);
-    return (targets.isEmpty() ? round.nodes.targets(shard, 0, from) : targets)
-        .stream().findFirst().orElse(null);
+    long bytes = round.layout.of(round.map().groupOf(shard)).bytes();
+    List<String> roomy = round.nodes.candidates(shard, bytes);
+    return round.nodes.best(roomy.isEmpty() ? round.nodes.open(shard) : roomy, shard, from).stream()
+        .findFirst()
+        .orElse(null);
   }
 
   private static void tell(Round round, Group before, Group after, ShardMap next) {

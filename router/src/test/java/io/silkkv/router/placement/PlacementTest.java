@@ -1,0 +1,303 @@
+package io.silkkv.router.placement;
+
+import static io.silkkv.router.placement.SimulatedCluster.MIB;
+import static io.silkkv.router.placement.SimulatedCluster.founded;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.router.Feature;
+import io.silkkv.router.Group;
+import io.silkkv.router.Holds;
+import io.silkkv.router.KeepTogether;
+import io.silkkv.router.Membership;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.Splitting;
+import io.silkkv.router.placement.SimulatedData.Heat;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Each rule of the planner by itself. */
+class PlacementTest {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  static PlacementSettings settings(boolean automatic, int mostShards) {
+    PlacementSettings usual = PlacementSettings.DEFAULT;
+    return new PlacementSettings(
+        automatic,
+        usual.splitBytes(),
+        usual.splitLoad(),
+        usual.deadAfter(),
+        usual.window(),
+        usual.rest(),
+        usual.mergeAfter(),
+        usual.leaderCalm(),
+        usual.groups(),
+        mostShards);
+  }
+
+  private static Duration minutes(int count) {
+    return Duration.ofMinutes(count);
+  }
+
+  private static List<Step> withoutLeads(List<Step> steps) {
+    return steps.stream().filter(step -> !(step instanceof Step.Lead)).toList();
+  }
+
+  private static String notes(SimulatedCluster cluster) {
+    return cluster.plan.notes().stream().map(Note::text).collect(Collectors.joining("\n"));
+  }
+
+  private static SimulatedCluster grown(int nodes) {
+    SimulatedCluster cluster = founded(3, 8 * nodes, 300 * MIB, 1);
+    for (int i = 4; i <= nodes; i++) {
+      cluster.join("n" + i, "");
+    }
+    cluster.run(HOUR);
+    return cluster;
+  }
+
+  @Test
+  void oneNodeBecomesThreeByJoiningButNeverTwo() {
+    SimulatedCluster cluster = founded(1, 2, MIB, 1);
+    cluster.join("n2", "");
+    assertThat(cluster.run(minutes(20))).isEmpty();
+    assertThat(notes(cluster)).contains("group 1 has 1 replica of 3, and grows when more nodes");
+
+    cluster.join("n3", "");
+    cluster.run(minutes(3));
+
+    cluster.assertReplicated(3);
+  }
+
+  @Test
+  void aLargeShardIsSplitInTheMiddleUntilAllAreSmallEnough() {
+    SimulatedCluster cluster = founded(3, 1, 2_000 * MIB, 1);
+
+    List<Step> steps = withoutLeads(cluster.run(minutes(5)));
+
+    assertThat(steps.get(0))
+        .hasToString("split shard 2 at \"t/80000000/\": it has 2.0 GiB, more than 512 MiB");
+    assertThat(cluster.map.shards())
+        .hasSize(4)
+        .noneMatch(shard -> cluster.map.keepsCut(shard.shardId()));
+  }
+
+  @Test
+  void withoutARuleOrWithinOneFamilyALargeShardStaysAndANoteSaysWhy() {
+    SimulatedCluster cluster = founded(3, 1, 2_000 * MIB, 1);
+    cluster.map = cluster.map.withPolicy(cluster.map.policy().withKeepTogether(KeepTogether.UNSET));
+    assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
+    assertThat(notes(cluster))
+        .startsWith("shard 2 has 2.0 GiB and is not split: cluster.keep-together is not set");
+
+    cluster.map =
+        cluster.map.withPolicy(cluster.map.policy().withKeepTogether(KeepTogether.parse("1:/")));
+    assertThat(withoutLeads(cluster.run(minutes(5)))).isEmpty();
+    assertThat(notes(cluster)).contains("belongs together: cluster.keep-together=1:/");
+  }
+
+  @Test
+  void shardsGrowLargerAsTheMapFills() {
+    SimulatedCluster cluster = founded(3, 1, 100_000 * MIB, 1);
+    cluster.settings = settings(true, 64);
+
+    cluster.run(HOUR);
+
+    assertThat(cluster.map.shards().size()).isBetween(33, 64);
+    assertThat(notes(cluster)).contains("more than half full, which raises the limit to");
+  }
+
+  @Test
+  void aHotRangeIsSplitAndSpreadButAHotKeyIsNot() {
+    SimulatedCluster cluster = grown(6);
+    cluster.data.heat.add(new Heat(0, SimulatedData.END / 1000, 30_000));
+    cluster.run(HOUR.multipliedBy(2));
+    for (String node : cluster.live()) {
+      double load =
+          cluster.map.shards().stream()
+              .filter(shard -> shard.replicaOn(node) != null)
+              .mapToDouble(cluster.data::load)
+              .sum();
+      assertThat(load).as(node).isBetween(10_000.0, 20_000.0);
+    }
+
+    SimulatedCluster other = founded(3, 1, MIB, 1);
+    other.data.heat.add(new Heat(1L << 40, (1L << 40) + 1, 30_000));
+    assertThat(withoutLeads(other.run(minutes(5)))).isEmpty();
+    assertThat(notes(other))
+        .contains("30,000 calls/s and is not split: most calls are for one key");
+  }
+
+  @Test
+  void smallColdShardsMergeAfterAnHourEvenAcrossNodesButNotOverACutByHand() {
+    SimulatedCluster cluster = grown(5);
+    Shard first = cluster.map.shards().get(0);
+    cluster.map = Splitting.plan(cluster.map, first.shardId(), SimulatedCluster.cut(1, 1000));
+    cluster.round();
+    cluster.map.shards().forEach(shard -> cluster.data.resize(shard, 1));
+    assertThat(cluster.run(minutes(59))).noneMatch(step -> step instanceof Step.Merge);
+
+    cluster.run(HOUR.multipliedBy(9));
+    assertThat(cluster.map.shards()).hasSize(2);
+
+    cluster.map = Holds.release(cluster.map, cluster.map.shards().get(1).shardId());
+    cluster.run(HOUR.multipliedBy(2));
+    assertThat(cluster.map.shards()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSilentNodeOrABrokenReplicaIsReplacedAfterTheSetTime(boolean silent) {
+    SimulatedCluster cluster = founded(4, 2, MIB, 1);
+    (silent ? cluster.down : cluster.broken).add("n1");
+    assertThat(withoutLeads(cluster.run(minutes(10)))).isEmpty();
+
+    List<Step> steps = withoutLeads(cluster.run(minutes(2)));
+
+    assertThat(steps.get(0).toString())
+        .isEqualTo(
+            "move group 1 from n1 to n4: "
+                + (silent
+                    ? "n1 has been silent for 10 min"
+                    : "the replica on n1 has not worked for 10 min"));
+    cluster.assertReplicated(3);
+  }
+
+  @Test
+  void manySilentNodesRaiseAnAlarmAndMoveNothingUntilOneIsDrained() {
+    SimulatedCluster cluster = founded(3, 2, 1_000 * MIB, 1);
+    cluster.map = cluster.map.withPolicy(cluster.map.policy().withReplicas(5));
+    List.of("n4", "n5").forEach(id -> cluster.join(id, ""));
+    cluster.run(minutes(10));
+    cluster.down.addAll(List.of("n1", "n2"));
+    cluster.run(minutes(1));
+    cluster.join("n6", "");
+
+    assertThat(withoutLeads(cluster.run(HOUR))).isEmpty();
+    assertThat(cluster.plan.alarms())
+        .singleElement()
+        .asString()
+        .startsWith("2 of 6 nodes are silent (n1, n2)");
+
+    cluster.join("n7", "");
+    cluster.map = Membership.drain(cluster.map, "n1", true);
+    cluster.run(minutes(20));
+    assertThat(cluster.plan.alarms()).isEmpty();
+    cluster.assertReplicated(5);
+  }
+
+  @Test
+  void aMoveWhoseTargetDiesIsWithdrawn() {
+    SimulatedCluster cluster = founded(3, 8, 300 * MIB, 1);
+    cluster.join("n4", "");
+    while (cluster.map.groups().stream().noneMatch(Group::changing)) {
+      cluster.round();
+    }
+    cluster.down.add("n4");
+
+    assertThat(cluster.run(minutes(3))).anyMatch(step -> step instanceof Step.Withdraw);
+
+    cluster.assertReplicated(3);
+    assertThat(cluster.map.groups()).hasSize(2);
+  }
+
+  @Test
+  void replicasMoveApartOnceAllNodesHaveZones() {
+    SimulatedCluster cluster = founded(5, 4, MIB, 1);
+    Map.of("n1", "a", "n2", "a", "n3", "a", "n4", "b").forEach(cluster::join);
+    assertThat(withoutLeads(cluster.run(minutes(5)))).allMatch(step -> step instanceof Step.Zone);
+
+    cluster.join("n5", "c");
+    cluster.run(minutes(5));
+
+    cluster.assertReplicated(3);
+  }
+
+  @Test
+  void replicasAndCutsFromBeforeThePlannerStayUntilReleased() {
+    SimulatedCluster cluster = new SimulatedCluster(SimulatedCluster.firstMap(5, 3), 1);
+    for (String node : List.of("n4", "n5")) {
+      for (Shard shard : cluster.map.all()) {
+        cluster.map = Membership.add(cluster.map, shard.shardId(), node);
+      }
+      cluster.run(minutes(5));
+    }
+    cluster.map = cluster.map.withFeatureLevel(Feature.PLACEMENT.level());
+    assertThat(withoutLeads(cluster.run(HOUR.multipliedBy(2)))).isEmpty();
+    cluster.assertReplicated(5);
+
+    cluster.map = Holds.releaseAll(cluster.map);
+    cluster.run(HOUR.multipliedBy(3));
+    cluster.assertReplicated(3);
+    assertThat(cluster.map.shards()).hasSize(1);
+  }
+
+  @Test
+  void aShardPlacedByHandStaysThroughSplitsAndBalance() {
+    SimulatedCluster cluster = founded(4, 2, 100 * MIB, 1);
+    cluster.map = Membership.remove(cluster.map, 2, "n3");
+    cluster.data.resize(cluster.map.shards().get(0), 2_000 * MIB);
+
+    cluster.run(HOUR);
+
+    assertThat(cluster.map.shards().subList(0, 4))
+        .allMatch(shard -> cluster.map.held(shard.shardId()))
+        .allMatch(shard -> shard.wanted().equals(Set.of("n1", "n2")));
+    assertThat(notes(cluster)).contains("has 2 replicas of 3, as placed by hand");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"is off", "is paused", "waits for feature level 4"})
+  void withoutAutomaticPlacementOnlyDrainsGoOn(String why) {
+    ShardMap first = SimulatedCluster.firstMap(5, 8);
+    ShardMap map = why.startsWith("waits") ? first : SimulatedCluster.planned(first);
+    SimulatedCluster cluster =
+        new SimulatedCluster(map.withPolicy(map.policy().withPaused(why.endsWith("paused"))), 1);
+    cluster.settings = settings(!why.endsWith("off"), ShardMap.MAX_SHARDS);
+    cluster.map.shards().forEach(shard -> cluster.data.resize(shard, 600 * MIB));
+    assertThat(withoutLeads(cluster.run(minutes(20)))).isEmpty();
+    assertThat(notes(cluster)).contains("600 MiB and is not split: automatic placement " + why);
+
+    cluster.map = Membership.drain(cluster.map, "n1", true);
+
+    assertThat(cluster.run(minutes(10))).allMatch(step -> !(step instanceof Step.MoveShard));
+    cluster.assertReplicated(3);
+  }
+
+  @Test
+  void aSmallDiskKeepsItsReserveAndIsRelievedWhenItFills() {
+    SimulatedCluster cluster = founded(3, 40, 250 * MIB, 1);
+    cluster.join("n4", "");
+    cluster.capacities.put("n4", 4_000 * MIB);
+    cluster.run(HOUR);
+    assertThat(cluster.bytesByNode().get("n4")).isBetween(2_900 * MIB, 3_200 * MIB);
+
+    cluster.map.shards().forEach(shard -> cluster.data.resize(shard, 320 * MIB));
+
+    assertThat(cluster.run(HOUR)).anyMatch(s -> s.reason().equals("the disk of n4 is nearly full"));
+    assertThat(cluster.bytesByNode().get("n4")).isLessThanOrEqualTo(3_600 * MIB);
+    assertThat(cluster.run(HOUR)).isEmpty();
+  }
+
+  @Test
+  void leadersSpreadWhileANodeIsDeadAndLeaveASlowOne() {
+    SimulatedCluster cluster = grown(4);
+    cluster.down.add("n4");
+    cluster.leaders.replaceAll(
+        (group, leader) -> cluster.map.group(group).replicaOn("n1") == null ? leader : "n1");
+
+    cluster.run(minutes(5));
+    assertThat(Collections.frequency(cluster.leaders.values(), "n1")).isLessThanOrEqualTo(2);
+
+    cluster.slow.add("n1");
+    cluster.round();
+    assertThat(cluster.leaders).doesNotContainValue("n1");
+  }
+}

@@ -63,6 +63,7 @@
     <rocksdb.version>10.10.1.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
+    <uplot.version>1.6.30</uplot.version>
     <ycsb.version>0.17.0</ycsb.version>
     <zstd.version>1.5.7-28</zstd.version>
 
@@ -285,6 +286,11 @@
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${uplot.version}</version>
       </dependency>
       <!-- The node's configuration file: YAML 1.2 without object construction. -->
       <dependency>

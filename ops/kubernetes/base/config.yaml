@@ -10,6 +10,8 @@ data:
       # Another one for each cluster, e.g. from uuidgen.
       id: 0c1d2e3f-5111-4b1b-8000-000000000003
       shards: 4
+      # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
+      keep-together: "2:/"
       # The founders; later pods need no entry.
       # Names that resolve in all namespaces: clients connect to the leader of a shard directly.
       nodes:

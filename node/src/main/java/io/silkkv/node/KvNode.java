@@ -24,6 +24,9 @@ import io.silkkv.node.backup.BackupService;
 import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
+import io.silkkv.node.console.ClusterConsole;
+import io.silkkv.node.console.Questions;
+import io.silkkv.node.console.VitalsService;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.figures.Surveyor;
 import io.silkkv.node.ingest.IngestService;
@@ -214,9 +217,10 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
     access = closers.add("access control", accessControl(replicas, maps, channels));
     placer = Placing.placer(config, channels, events, nanoTime);
-    NodeMetrics metrics = metrics(io, replicas, resources);
-    tlsWatch.bindTo(metrics.registry());
-    listen(threads, http, metrics, events, more(replicas, channels, disks.data(), nanoTime));
+    NodeMetrics metrics = metrics(io, replicas, tlsWatch);
+    VitalsService vitals = console(http, maps, channels, events, nanoTime);
+    listen(
+        threads, http, metrics, events, vitals, more(replicas, channels, disks.data(), nanoTime));
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
@@ -304,7 +308,7 @@ public final class KvNode implements AutoCloseable {
         config.ioPolicy());
   }
 
-  private NodeMetrics metrics(IoCounters io, ReplicaDirectory replicas, EngineResources resources) {
+  private NodeMetrics metrics(IoCounters io, ReplicaDirectory replicas, TlsWatch tlsWatch) {
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(replicas));
     Meters.add(metrics, resources);
     Meters.addIo(metrics, resources);
@@ -315,6 +319,7 @@ public final class KvNode implements AutoCloseable {
     Meters.add(metrics, state, List.of(directory.root(), logs.root()));
     access.bindTo(metrics.registry());
     new PlacementMeters(placer).bindTo(metrics.registry());
+    tlsWatch.bindTo(metrics.registry());
     return metrics;
   }
 
@@ -382,19 +387,38 @@ public final class KvNode implements AutoCloseable {
                 nanoTime)));
   }
 
+  /** The first pages that show data, so the gate comes up here. */
+  private VitalsService console(
+      AdminHttp http,
+      ShardMapHolder maps,
+      NodeChannels channels,
+      EventLog events,
+      LongSupplier nanoTime) {
+    String id = config.self().id();
+    VitalsService vitals = new VitalsService(services, state::health, events::recent, nanoTime);
+    closers.add("vitals", vitals).start();
+    Questions questions = new Questions(id, vitals, channels);
+    http.guard(access::check);
+    closers.add(
+        "console",
+        http.show(new ClusterConsole(id, maps::map, questions, InstantSource.system(), nanoTime)));
+    return vitals;
+  }
+
   /** From here on the node can be reached. */
   private void listen(
       GrpcThreads threads,
       AdminHttp http,
       NodeMetrics metrics,
       EventLog events,
+      VitalsService vitals,
       List<BindableService> more)
       throws IOException {
     NodeConfig.Member listen = config.listen();
     List<BindableService> all = new ArrayList<>(services.services());
     all.addAll(more);
     all.add(access.service());
-    http.guard(access::check);
+    all.add(vitals);
     Connections connections = new Connections(Options.clients(config));
     new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(

@@ -23,7 +23,9 @@ enum Right {
   static {
     need(PUBLIC, "", "", "livez", "readyz");
     need(MONITOR, "", "status", "events", "metrics");
-    need(ADMIN, "", "slow");
+    need(ADMIN, "", "slow", "console/admin");
+    need(MONITOR, "", "console/cluster", "console/shards");
+    need(NODE, "silkkv.v1.Console", "GetVitals");
     need(PUBLIC, "grpc.health.v1.Health", "Check", "Watch");
     need(PUBLIC, "grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");
     need(USER, "silkkv.v1.Kv", "Get", "BatchGet", "Write", "Scan", "Stream");

@@ -18,6 +18,7 @@ import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.List;
@@ -37,9 +38,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@code /livez}, {@code /readyz}, {@code /status}, {@code /events}, {@code /slow} and
- * {@code /metrics} on threads of its own. It listens before the node opens its data, which can take
- * minutes: meanwhile the node is alive but not ready. Thread-safe.
+ * Serves the web console, {@code /livez}, {@code /readyz}, {@code /status}, {@code /events}, {@code
+ * /slow} and {@code /metrics} on threads of its own. It listens before the node opens its data,
+ * which can take minutes: meanwhile the node is alive but not ready. Thread-safe.
  */
 public final class AdminHttp implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminHttp.class);
@@ -55,6 +56,7 @@ public final class AdminHttp implements AutoCloseable {
   private record Metrics(Scrape scrape) implements Reply {}
 
   private static final String NAME = "name[]=";
+  private static final String NODE = "node=";
 
   /** A kubelet has no certificate. */
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
@@ -102,20 +104,23 @@ public final class AdminHttp implements AutoCloseable {
   /** Null while the node starts or stops. */
   private volatile @Nullable Pages pages;
 
+  /** The same. */
+  private volatile @Nullable ConsoleData console;
+
   private AdminHttp(HttpServer server, NodeTls tls) {
     this.tls = tls;
     this.server = server;
     server.setExecutor(threads);
-    serve("/livez", query -> liveness(health()));
-    serve("/readyz", query -> readiness(health(), query.contains("verbose")));
-    serve("/status", query -> page(shown -> json(shown.status().get())));
-    serve("/events", query -> page(shown -> json(shown.events().get())));
-    serve("/slow", query -> page(shown -> new Answer(200, TEXT, shown.slowCalls().get())));
-    serve("/metrics", query -> page(shown -> new Metrics(shown.metrics().apply(names(query)))));
-    serve(
-        "/",
-        query ->
-            new Answer(404, TEXT, "try /livez /readyz?verbose /status /events /slow /metrics\n"));
+    serve("/livez", uri -> liveness(health()));
+    serve("/readyz", uri -> readiness(health(), query(uri).contains("verbose")));
+    serve("/status", uri -> page(shown -> json(shown.status().get())));
+    serve("/events", uri -> page(shown -> json(shown.events().get())));
+    serve("/slow", uri -> page(shown -> new Answer(200, TEXT, shown.slowCalls().get())));
+    serve("/metrics", uri -> page(shown -> new Metrics(shown.metrics().apply(names(query(uri))))));
+    serve("/console/cluster", uri -> console(data -> data.cluster(chosenNode(uri), false)));
+    serve("/console/admin", uri -> console(data -> data.cluster(chosenNode(uri), true)));
+    serve("/console/shards", uri -> console(ConsoleData::shards));
+    serve("/", AdminHttp::file);
   }
 
   /**
@@ -194,6 +199,32 @@ public final class AdminHttp implements AutoCloseable {
     return () -> pages = null;
   }
 
+  /** Feeds the web console until the result is closed. */
+  public AutoCloseable show(ConsoleData data) {
+    console = data;
+    return () -> console = null;
+  }
+
+  private Reply console(Function<ConsoleData, String> document) {
+    ConsoleData data = console;
+    return data == null ? readiness(NOT_SERVING, true) : json(document.apply(data));
+  }
+
+  private static String chosenNode(URI uri) {
+    return query(uri).startsWith(NODE) ? query(uri).substring(NODE.length()) : "";
+  }
+
+  private static Reply file(URI uri) {
+    ConsoleFiles.File file = ConsoleFiles.find(uri.getPath());
+    return file == null
+        ? new Answer(404, TEXT, "try / /livez /readyz?verbose /status /events /slow /metrics\n")
+        : new Answer(200, file.type(), file.text());
+  }
+
+  private static String query(URI uri) {
+    return uri.getQuery() == null ? "" : uri.getQuery();
+  }
+
   private Health health() {
     Pages shown = pages;
     return shown == null ? NOT_SERVING : shown.health().get();
@@ -208,14 +239,13 @@ public final class AdminHttp implements AutoCloseable {
     return shown == null ? readiness(NOT_SERVING, true) : reply.apply(shown);
   }
 
-  private void serve(String path, Function<String, Reply> handler) {
+  private void serve(String path, Function<URI, Reply> handler) {
     routes.add(path);
     server.createContext(
         path,
         exchange -> {
           try (exchange) {
-            String query = exchange.getRequestURI().getQuery();
-            Reply reply = answer(exchange, path, query == null ? "" : query, handler);
+            Reply reply = answer(exchange, path, handler);
             if (reply instanceof Answer answer) {
               reply(exchange, answer);
             } else if (reply instanceof Metrics metrics) {
@@ -233,14 +263,13 @@ public final class AdminHttp implements AutoCloseable {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  private Reply answer(
-      HttpExchange exchange, String path, String query, Function<String, Reply> handler) {
+  private Reply answer(HttpExchange exchange, String path, Function<URI, Reply> handler) {
     if (!exchange.getRequestMethod().equals("GET") && !exchange.getRequestMethod().equals("HEAD")) {
       return new Answer(405, TEXT, "only GET and HEAD are served\n");
     }
     try {
       ErrorDetail refusal = refusal(exchange, path);
-      return refusal == null ? handler.apply(query) : refuse(exchange, refusal);
+      return refusal == null ? handler.apply(exchange.getRequestURI()) : refuse(exchange, refusal);
     } catch (RuntimeException e) {
       // The border of the process: the asker gets an answer, the log gets the cause.
       LOG.warn("answering {} failed", path, e);
@@ -258,7 +287,9 @@ public final class AdminHttp implements AutoCloseable {
         tls.refused(NodeTls.Port.HTTP, exchange.getRemoteAddress(), refused.reason());
         // New certificates need a new handshake.
         exchange.getResponseHeaders().set("Connection", "close");
-        return KvErrors.refused(Reason.UNAUTHENTICATED, refused.reason());
+        String hint =
+            route.equals("/") ? "\nA browser needs one too: see docs/console.md#sign-in" : "";
+        return KvErrors.refused(Reason.UNAUTHENTICATED, refused.reason() + hint);
       }
       peer = new Peer.Anonymous();
     }
@@ -285,6 +316,9 @@ public final class AdminHttp implements AutoCloseable {
   private static void reply(HttpExchange exchange, Answer answer) throws IOException {
     byte[] body = answer.body().getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().set("Content-Type", answer.type());
+    exchange.getResponseHeaders().set("Content-Security-Policy", ConsoleFiles.POLICY);
+    exchange.getResponseHeaders().set("X-Content-Type-Options", "nosniff");
+    exchange.getResponseHeaders().set("Cache-Control", "no-store");
     if (exchange.getRequestMethod().equals("HEAD")) {
       exchange.sendResponseHeaders(answer.code(), -1);
     } else {

@@ -247,6 +247,11 @@ public final class NodeServices implements AutoCloseable {
     return status.now();
   }
 
+  /** The node, its groups and its I/O. It asks no engine, so it is cheap with many shards. */
+  public NodeStatus statusWithoutReplicas() {
+    return status.withIo();
+  }
+
   /** What became of the calls so far. */
   public CallCounters counters() {
     return counters;

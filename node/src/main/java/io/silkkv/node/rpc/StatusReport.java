@@ -90,9 +90,15 @@ final class StatusReport {
     return status.build();
   }
 
+  /** The same with the scheduler's figures. */
+  NodeStatus withIo() {
+    return brief().toBuilder()
+        .setIo(ioStatus(identity.io().get(), identity.traffic().get()))
+        .build();
+  }
+
   NodeStatus now() {
-    NodeStatus.Builder status =
-        brief().toBuilder().setIo(ioStatus(identity.io().get(), identity.traffic().get()));
+    NodeStatus.Builder status = withIo().toBuilder();
     EngineOptions options = identity.engine().now();
     for (EngineOption option : EngineOption.values()) {
       status.putEngineOptions(option.key(), option.get(options));

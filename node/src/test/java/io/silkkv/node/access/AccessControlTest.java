@@ -67,7 +67,9 @@ class AccessControlTest {
       """
       nobody - / /livez /readyz
       watcher - /status /events /metrics
-      root - /slow
+      root - /slow /console/admin
+      watcher - /console/cluster /console/shards
+      node silkkv.v1.Console/ GetVitals
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
       ann silkkv.v1.Kv/ Get BatchGet Write Scan Stream

@@ -87,6 +87,19 @@ class AdminHttpTest {
   }
 
   @Test
+  void servesTheConsoleUnderAStrictPolicyAndNoOtherResource() throws Exception {
+    assertThat(send("GET", "/").headers().allValues("Content-Security-Policy"))
+        .singleElement()
+        .asString()
+        .startsWith("default-src 'none'")
+        .doesNotContain("unsafe");
+    assertThat(send("GET", "/assets/main.js").statusCode()).isEqualTo(200);
+    assertThat(send("GET", "/assets/../logback.xml").statusCode()).isEqualTo(404);
+    assertThat(send("GET", "/assets/missing.js").statusCode()).isEqualTo(404);
+    assertThat(send("GET", "/console/cluster").statusCode()).isEqualTo(503);
+  }
+
+  @Test
   void otherPathsAndMethodsAreRefused() throws Exception {
     assertThat(send("GET", "/nothing").statusCode()).isEqualTo(404);
     assertThat(send("POST", "/livez").statusCode()).isEqualTo(405);

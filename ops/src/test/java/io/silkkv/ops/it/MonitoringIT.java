@@ -129,6 +129,27 @@ class MonitoringIT {
 
   @Test
   @Tag("prometheus")
+  void promtoolObjectsToNoneOfOurMetrics() throws Exception {
+    List<String> promised = Files.readAllLines(Checkout.file("ops/api/metrics.txt"));
+    eventually(() -> assertThat(metrics("n1")).containsAll(promised));
+    Path page = dir.resolve("metrics.txt");
+    Files.writeString(page, get("http://" + cluster.local().spec().httpAddress("n1") + "/metrics"));
+    Process promtool =
+        new ProcessBuilder("promtool", "check", "metrics")
+            .redirectInput(page.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String objections = new String(promtool.getInputStream().readAllBytes(), UTF_8);
+
+    // 3 stands for objections, 1 for a page that it cannot read.
+    assertThat(promtool.waitFor()).as(objections).isIn(0, 3);
+    // Micrometer names these two, and dashboards for the JVM know them so.
+    assertThat(objections.lines())
+        .allMatch(line -> line.matches("(process_cpu_time_ns_total|system_cpu_count) .*"));
+  }
+
+  @Test
+  @Tag("prometheus")
   void prometheusAnswersEveryQueryAndSeesALostQuorum() throws Exception {
     int port = TestPorts.one();
     String prometheus = "http://127.0.0.1:" + port;

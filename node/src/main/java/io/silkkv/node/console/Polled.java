@@ -1,0 +1,104 @@
+package io.silkkv.node.console;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last answer to a question. However many pages are open, it is asked once per interval, and
+ * never while nobody looks. Thread-safe.
+ */
+final class Polled<T> {
+  /** How long pages wait for an answer. Each holds one of the few HTTP threads meanwhile. */
+  private static final long PATIENCE_MILLIS = 700;
+
+  /** Beyond the interval, until an answer no longer counts as current. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  /**
+   * What is known.
+   *
+   * @param value the last answer; null before the first
+   * @param age of that
+   * @param failure why the last question got none; empty when it got one
+   * @param current whether the answer stands for the present
+   */
+  record Reading<T>(@Nullable T value, Duration age, String failure, boolean current) {}
+
+  private final Supplier<CompletableFuture<T>> question;
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("this")
+  private @Nullable CompletableFuture<?> asked;
+
+  @GuardedBy("this")
+  private CompletableFuture<Void> patience = CompletableFuture.completedFuture(null);
+
+  @GuardedBy("this")
+  private long askedNanos;
+
+  @GuardedBy("this")
+  private @Nullable T value;
+
+  @GuardedBy("this")
+  private long valueNanos;
+
+  @GuardedBy("this")
+  private String failure = "";
+
+  /**
+   * @param question whose answer always completes
+   */
+  Polled(Supplier<CompletableFuture<T>> question, LongSupplier nanoTime) {
+    this.question = question;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Asks if that is due. The result completes with the answer, or soon without it. */
+  synchronized CompletableFuture<Void> refresh(Duration interval) {
+    long now = nanoTime.getAsLong();
+    if (asked == null || (asked.isDone() && now - askedNanos >= interval.toNanos())) {
+      askedNanos = now;
+      CompletableFuture<Void> noted =
+          CompletableFuture.completedFuture(null)
+              .thenCompose(go -> question.get())
+              .handle(this::note);
+      asked = noted;
+      patience = noted.copy().completeOnTimeout(null, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    return patience;
+  }
+
+  private synchronized @Nullable Void note(@Nullable T answer, @Nullable Throwable thrown) {
+    if (thrown == null) {
+      value = answer;
+      valueNanos = nanoTime.getAsLong();
+    }
+    failure = thrown == null ? "" : describe(thrown);
+    return null;
+  }
+
+  private static String describe(Throwable thrown) {
+    Status status = Status.fromThrowable(thrown);
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      return "no answer in time";
+    }
+    Throwable cause = thrown;
+    while (cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    String said = status.getCause() == null ? status.getDescription() : cause.getMessage();
+    return said == null ? status.getCode().toString() : said;
+  }
+
+  synchronized Reading<T> reading(Duration interval) {
+    Duration age = Duration.ofNanos(nanoTime.getAsLong() - valueNanos);
+    boolean current = value != null && failure.isEmpty() && age.compareTo(interval.plus(GRACE)) < 0;
+    return new Reading<>(value, age, failure, current);
+  }
+}

@@ -1,0 +1,104 @@
+package io.silkkv.node.console;
+
+import io.grpc.stub.StreamObserver;
+import io.silkkv.node.admin.Health;
+import io.silkkv.node.rpc.NodeServices;
+import io.silkkv.v1.ConsoleGrpc;
+import io.silkkv.v1.GetEventsResponse;
+import io.silkkv.v1.GetVitalsRequest;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.Vitals;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code silkkv.v1.Console}: tells the consoles of all nodes how this one is. Thread-safe. */
+public final class VitalsService extends ConsoleGrpc.ConsoleImplBase implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(VitalsService.class);
+  private static final int PROBLEMS = 5;
+
+  private final NodeServices services;
+  private final Supplier<Health> health;
+  private final Supplier<GetEventsResponse> events;
+  private final LongSupplier nanoTime;
+  private final Pulse pulse = new Pulse();
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "silkkv-pulse");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  public VitalsService(
+      NodeServices services,
+      Supplier<Health> health,
+      Supplier<GetEventsResponse> events,
+      LongSupplier nanoTime) {
+    this.services = services;
+    this.health = health;
+    this.events = events;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Takes the node's pulse until it is closed. */
+  public void start() {
+    var unused =
+        timer.scheduleAtFixedRate(
+            this::takePulse, 0, Pulse.PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  private void takePulse() {
+    try {
+      pulse.take(
+          Pulse.Totals.of(services.counters()),
+          services.statusWithoutReplicas(),
+          nanoTime.getAsLong());
+    } catch (RuntimeException e) {
+      // A periodic task that throws is never run again.
+      LOG.debug("no figures for the console this time", e);
+    }
+  }
+
+  @Override
+  public void getVitals(GetVitalsRequest request, StreamObserver<Vitals> out) {
+    out.onNext(vitals());
+    out.onCompleted();
+  }
+
+  Vitals vitals() {
+    NodeStatus.Builder status = services.statusWithoutReplicas().toBuilder();
+    status.getGroupsBuilderList().forEach(group -> group.clearShards().clearHeld());
+    List<String> slowCalls =
+        services.counters().waits().slowLog().newest(2 * Overview.SLOW_CALLS).stream()
+            .filter(line -> line.contains(" call="))
+            .map(String::strip)
+            .toList();
+    return Vitals.newBuilder()
+        .setStatus(status)
+        .addAllProblems(
+            health.get().checks().stream()
+                .filter(check -> !check.passed())
+                .limit(PROBLEMS)
+                .map(check -> check.name() + ": " + check.detail())
+                .toList())
+        .putAllCurves(pulse.curves())
+        .addAllEvents(last(events.get().getEventsList(), Overview.EVENTS))
+        .addAllSlowCalls(last(slowCalls, Overview.SLOW_CALLS))
+        .build();
+  }
+
+  private static <T> List<T> last(List<T> all, int count) {
+    return all.subList(Math.max(0, all.size() - count), all.size());
+  }
+
+  @Override
+  public void close() {
+    timer.shutdownNow();
+  }
+}

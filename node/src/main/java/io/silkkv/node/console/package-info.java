@@ -1,0 +1,5 @@
+/** The figures of the web console: what each node keeps, and how any node gathers them. */
+@NullMarked
+package io.silkkv.node.console;
+
+import org.jspecify.annotations.NullMarked;

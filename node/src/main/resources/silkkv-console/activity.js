@@ -1,0 +1,77 @@
+// What happens in the cluster: the planner's steps, slow calls and events.
+
+import { $, chip, el, emptyRow, fill, meter, titled } from "./dom.js";
+import { bytes, clock, number, seconds, sentence, span, words } from "./format.js";
+
+const STEPS = 30;
+
+const entry = (mark, title, detail) => el("div.entry", mark, el("div", title, detail && el("div.muted", detail)));
+const group = (title, entries) => (entries.length ? [el("h3", title), ...entries] : []);
+
+function step(each, mark) {
+  const copied = number(each.bytes) ? ` (${bytes(each.bytes)})` : "";
+  return entry(mark, el("b", sentence(each.action) + copied), each.reason);
+}
+
+function placementState(report) {
+  const [, tone, text] = [
+    [!report, "muted", "Unknown"],
+    [report?.alarms.length, "bad", "Stopped"],
+    [report?.paused, "warn", "Paused"],
+    [report?.underWay.length, "accent", "Moving"],
+    [number(report?.watchingMillis), "muted", `Watching for ${span(report?.watchingMillis)}`],
+    [true, "good", "At rest"],
+  ].find(([holds]) => holds);
+  return chip(tone, text);
+}
+
+function showPlacement({ placement: report, placementProblem }) {
+  fill($("placement-state"), [placementState(report), report && el("span.muted", ` planned by ${report.coordinatorNodeId}`)]);
+  if (!report) {
+    const why = placementProblem ? `The coordinator does not answer: ${placementProblem}` : "Asking the coordinator.";
+    fill($("placement"), [el("p.empty", why)]);
+    return;
+  }
+  const entries = [
+    ...group("Under way", report.underWay.map((each) => step(each, chip("accent", "now")))),
+    ...group(report.paused ? "Would come next" : "Next", report.planned.slice(0, STEPS).map((each) => step(each))),
+    ...group("Notes", report.notes.map((note) => entry(null, el(note.important ? "span.warn" : "span", sentence(note.text))))),
+    ...group("Lately", report.recent.slice(-STEPS).reverse().map((each) =>
+      step(each, number(each.unixMillis) > 0 && el("span.muted", clock(each.unixMillis))))),
+  ];
+  fill($("placement"), entries.length ? entries : [el("p.empty", "Nothing needs to move.")]);
+}
+
+/** A line of the slow log is in logfmt, and its quoted values hold no quote. */
+function slowRow({ nodeId, line }) {
+  const fields = new Map([...line.matchAll(/(\w+)=(?:"([^"]*)"|(\S*))/g)].map((m) => [m[1], m[2] ?? m[3]]));
+  const stages = [...fields]
+    .filter(([name]) => name.endsWith("_ms") && name !== "total_ms")
+    .map(([name, millis]) => ({ name: words(name.slice(0, -3)), seconds: millis / 1000 }))
+    .sort((a, b) => b.seconds - a.seconds);
+  const total = fields.get("total_ms") / 1000;
+  const key = fields.get("key") ?? "";
+  const late = fields.get("outcome") !== "ok";
+  return el("tr",
+    el("td.muted", clock(Date.parse(fields.get("time")))),
+    el("td", nodeId),
+    el("td", words(fields.get("call")), fields.has("keys") && el("span.muted", ` ×${fields.get("keys")}`)),
+    titled(el("td.key", el("code", key)), key),
+    el(late ? "td.n.bad" : "td.n", late && "timed out, ", seconds(total)),
+    titled(
+      el("td", el("div.usage", meter(stages[0].seconds / total, "amber"), stages[0].name)),
+      stages.map((stage) => `${stage.name}: ${seconds(stage.seconds)}`).join("\n")));
+}
+
+function eventEntry({ nodeId, event }) {
+  const details = event.details.map((detail) => `${words(detail.name)} ${detail.value}`).join(", ");
+  const where = number(event.shardId) ? ` on ${nodeId}, #${event.shardId}` : ` on ${nodeId}`;
+  return entry(el("span.muted", clock(event.unixMillis)), [el("b", sentence(words(event.kind))), where], details);
+}
+
+export function showActivity(view) {
+  showPlacement(view);
+  $("slow-hint").textContent = view.keysShown ? "" : "Keys need the role admin";
+  fill($("slow"), view.slowCalls.length ? view.slowCalls.map(slowRow) : [emptyRow(6, "No call was slow.")]);
+  fill($("events"), view.events.length ? view.events.map(eventEntry) : [el("p.empty", "Nothing has happened yet.")]);
+}

@@ -1,0 +1,87 @@
+// The table of nodes, each with its volumes and what ails it.
+
+import { $, chip, el, fill, meter, spanning, titled } from "./dom.js";
+import { bytes, count, number, plural, rate, seconds, sentence, span, words } from "./format.js";
+
+const COLUMNS = 11;
+const VOLUME_TONES = { OK: "good", FULL: "bad", FAILING: "bad", DEAD: "bad", DRAINING: "accent", DRAINED: "muted" };
+
+/** The worst that can be said of a node. */
+export function stateOf({ failure, answers, draining, status }) {
+  const volume = status?.volumes?.find((each) => !["OK", "DRAINING", "DRAINED"].includes(each.state));
+  const [, tone, text] = [
+    [failure, "bad", "Down"],
+    [!answers, "muted", "Asking"],
+    [status?.fault, "bad", "Fault"],
+    [status?.disk?.full, "bad", "Disk full"],
+    [!status?.ready, "warn", "Not ready"],
+    [status?.disk?.slow, "warn", "Disk slow"],
+    [volume, "warn", `Volume ${words(volume?.state ?? "")}`],
+    [draining, "accent", "Draining"],
+    [true, "good", "Ready"],
+  ].find(([holds]) => holds);
+  return { tone, text };
+}
+
+function usage(disk) {
+  if (!number(disk?.totalBytes)) {
+    return el("td.muted", "–");
+  }
+  const used = 1 - disk.freeBytes / disk.totalBytes;
+  const tone = disk.full ? "bad" : used > 0.85 ? "warn" : "accent";
+  const cell = el("td", el("div.usage", meter(used, tone), el("span.muted", `${bytes(disk.freeBytes)} free`)));
+  return titled(cell, `${Math.round(100 * used)} % of ${bytes(disk.totalBytes)} used`);
+}
+
+function volumeRow(volume) {
+  const facts = [
+    `${plural(Number(volume.tables), "table")} of ${bytes(volume.tableBytes)}`,
+    number(volume.copyBytes) && `${bytes(volume.copyBytes)} in copies`,
+    number(volume.deviceRate) && `T ${rate(volume.deviceRate)}`,
+    `${Math.round(100 * volume.busy)} % busy`,
+  ];
+  return el("tr.detail",
+    el("td.words", el("code", volume.path)),
+    el("td", chip(VOLUME_TONES[volume.state] ?? "warn", volume.state === "OK" ? "OK" : sentence(words(volume.state)))),
+    spanning(el("td.n.muted", facts.filter(Boolean).join(" · ")), COLUMNS - 3),
+    usage(volume.disk));
+}
+
+function rows(node, placed, chosen, mixedVersions) {
+  const { tone, text } = stateOf(node);
+  const now = node.answers ? node.now : {};
+  const name = titled(el("button.link", node.nodeId), "Draw this node's figures");
+  name.dataset.node = node.nodeId;
+  const about = [node.address, placed?.zone, mixedVersions && node.status?.version].filter(Boolean).join(" · ");
+  const silence = number(placed?.silentMillis) || node.ageMillis;
+  const problems = node.failure
+    ? [`${silence ? `Silent for ${span(silence)}` : "Silent"}: ${node.failure}`]
+    : [node.status?.fault, ...node.problems].filter(Boolean);
+  return [
+    el(`tr.${node.answers ? "" : "silent"}.${node.nodeId === chosen ? "chosen" : ""}`,
+      el("td", name, " ", el("span.muted", about)),
+      el("td", chip(tone, text)),
+      [
+        span(node.answers ? node.status.uptimeMillis : null),
+        count(node.replicas),
+        count(node.leads),
+        bytes(placed?.bytes),
+        count(Number(now.reads) + Number(now.writes)),
+        seconds(now.write_p99),
+        seconds(now.read_p99),
+        bytes(now.debt),
+      ].map((figure) => el("td.n", figure)),
+      usage(node.status?.disk)),
+    ...problems.map((problem) => el("tr.detail", spanning(el(`td.words.${tone === "bad" ? "bad" : "warn"}`, problem), COLUMNS))),
+    ...(node.answers ? (node.status.volumes ?? []) : []).map(volumeRow),
+  ];
+}
+
+export function showNodes(view, chosen) {
+  const placed = new Map(view.placement?.nodes.map((node) => [node.nodeId, node]));
+  const mixed = new Set(view.nodes.map((node) => node.status?.version).filter(Boolean)).size > 1;
+  const well = (node) => Number(!["bad", "warn"].includes(stateOf(node).tone));
+  // In a long table, those that need attention come first.
+  const nodes = view.nodes.length > 12 ? [...view.nodes].sort((a, b) => well(a) - well(b)) : view.nodes;
+  fill($("nodes"), nodes.flatMap((node) => rows(node, placed.get(node.nodeId), chosen, mixed)));
+}

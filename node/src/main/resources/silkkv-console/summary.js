@@ -1,0 +1,50 @@
+// The first line of the page: whether all is well, and the main figures.
+
+import { $, el, fill } from "./dom.js";
+import { bytes, count, number, plural, seconds, sentence } from "./format.js";
+import { stateOf } from "./nodes.js";
+
+function verdict(view) {
+  const states = view.nodes.map((node) => ({ node, ...stateOf(node) }));
+  const ailing = states.filter((state) => state.tone === "bad" || state.tone === "warn");
+  const named = ailing.slice(0, 2).map((state) => `${state.node.nodeId}: ${state.text.toLowerCase()}`);
+  const reasons = [
+    view.leaderlessShards > 0 && `${plural(view.leaderlessShards, "shard")} without a leader`,
+    view.metaLeaderless && "no meta leader",
+    ...(ailing.length > 2 ? [`${ailing.length} nodes need attention`] : named),
+    view.degradedShards > 0 && `${plural(view.degradedShards, "shard")} short of a replica`,
+    view.placement?.alarms.length > 0 && "placement has stopped",
+  ].filter(Boolean).join(" · ");
+  if (view.leaderlessShards > 0) {
+    return ["bad", view.leaderlessShards === view.shards ? "Unavailable" : "Partly unavailable", reasons];
+  }
+  if (reasons) {
+    return ["warn", "Degraded", reasons];
+  }
+  return view.nodes.every((node) => node.answers)
+    ? ["good", "Healthy", "Every node answers, and every shard has a leader"]
+    : ["muted", "Checking", "Waiting for nodes to answer"];
+}
+
+const tile = (name, value, detail) => el("div.card", el("h3", name), el("strong", value), el("span.muted", detail));
+
+export function showSummary(view, storedBytes) {
+  const [tone, word, reasons] = verdict(view);
+  const now = (key) => number(view.curves[key].values.at(-1));
+  const calls = now("reads") === null ? null : now("reads") + now("writes");
+  const latency = (name, key) =>
+    tile(`${name} p99`, seconds(now(`${key}_p99`)), now(`${key}_p50`) === null ? `no ${key}s` : `p50 ${seconds(now(`${key}_p50`))}`);
+  const up = view.nodes.filter((node) => node.answers).length;
+  fill($("summary"), [
+    el(`div.card.verdict.${tone}`, el("h3", "Cluster"), el("strong", word), el("span.muted", reasons)),
+    tile("Nodes", `${up} of ${view.nodes.length}`, up === view.nodes.length ? "all answer" : `${view.nodes.length - up} silent`),
+    tile("Data", bytes(storedBytes), `in ${plural(view.shards, "shard")}`),
+    tile("Calls per second", count(calls), calls ? `${Math.round((100 * now("writes")) / calls)} % writes` : "idle"),
+    latency("Write", "write"),
+    latency("Read", "read"),
+  ]);
+  fill($("alarms"), (view.placement?.alarms ?? []).map((alarm) => el("p.banner.bad", sentence(alarm))));
+  $("where").textContent = `cluster ${view.clusterId.slice(0, 8)}, seen from ${view.nodeId}`;
+  $("where").title = view.clusterId;
+  document.title = `${word} · SilkKV`;
+}

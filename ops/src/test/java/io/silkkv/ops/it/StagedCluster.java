@@ -1,0 +1,122 @@
+package io.silkkv.ops.it;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import com.google.protobuf.TextFormat;
+import io.grpc.Status;
+import io.silkkv.node.console.ClusterConsole;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Curve;
+import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.Vitals;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** What three nodes with 4,000 shards would tell a console, with markup wherever text can be. */
+final class StagedCluster implements ClusterConsole.Sources {
+  static final String MARKUP = "<img src=x onerror=alert(1)>";
+  static final String ODD_NODE = "<b>n3</b>";
+  static final int SHARDS = 4_000;
+
+  private static final List<String> NODES = List.of("n1", "n2", ODD_NODE);
+
+  private static final String VITALS =
+      """
+      status {ready: true uptime_millis: 7300000 disk {total_bytes: 900000000000 free_bytes: 500000000000}}
+      problems: 'MARKUP'
+      events {unix_millis: 1700000000000 kind: 'leader_changed' shard_id: 2
+              details {name: 'leader' value: 'MARKUP'}}
+      slow_calls: 'time=2023-11-14T22:13:20Z call=write key="MARKUP" outcome=ok total_ms=180.0 log_sync_ms=170.0 other_ms=10.0'
+      """;
+
+  private static final String PLAN =
+      """
+      coordinator_node_id: 'n1'
+      under_way {action: 'move shard 17 from n1 to n2' reason: 'n1 is fuller' bytes: 400000000}
+      planned {action: 'split shard 9 at "MARKUP"' reason: 'it is too large'}
+      notes {text: 'shard 12 cannot be split: MARKUP' important: true}
+      recent {action: 'merge shards 4 and 5' reason: 'both are small' unix_millis: 1700000000000}
+      """;
+
+  final Set<String> down = ConcurrentHashMap.newKeySet();
+
+  final ShardMap map =
+      ShardMap.initial(
+          new UUID(0x6f1c2a4e00004000L, 1),
+          IntStream.range(0, NODES.size())
+              .mapToObj(
+                  i ->
+                      new NodeInfo(
+                          NODES.get(i), "127.0.0.1:1" + i, "127.0.0.1:2" + i, "127.0.0.1:3" + i))
+              .toList(),
+          Stream.concat(
+                  Stream.of(MARKUP),
+                  IntStream.range(2, SHARDS).mapToObj(i -> "customer/%05d/".formatted(i)))
+              .map(ByteString::copyFromUtf8)
+              .toList(),
+          3);
+
+  private static void read(String text, Message.Builder into) {
+    try {
+      TextFormat.merge(text.replace("MARKUP", MARKUP), into);
+    } catch (TextFormat.ParseException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public CompletableFuture<Vitals> vitals(String nodeId) {
+    if (down.contains(nodeId)) {
+      return CompletableFuture.failedFuture(
+          Status.UNAVAILABLE.withDescription("Connection refused").asException());
+    }
+    Vitals.Builder vitals = Vitals.newBuilder();
+    read(VITALS, vitals);
+    if (nodeId.equals("n1")) {
+      map.groups()
+          .forEach(
+              group ->
+                  vitals
+                      .getStatusBuilder()
+                      .addGroupsBuilder()
+                      .setNumber(group.number())
+                      .setRole("LEADER"));
+    }
+    return CompletableFuture.completedFuture(
+        vitals
+            .putCurves("reads", Curve.newBuilder().addValues(700).addValues(900).build())
+            .putCurves("writes", Curve.newBuilder().addValues(200).addValues(100).build())
+            .putCurves("write_p99", Curve.newBuilder().addValues(0.002f).addValues(0.004f).build())
+            .build());
+  }
+
+  @Override
+  public CompletableFuture<PlacementReport> placement(boolean withShards) {
+    PlacementReport.Builder report = PlacementReport.newBuilder();
+    read(PLAN, report);
+    if (!down.isEmpty()) {
+      report.addAlarms("too many nodes are silent: " + down);
+    }
+    Random random = new Random(1);
+    for (Shard shard : withShards ? map.shards() : List.<Shard>of()) {
+      report
+          .addShardsBuilder()
+          .setShardId(shard.shardId())
+          .setStart(shard.start())
+          .addAllNodeIds(NODES)
+          .setLeaderNodeId("n1")
+          .setMeasured(true)
+          .setBytes((100L + random.nextInt(200) + shard.shardId() / 20) << 20)
+          .setReadsPerSecond(shard.shardId() == 2_500 ? 2_000 : random.nextInt(20));
+    }
+    return CompletableFuture.completedFuture(report.build());
+  }
+}

@@ -1,0 +1,95 @@
+package io.silkkv.engine.scheduler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.DeviceBudget;
+import io.silkkv.engine.api.SilkSettings;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.io.IoCounters.Direction;
+import org.junit.jupiter.api.Test;
+
+/** One compaction on a volume of 80 MB/s, in virtual time. */
+class ProcessorWaitsTest {
+  private static final long MILLI = 1_000_000;
+  private static final long VOLUME = 80_000_000;
+
+  private long now;
+  private long waited;
+  private int asked;
+  private final IoCounters counters = new IoCounters();
+  private final SilkControl control =
+      new SilkControl(
+          SilkSettings.DEFAULTS.withBudget(new DeviceBudget(VOLUME / 2, VOLUME / 2, VOLUME)),
+          counters,
+          new CpuClock(() -> -1, () -> 0, this::ask),
+          2,
+          new IoLimiter<>(new PriorityLedger(true, 0), () -> now, Long.MAX_VALUE),
+          () -> now);
+
+  private long ask() {
+    asked++;
+    return waited;
+  }
+
+  /**
+   * Ten seconds of reads and writes. Every fifth request is held up.
+   *
+   * @param between wait for a processor before that request
+   */
+  private void run(long inVolume, long forProcessor, long between) {
+    long end = now + 10_000 * MILLI;
+    for (int i = 0; now < end; i++) {
+      boolean held = i % 5 == 0;
+      now += held ? between : 0;
+      waited += held ? between : 0;
+      control.requestBegins();
+      long took = 2 * MILLI + (held ? inVolume + forProcessor : 0);
+      now += took;
+      waited += held ? forProcessor : 0;
+      Direction direction = i % 2 == 0 ? Direction.READ : Direction.WRITE;
+      counters.add(IoClass.L0, direction, IoRequest.MAX_BYTES);
+      control.requestEnded(direction, took);
+      control.look();
+    }
+  }
+
+  private long trusted() {
+    return control.figures("silk").trustedRate();
+  }
+
+  @Test
+  void aStarvedProcessDoesNotDistrustItsVolume() {
+    run(0, 0, 0);
+    run(0, 12 * MILLI, 0);
+
+    assertThat(trusted()).isGreaterThanOrEqualTo(VOLUME);
+  }
+
+  @Test
+  void aCongestedVolumeIsSeenAlsoByAStarvedProcess() {
+    run(0, 0, 0);
+    run(12 * MILLI, 2 * MILLI, 6 * MILLI);
+
+    assertThat(trusted()).isLessThan(VOLUME * 3 / 4);
+  }
+
+  @Test
+  void theSystemIsAskedOnlyAroundSlowRequests() {
+    run(0, 0, 0);
+    assertThat(asked).isZero();
+
+    run(0, 12 * MILLI, 0);
+    run(0, 0, 0);
+    int afterwards = asked;
+    run(0, 0, 0);
+    assertThat(asked).isPositive().isLessThanOrEqualTo(afterwards + 1);
+  }
+
+  @Test
+  void waitsAreTheSecondFigureOfTheKernelsStatistics() {
+    assertThat(CpuClock.waitedIn("1200 217888 7\n")).isEqualTo(217_888);
+    assertThat(CpuClock.waitedIn("")).isZero();
+    assertThat(CpuClock.waitedIn("a b c")).isZero();
+  }
+}

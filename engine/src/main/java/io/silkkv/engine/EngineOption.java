@@ -78,6 +78,16 @@ public enum EngineOption {
       "36",
       Live.YES,
       "number of level 0 files at which new writes are refused; more than the trigger"),
+  L0_OVERLAP_PERCENT(
+      percent(0, 100),
+      "0",
+      Live.YES,
+      "share of repeated keys that level 0 waits for in a peak; 0 for no wait"),
+  MAX_APPENDED_RUNS(
+      count(0, 4),
+      "0",
+      Live.YES,
+      "sorted runs that level 0 may add in a peak instead of rewriting the base level; 0 for none"),
   LEVEL_BASE_BYTES(
       bytes(1 << 10, UNLIMITED),
       "256MiB",

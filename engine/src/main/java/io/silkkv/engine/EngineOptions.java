@@ -162,8 +162,19 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
     return (int) number(EngineOption.L0_COMPACTION_TRIGGER);
   }
 
+  @Override
   public int l0StopWrites() {
     return (int) number(EngineOption.L0_STOP_WRITES);
+  }
+
+  @Override
+  public int l0OverlapPercent() {
+    return (int) number(EngineOption.L0_OVERLAP_PERCENT);
+  }
+
+  @Override
+  public int maxAppendedRuns() {
+    return (int) number(EngineOption.MAX_APPENDED_RUNS);
   }
 
   @Override
@@ -328,6 +339,14 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
 
     public Builder l0StopWrites(int value) {
       return set(EngineOption.L0_STOP_WRITES, (long) value);
+    }
+
+    public Builder l0OverlapPercent(int value) {
+      return set(EngineOption.L0_OVERLAP_PERCENT, (long) value);
+    }
+
+    public Builder maxAppendedRuns(int value) {
+      return set(EngineOption.MAX_APPENDED_RUNS, (long) value);
     }
 
     public Builder levelBaseBytes(long value) {

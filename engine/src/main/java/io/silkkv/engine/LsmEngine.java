@@ -494,7 +494,11 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private double l0Fill() {
-    return (double) l0Tables() / options.get().l0CompactionTrigger();
+    Version version = versions.durable().version();
+    int trigger = options.get().l0CompactionTrigger();
+    // Tables that wait need no floor, and keep no ingest out.
+    return (compactions.waitsForOverlap(version) ? trigger - 1.0 : version.tables(0).size())
+        / trigger;
   }
 
   private int l0Tables() {

@@ -58,6 +58,13 @@ class EngineModelTest {
         tiny.toBuilder().bloomBitsPerKeyLast(0).prefixes(PrefixRule.length(4)).build(),
         tiny.toBuilder().l0CompactionTrigger(1).l0StopWrites(2).manifestRollBytes(1 << 10).build(),
         tiny.toBuilder().l0CompactionTrigger(9).l0StopWrites(12).levelMultiplier(2).build(),
+        tiny.toBuilder()
+            .levelBaseBytes(1 << 10)
+            .levelMultiplier(100)
+            .l0StopWrites(36)
+            .l0OverlapPercent(100)
+            .maxAppendedRuns(4)
+            .build(),
         EngineOptions.DEFAULTS);
   }
 
@@ -91,6 +98,7 @@ class EngineModelTest {
       fixture.jobs.runOne(LANES.get(random.nextInt(LANES.size())));
     } else if (choice < 67) {
       fixture.rotate(attachment());
+      fixture.resources.heartbeat().beat();
     } else if (choice < 75) {
       verifyKey();
     } else if (choice < 79) {

@@ -14,6 +14,7 @@ import java.util.List;
  * @param level where the inputs are
  * @param outputLevel where the result goes
  * @param inputs tables of {@code level}
+ * @param between tables of each level between those two; only a merge of {@link Runs} has any
  * @param overlapped tables of a deeper output level whose range the inputs meet; merged with them
  * @param reason why it was picked
  */
@@ -22,6 +23,7 @@ public record Compaction(
     int level,
     int outputLevel,
     List<TableMetadata> inputs,
+    List<List<TableMetadata>> between,
     List<TableMetadata> overlapped,
     Reason reason) {
 
@@ -36,15 +38,29 @@ public record Compaction(
     /** A table holds old data. */
     AGE,
     /** Nothing is written, and the levels above the deepest one hold too much of the data. */
-    SPACE
+    SPACE,
+    /** Tables of a run have nothing right below them, and make room for the next run. */
+    SINK
   }
 
   public Compaction {
     inputs = List.copyOf(inputs);
+    between = between.stream().map(List::copyOf).toList();
     overlapped = List.copyOf(overlapped);
     if (inputs.isEmpty()) {
       throw new IllegalArgumentException("a compaction needs a table to start from");
     }
+  }
+
+  /** A compaction of at most two levels. */
+  public Compaction(
+      Levels shape,
+      int level,
+      int outputLevel,
+      List<TableMetadata> inputs,
+      List<TableMetadata> overlapped,
+      Reason reason) {
+    this(shape, level, outputLevel, inputs, List.of(), overlapped, reason);
   }
 
   /** Whether the result goes back to the level of the inputs. */
@@ -52,16 +68,17 @@ public record Compaction(
     return level == outputLevel;
   }
 
-  /** Tables of both levels. */
+  /** Tables of all its levels. */
   List<TableMetadata> tables() {
     List<TableMetadata> all = new ArrayList<>(inputs);
+    between.forEach(all::addAll);
     all.addAll(overlapped);
     return all;
   }
 
-  /** Size of both. */
+  /** Their size. */
   long bytes() {
-    return Levels.bytes(inputs) + Levels.bytes(overlapped);
+    return Levels.bytes(tables());
   }
 
   /** The first key that the result may have. */
@@ -90,7 +107,7 @@ public record Compaction(
    */
   boolean isMove(long maxGrandparentBytes) {
     return outputLevel != level
-        && overlapped.isEmpty()
+        && tables().size() == inputs.size()
         && (level > 0 || inputs.size() == 1)
         && inputs.stream().allMatch(table -> canMove(table, maxGrandparentBytes));
   }

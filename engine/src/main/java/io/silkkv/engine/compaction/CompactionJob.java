@@ -3,6 +3,7 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.sstable.SSTableOptions;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.ShadowFilter;
@@ -64,6 +65,9 @@ final class CompactionJob {
       LiveSequences live) {
     this.place = place;
     hold(version, compaction.level(), compaction.inputs());
+    for (int i = 0; i < compaction.between().size(); i++) {
+      hold(version, compaction.level() + 1 + i, compaction.between().get(i));
+    }
     hold(version, compaction.outputLevel(), compaction.overlapped());
     this.compaction = compaction;
     this.options = options;
@@ -77,11 +81,7 @@ final class CompactionJob {
     this.tier = Tier.ofCompaction(compaction.shape(), compaction.level(), compaction.outputLevel());
     this.layout = place.store.layout(tier);
     this.allRanges =
-        RangeDeletions.merged(
-            Stream.concat(
-                    open(compaction.inputs()).stream(), open(compaction.overlapped()).stream())
-                .map(TableFile::ranges)
-                .toList());
+        RangeDeletions.merged(open(compaction.tables()).stream().map(TableFile::ranges).toList());
     this.keptRanges =
         ShadowFilter.visible(allRanges, live)
             .filter((start, end, newer, sequence) -> needed(start, end, sequence));
@@ -164,6 +164,9 @@ final class CompactionJob {
 
   /** Whether the tables just change their level: nothing is read or written. */
   boolean isMove() {
+    if (compaction.reason() == Compaction.Reason.SINK) {
+      return true;
+    }
     // A table that should be compressed otherwise where it goes is rewritten there.
     return compaction.isMove(OutputCuts.maxGrandparentBytes(options))
         && open(compaction.inputs()).stream().allMatch(table -> place.store.fits(table, tier));
@@ -226,6 +229,10 @@ final class CompactionJob {
    */
   void commit(List<TableFile> outputs, Consumer<Version> install) {
     try {
+      List<KeySketch> sketches = OverlapWait.sketches(tables.values());
+      if (compaction.outputLevel() == 0 && sketches.size() == tables.size()) {
+        outputs.forEach(output -> output.keep(KeySketch.union(sketches)));
+      }
       apply(removed(), added(outputs), outputs, install);
     } finally {
       outputs.forEach(TableFile::release);
@@ -271,6 +278,11 @@ final class CompactionJob {
     for (TableMetadata input : compaction.inputs()) {
       removed.add(new VersionEdit.Removed(compaction.level(), input.number()));
     }
+    for (int i = 0; i < compaction.between().size(); i++) {
+      for (TableMetadata table : compaction.between().get(i)) {
+        removed.add(new VersionEdit.Removed(compaction.level() + 1 + i, table.number()));
+      }
+    }
     for (TableMetadata overlapped : compaction.overlapped()) {
       removed.add(new VersionEdit.Removed(compaction.outputLevel(), overlapped.number()));
     }
@@ -285,7 +297,7 @@ final class CompactionJob {
 
   /** The input whose file an error names; null when it is none of them. */
   @Nullable TableMetadata input(String file) {
-    return Stream.concat(open(compaction.inputs()).stream(), open(compaction.overlapped()).stream())
+    return open(compaction.tables()).stream()
         .filter(table -> table.path().toString().equals(file))
         .map(TableFile::metadata)
         .findFirst()

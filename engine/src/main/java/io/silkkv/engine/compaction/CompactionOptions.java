@@ -6,6 +6,12 @@ import java.util.List;
 public interface CompactionOptions {
   int l0CompactionTrigger();
 
+  int l0StopWrites();
+
+  int l0OverlapPercent();
+
+  int maxAppendedRuns();
+
   long levelBaseBytes();
 
   int levelMultiplier();

@@ -9,6 +9,7 @@ import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.IoJob;
 import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
@@ -60,6 +61,7 @@ public final class CompactionScheduler {
   private final List<BackgroundJobs.Slot> slots = new ArrayList<>();
   private final List<BackgroundJobs.Slot> levelZeroSlots = new ArrayList<>();
   private final AtomicLong yielded = new AtomicLong();
+  private final WritePeak peak = new WritePeak();
   private final Object lock = new Object();
 
   /** Jobs under way. */
@@ -94,6 +96,11 @@ public final class CompactionScheduler {
   private volatile @Nullable Known known;
 
   private record Known(Levels levels, CompactionOptions options, long debtBytes, long treeBytes) {}
+
+  /** The same for {@link #waitsForOverlap}. */
+  private volatile @Nullable Waiting waiting;
+
+  private record Waiting(Version version, CompactionOptions options, boolean holds) {}
 
   /** What jobs have written to each level. */
   @GuardedBy("lock")
@@ -163,7 +170,8 @@ public final class CompactionScheduler {
   }
 
   private boolean isAtRest() {
-    Levels levels = versions.durable().version().levels();
+    Version version = versions.durable().version();
+    Levels levels = version.levels();
     if (levels.equals(Levels.EMPTY)) {
       return true;
     }
@@ -171,7 +179,7 @@ public final class CompactionScheduler {
       Situation now = situation(levels, callbacks.live().get());
       CompactionOptions use = options.get();
       return running.isEmpty()
-          && new LevelZeroPicker(use).pick(now).job().isEmpty()
+          && new LevelZeroPicker(use).pick(now, waitsForOverlap(version)).job().isEmpty()
           && new DeepPicker(use).pick(now, false).isEmpty();
     }
   }
@@ -191,7 +199,12 @@ public final class CompactionScheduler {
     if (total - notedBytes >= MANY_BYTES) {
       busySeconds = clock.instant().getEpochSecond();
     }
+    boolean wasPeak = peak.lasts();
+    peak.follow(total - notedBytes, options.get().levelBaseBytes());
     notedBytes = total;
+    if (wasPeak && !peak.lasts()) {
+      requestIfDue();
+    }
   }
 
   /** For how long the engine has had few writes. */
@@ -247,6 +260,18 @@ public final class CompactionScheduler {
       known = last;
     }
     return last;
+  }
+
+  /** Whether level 0 has enough tables for a job, and waits for more. Takes no lock. */
+  public boolean waitsForOverlap(Version version) {
+    CompactionOptions now = options.get();
+    Waiting last = waiting;
+    if (last == null || last.version != version || !last.options.equals(now)) {
+      List<KeySketch> sketches = OverlapWait.sketches(version.tables(0));
+      last = new Waiting(version, now, OverlapWait.holds(version.levels(), sketches, now));
+      waiting = last;
+    }
+    return last.holds && peak.lasts();
   }
 
   /** Bytes of {@link #debtBytes} kind that are only worked off while nothing is written. */
@@ -414,14 +439,15 @@ public final class CompactionScheduler {
       LiveSequences live = callbacks.live().get();
       Situation now = situation(version.levels(), live);
       CompactionOptions use = options.get();
-      LevelZeroPicker.Choice choice = new LevelZeroPicker(use).pick(now);
+      LevelZeroPicker.Choice choice = new LevelZeroPicker(use).pick(now, waitsForOverlap(version));
       boolean waited = levelZeroWaits;
       levelZeroWaits = makeWay(choice.inTheWay());
       deeperMayGoOn |= waited && !levelZeroWaits;
       Compaction next = choice.job().orElse(null);
       if (next != null && next.outputLevel() > 0) {
         Compaction relief = new DeepPicker(use).relief(now, reliefIsNext).orElse(null);
-        reliefIsNext = relief == null;
+        reliefIsNext =
+            relief == null || (reliefIsNext && relief.reason() == Compaction.Reason.SINK);
         next = relief == null ? next : relief;
       }
       picked = start(version, next, use, live, true);
@@ -481,6 +507,7 @@ public final class CompactionScheduler {
         now,
         List.of(passedOver),
         now - Math.max(busySeconds, flushedSeconds) >= QUIET_SECONDS,
+        peak.lasts(),
         reclaimable);
   }
 

@@ -24,6 +24,10 @@ public final class Debt {
     if (carried > 0) {
       debt = carried * (1 + (double) levels.bytes(level) / levels.bytes(0));
     }
+    // Runs go down together, without rewriting each other.
+    for (; level < Runs.bottom(targets, options); level++) {
+      carried += levels.bytes(level);
+    }
     for (; level < Levels.LAST; level++) {
       double size = levels.bytes(level) + carried;
       carried = Math.max(0, size - targets.bytes(level));

@@ -92,7 +92,8 @@ public final class DeepPicker {
   }
 
   /**
-   * A table of the base level to move down, if the level is far too large.
+   * What the lane of level 0 should do first: let runs sink, or move a table of the base level down
+   * if the level is far too large.
    *
    * @param turn whether it is its turn; if not, the level has to be even larger
    */
@@ -102,7 +103,7 @@ public final class DeepPicker {
     Set<Long> busy = now.busy();
     double limit = Math.max(targets.bytes(base), (double) options.levelBaseBytes());
     if (now.levels().bytes(base) <= (turn ? RELIEF_AT : RELIEF_FIRST_AT) * limit) {
-      return Optional.empty();
+      return new Runs(now, options).sinks(busy).findFirst();
     }
     return cheapest(now, new Due(base, 0, idle(now, base, busy)), busy)
         .findFirst()
@@ -110,7 +111,11 @@ public final class DeepPicker {
   }
 
   /** Jobs that can be started, cheapest first. */
-  private static Stream<Compaction> cheapest(Situation now, Due due, Set<Long> busy) {
+  private Stream<Compaction> cheapest(Situation now, Due due, Set<Long> busy) {
+    Runs runs = new Runs(now, options);
+    if (runs.include(due.reason)) {
+      return runs.jobs(busy);
+    }
     return due.starts.stream()
         .sorted(Comparator.comparingDouble(start -> cost(now.levels(), start)))
         .map(start -> from(now.levels(), start, due.reason))
@@ -124,11 +129,12 @@ public final class DeepPicker {
   /** What is due, most urgent first. */
   private List<Due> due(Situation now, LevelTargets targets, Set<Long> busy) {
     List<Due> due = new ArrayList<>();
+    Runs runs = new Runs(now, options);
     for (int level = 1; level < Levels.LAST; level++) {
       double over = overTarget(now, targets, level, busy);
-      if (over > 1) {
+      if (over > 1 || (over > 0 && runs.isAppended(level))) {
         double below = Math.max(1, overTarget(now, targets, level + 1, busy));
-        double priority = targets.bytes(level) == 0 ? DRAIN_PRIORITY : over / below;
+        double priority = targets.bytes(level) == 0 || over <= 1 ? DRAIN_PRIORITY : over / below;
         due.add(new Due(level, priority + gain(now, level), idle(now, level, busy)));
       }
     }
@@ -227,7 +233,7 @@ public final class DeepPicker {
 
   /** With neighbours that meet nothing more of the next level, as far as the job stays bounded. */
   private Compaction grown(Situation now, Compaction picked, Set<Long> busy) {
-    if (picked.overlapped().isEmpty() || picked.level() == picked.outputLevel()) {
+    if (picked.overlapped().isEmpty() || picked.level() + 1 != picked.outputLevel()) {
       return picked;
     }
     List<TableMetadata> near =

@@ -16,9 +16,11 @@ import java.util.List;
  */
 public final class LevelTargets {
   private final int baseLevel;
+  private final int firstNeeded;
   private final double[] targets;
 
-  private LevelTargets(int baseLevel, double[] targets) {
+  private LevelTargets(int baseLevel, int firstNeeded, double[] targets) {
+    this.firstNeeded = firstNeeded;
     this.baseLevel = baseLevel;
     this.targets = targets;
   }
@@ -47,7 +49,7 @@ public final class LevelTargets {
       // Down to half of what once made it necessary, the level above is kept, but ever smaller.
       targets[wanted - 1] = max * Math.max(0, 2 * (ideal / max) - 1);
     }
-    return new LevelTargets(Math.min(wanted, firstNotEmpty), targets);
+    return new LevelTargets(Math.min(wanted, firstNotEmpty), wanted, targets);
   }
 
   /** How much larger a level may be than the one above it. */
@@ -61,6 +63,11 @@ public final class LevelTargets {
   /** The level that level 0 is merged into: 1 to the last one. No level above it has tables. */
   public int baseLevel() {
     return baseLevel;
+  }
+
+  /** The first level that the tree needs for its size; the base level, or one below it. */
+  int firstNeeded() {
+    return firstNeeded;
   }
 
   /**

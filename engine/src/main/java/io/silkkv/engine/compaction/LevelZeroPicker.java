@@ -61,10 +61,19 @@ public final class LevelZeroPicker {
 
   /** The next job of level 0. */
   public Choice pick(Situation now) {
+    return pick(now, false);
+  }
+
+  /**
+   * The next job of level 0.
+   *
+   * @param waits whether its number of tables is no reason for one; see {@link OverlapWait}
+   */
+  Choice pick(Situation now, boolean waits) {
     Set<Long> busy = now.busy();
     Compaction blocked = null;
     boolean space = UpperShare.due(now) == 0;
-    boolean due = space || score(now) >= 1;
+    boolean due = space || (!waits && score(now) >= 1);
     // What is older than a damaged table can go without it; what is newer, if it does not meet it.
     for (List<TableMetadata> window : List.of(oldest(now, busy, true), oldest(now, busy, false))) {
       for (int i = window.size() - 1; i >= 0; i--) {
@@ -158,7 +167,7 @@ public final class LevelZeroPicker {
       grown = more.size() > inputs.size();
       inputs = more;
     }
-    int base = LevelTargets.of(now.levels(), options).baseLevel();
+    int base = new Runs(now, options).levelFor(inputs);
     List<TableMetadata> overlapped = met(now, base, inputs);
     if (base > 1 && overlapped.stream().anyMatch(t -> now.damaged().contains(t.number()))) {
       base--;

@@ -1,20 +1,21 @@
 package io.silkkv.engine.compaction;
 
-import io.silkkv.engine.version.TableFile;
-import java.util.Objects;
-import java.util.Collection;
 import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableMetadata;
+import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 
 /**
- * Whether level 0, due by its number of tables, should wait for more of them in a peak (TRIAD, Balmau et al.,
- * USENIX ATC 2017). While its tables share few keys, a merge would drop little and
+ * Whether level 0, due by its number of tables, should wait for more of them in a peak (TRIAD,
+ * Balmau et al., USENIX ATC 2017). While its tables share few keys, a merge would drop little and
  * rewrite the base level all the same. A pure function.
  *
- * <p>Level 0 never waits with more bytes than the base level should have. Nor does it wait for a job that rewrites less than it moves,
- * or with a table that has no sketch: one that was ingested, or written before the engine opened.
+ * <p>Level 0 never waits with more bytes than the base level should have. Nor does it wait for a
+ * job that rewrites less than it moves, or with a table that has no sketch: one that was ingested,
+ * or written before the engine opened.
  */
 final class OverlapWait {
   /** Most tables, in triggers, and as a part of those that stop writes. */

@@ -235,6 +235,11 @@ final class RangeMerge {
     } else if (!upper.isEmpty()) {
       inputs.add(sorted(upper));
     }
+    for (List<TableMetadata> run : compaction.between()) {
+      if (!read(run).isEmpty()) {
+        inputs.add(sorted(read(run)));
+      }
+    }
     if (hasLower()) {
       inputs.add(sorted(read(compaction.overlapped())));
     }

@@ -13,10 +13,10 @@ import java.util.stream.Stream;
 
 /**
  * Sorted runs on the levels that a tree does not need for its size, after PebblesDB (Raju et al.,
- * SOSP 2017). While deeper compactions are behind in a peak, level 0 goes to the empty level above the base
- * level and rewrites nothing. A deeper job, which gets what the peak leaves, merges all runs of a key range at once, so the
- * level below them is rewritten once for all. Tables then sink into the range that it has cleared,
- * which frees the upper levels for new runs.
+ * SOSP 2017). While deeper compactions are behind in a peak, level 0 goes to the empty level above
+ * the base level and rewrites nothing. A deeper job, which gets what the peak leaves, merges all
+ * runs of a key range at once, so the level below them is rewritten once for all. Tables then sink
+ * into the range that it has cleared, which frees the upper levels for new runs.
  *
  * <p>The tree stays an ordinary one, so every release reads it, and compacts it level by level. So
  * does this one while a table is damaged. A pure function of the {@link Situation}.
@@ -52,9 +52,7 @@ final class Runs {
   int levelFor(List<TableMetadata> inputs) {
     long rewritten = Levels.bytes(met(top, inputs));
     boolean appends =
-        hasRoom()
-            && piled() > targets.bytes(bottom)
-            && rewritten >= options.levelBaseBytes() / 2;
+        hasRoom() && piled() > targets.bytes(bottom) && rewritten >= options.levelBaseBytes() / 2;
     return appends ? top - 1 : top;
   }
 
@@ -81,7 +79,9 @@ final class Runs {
     return top < bottom && level >= top && level <= bottom;
   }
 
-  /** Jobs that can be started: moves first, then the merges that rewrite least for what they move. */
+  /**
+   * Jobs that can be started: moves first, then the merges that rewrite least for what they move.
+   */
   Stream<Compaction> jobs(Set<Long> busy) {
     Stream<Compaction> merges =
         IntStream.rangeClosed(top, bottom)

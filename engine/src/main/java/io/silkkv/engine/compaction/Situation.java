@@ -17,6 +17,7 @@ import java.util.Set;
  * @param nowSeconds seconds since 1970
  * @param passedOver how often each reason of {@link DeepPicker} was due and another was preferred
  * @param quiet whether nothing has been flushed and little written for a while
+ * @param peak whether writes are at a peak
  * @param reclaimable numbers of tables whose tombstones are worth a compaction
  */
 public record Situation(
@@ -27,6 +28,7 @@ public record Situation(
     long nowSeconds,
     List<Integer> passedOver,
     boolean quiet,
+    boolean peak,
     Set<Long> reclaimable) {
 
   public Situation {
@@ -39,7 +41,7 @@ public record Situation(
   /** A tree at rest. */
   public static Situation of(Levels levels) {
     return new Situation(
-        levels, List.of(), Set.of(), LiveSequences.NONE, 0, List.of(), false, Set.of());
+        levels, List.of(), Set.of(), LiveSequences.NONE, 0, List.of(), false, false, Set.of());
   }
 
   /** Numbers of the tables that no job may take. */

@@ -4,6 +4,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.sstable.SSTableWriter;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.ShadowFilter;
@@ -88,18 +89,21 @@ public final class FlushJob {
     try (InternalIterator entries = memtable.iterator()) {
       RangeDeletions ranges = memtable.ranges();
       ShadowFilter shadows = new ShadowFilter(live, ranges);
+      KeySketch keys = new KeySketch();
       for (entries.seekToFirst(); entries.valid(); entries.next()) {
         if (stopped.getAsBoolean()) {
           return null;
         }
         if (!shadows.hides(entries.key(), entries.sequence())) {
           writer.add(entries.key(), entries.sequence(), entries.kind(), entries.value());
+          keys.add(entries.key());
         }
       }
       RangeDeletions kept = ShadowFilter.visible(ranges, live);
       long covered = versions.durable().version().levels().bytesCovered(0, kept);
       long now = clock.instant().getEpochSecond();
       TableFile table = store.finish(number, writer, kept, covered, now, IoClass.FLUSH);
+      table.keep(keys);
       finished = true;
       return table;
     } finally {

@@ -1,7 +1,10 @@
 package io.silkkv.engine.scheduler;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.function.LongSupplier;
 
 /**
@@ -9,8 +12,16 @@ import java.util.function.LongSupplier;
  *
  * @param process of all threads of this process; below 0 when the system does not tell
  * @param thread of the calling thread
+ * @param waited for how long the calling thread could run and got no processor; 0 when unknown
  */
-public record CpuClock(LongSupplier process, LongSupplier thread) {
+public record CpuClock(LongSupplier process, LongSupplier thread, LongSupplier waited) {
+  private static final Path STATISTICS = Path.of("/proc/thread-self/schedstat");
+
+  /** Clocks that know of no waits. */
+  public CpuClock(LongSupplier process, LongSupplier thread) {
+    this(process, thread, () -> 0);
+  }
+
   /** The clocks of the virtual machine. */
   public static CpuClock system() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -18,9 +29,28 @@ public record CpuClock(LongSupplier process, LongSupplier thread) {
     if (known
         && ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system) {
-      return new CpuClock(system::getProcessCpuTime, threads::getCurrentThreadCpuTime);
+      LongSupplier waited = Files.isReadable(STATISTICS) ? CpuClock::readWaited : () -> 0;
+      return new CpuClock(system::getProcessCpuTime, threads::getCurrentThreadCpuTime, waited);
     }
     return unknown();
+  }
+
+  private static long readWaited() {
+    try {
+      return waitedIn(Files.readString(STATISTICS));
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+
+  /** Linux states time on a processor, time waited for one, and turns. */
+  static long waitedIn(String statistics) {
+    String[] figures = statistics.split(" ", 3);
+    try {
+      return figures.length < 3 ? 0 : Long.parseLong(figures[1]);
+    } catch (NumberFormatException e) {
+      return 0;
+    }
   }
 
   /** Clocks that tell nothing: processor time is not limited then. */

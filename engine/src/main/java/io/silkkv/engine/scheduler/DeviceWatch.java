@@ -17,13 +17,14 @@ import java.util.concurrent.atomic.LongAdder;
  * </ul>
  *
  * So a pause of the process, which is short and meets few requests, is not taken for congestion.
- * What a request takes at rest is learnt: the least average of the last windows.
+ * Nor are waits for a processor, which {@link ProcessorWaits} takes off. What a request takes at
+ * rest is learnt: the least average of the last windows.
  *
  * <p>{@link #moved} is called by any thread, {@link #look} by one.
  */
 final class DeviceWatch {
   private static final int TIMES_SLOWER = 4;
-  private static final double SLOW_NANOS = 4e6;
+  static final double SLOW_NANOS = 4e6;
   private static final int SLOW_ONE_IN = 10;
   private static final int SLOW_TIME_ONE_IN = 4;
 

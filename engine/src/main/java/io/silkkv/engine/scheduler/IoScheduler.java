@@ -161,10 +161,17 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
-  /** A request has taken so long in the volume. */
+  /** The calling thread is about to read or write. */
+  void moving() {
+    if (control != null) {
+      control.requestBegins();
+    }
+  }
+
+  /** Its request has taken so long. */
   void moved(IoClass why, Direction direction, long nanos) {
     if (control != null) {
-      control.watch().moved(direction, nanos);
+      control.requestEnded(direction, nanos);
       if (why == IoClass.CLIENT_READ) {
         control.waits().read(nanos);
       }

@@ -6,9 +6,9 @@ import java.util.function.LongSupplier;
  * Tells how much of a slow request its thread spent waiting for a processor. That is no sign of a
  * congested volume, and less I/O would not mend it.
  *
- * <p>Asking the system takes microseconds, so only a thread that has lately had a slow request
- * asks before its next ones. Its first slow request is credited with earlier waits too.
- * Thread-safe: each thread has its own state.
+ * <p>Asking the system takes microseconds, so only a thread that has lately had a slow request asks
+ * before its next ones. Its first slow request is credited with earlier waits too. Thread-safe:
+ * each thread has its own state.
  */
 final class ProcessorWaits {
   /** For so long after a slow request, a thread keeps its total fresh. */

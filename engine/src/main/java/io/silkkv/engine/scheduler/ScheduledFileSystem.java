@@ -95,6 +95,7 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
   }
 
   private void timed(IoClass why, Direction direction, Piece piece, int done) throws IOException {
+    scheduler.moving();
     long began = scheduler.nanoTime();
     piece.move(done);
     scheduler.moved(why, direction, scheduler.nanoTime() - began);

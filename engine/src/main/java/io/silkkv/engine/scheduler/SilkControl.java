@@ -50,6 +50,7 @@ final class SilkControl implements AutoCloseable {
   private final IoLimiter<PriorityLedger> limiter;
   private final LongSupplier nanoTime;
   private final DeviceWatch watch = new DeviceWatch();
+  private final ProcessorWaits processorWaits;
   private final ClientWaits waits;
   private final NodeDemand demand = new NodeDemand();
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -98,6 +99,7 @@ final class SilkControl implements AutoCloseable {
     this.processors = processors;
     this.limiter = limiter;
     this.nanoTime = nanoTime;
+    this.processorWaits = new ProcessorWaits(cpu.waited(), nanoTime);
     this.waits = new ClientWaits(nanoTime.getAsLong());
     DeviceBudget budget = settings.budget();
     this.options = settings.on(budget == null ? DeviceBudget.UNKNOWN : budget);
@@ -121,8 +123,14 @@ final class SilkControl implements AutoCloseable {
     options = settings.on(budget);
   }
 
-  DeviceWatch watch() {
-    return watch;
+  /** The calling thread is about to read or write. */
+  void requestBegins() {
+    processorWaits.begin();
+  }
+
+  /** Its request has taken so long. */
+  void requestEnded(Direction direction, long nanos) {
+    watch.moved(direction, processorWaits.inVolume(nanos));
   }
 
   ClientWaits waits() {

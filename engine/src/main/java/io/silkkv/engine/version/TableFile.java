@@ -6,6 +6,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.Found;
+import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.sstable.SSTableReader;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,6 +38,9 @@ public final class TableFile {
   private final AtomicInteger references = new AtomicInteger(1);
 
   private volatile boolean obsolete;
+
+  /** Set by whoever wrote the table, before a version names it. */
+  private volatile @Nullable KeySketch sketch;
 
   /**
    * @param tableMemory counts the memory that open tables hold, this one included from now on
@@ -98,6 +102,16 @@ public final class TableFile {
   public InternalIterator iterator(IoClass why, boolean fillCache) {
     InternalIterator all = reader.iterator(why, fillCache);
     return first == null ? all : new PartOfTable(all, first);
+  }
+
+  /** Its distinct keys; null unless it was written to level 0 since the engine opened. */
+  public @Nullable KeySketch sketch() {
+    return sketch;
+  }
+
+  /** Keeps the sketch of a table that was just written. */
+  public void keep(KeySketch keys) {
+    sketch = keys;
   }
 
   /** Its range deletions. */

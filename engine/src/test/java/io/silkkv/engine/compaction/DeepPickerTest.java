@@ -94,6 +94,7 @@ class DeepPickerTest {
                       0,
                       passedOver,
                       false,
+                      false,
                       Set.of()),
                   false)
               .orElseThrow();
@@ -184,7 +185,7 @@ class DeepPickerTest {
     Levels levels = tree.levels();
     Situation held =
         new Situation(
-            levels, List.of(), Set.of(), LiveSequences.of(5), 0, List.of(), false, Set.of());
+            levels, List.of(), Set.of(), LiveSequences.of(5), 0, List.of(), false, false, Set.of());
     assertThat(picker.pick(held, false)).isEmpty();
     Compaction picked = pick(now());
     assertThat(Tree.numbers(picked.inputs())).containsExactly(table);

@@ -45,7 +45,8 @@ class LevelTargetsTest {
   @Test
   void factorOfASingleLevelCanDiffer() {
     CompactionOptions options =
-        new Tree.Options(4, 1000, 10, List.of(0, 0, 0, 0, 4), 100, 2500, 2, 2, 2, 50, 0, true);
+        new Tree.Options(
+            4, 36, 0, 0, 1000, 10, List.of(0, 0, 0, 0, 4), 100, 2500, 2, 2, 2, 50, 0, true);
     LevelTargets targets = LevelTargets.of(withSizes(0, 0, 20_000), options);
     assertThat(targets.bytes(5)).isEqualTo(5000);
     assertThat(targets.bytes(4)).isEqualTo(1000);

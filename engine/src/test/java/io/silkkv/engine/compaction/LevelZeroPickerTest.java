@@ -250,7 +250,7 @@ class LevelZeroPickerTest {
   private Situation with(Set<Long> damaged) {
     Situation now = now();
     return new Situation(
-        now.levels(), List.of(), damaged, now.live(), 0, now.passedOver(), false, Set.of());
+        now.levels(), List.of(), damaged, now.live(), 0, now.passedOver(), false, false, Set.of());
   }
 
   @Test

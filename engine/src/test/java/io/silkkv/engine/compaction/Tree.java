@@ -13,6 +13,9 @@ final class Tree {
   /** Sizes may be smaller than an engine allows. */
   record Options(
       int l0CompactionTrigger,
+      int l0StopWrites,
+      int l0OverlapPercent,
+      int maxAppendedRuns,
       long levelBaseBytes,
       int levelMultiplier,
       List<Integer> levelMultipliers,
@@ -27,8 +30,12 @@ final class Tree {
       implements CompactionOptions {}
 
   /** Base size 1000, factor 10, tables of 100, 4 tables start a merge of level 0. */
-  static final CompactionOptions OPTIONS =
-      new Options(4, 1000, 10, List.of(), 100, 2500, 2, 2, 2, 50, 1000, true);
+  static final CompactionOptions OPTIONS = options(0, 0);
+
+  static CompactionOptions options(int overlap, int runs) {
+    return new Options(
+        4, 36, overlap, runs, 1000, 10, List.of(), 100, 2500, 2, 2, 2, 50, 1000, true);
+  }
 
   private final List<VersionEdit.Added> added = new ArrayList<>();
   private long lastNumber;
@@ -103,6 +110,7 @@ final class Tree {
         now.nowSeconds(),
         now.passedOver(),
         false,
+        false,
         Set.of());
   }
 
@@ -115,6 +123,7 @@ final class Tree {
         now.live(),
         nowSeconds,
         now.passedOver(),
+        false,
         false,
         Set.of());
   }

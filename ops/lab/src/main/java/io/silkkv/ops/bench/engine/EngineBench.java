@@ -127,6 +127,7 @@ public final class EngineBench {
               system.label(),
               system.name(),
               system.fixedRate(),
+              system.options(),
               round,
               device.resolve("data").toString(),
               plan.settings().directIo() ? PROBE_MILLIS : 0,

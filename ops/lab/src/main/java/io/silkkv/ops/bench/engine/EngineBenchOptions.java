@@ -12,6 +12,7 @@ import picocli.CommandLine.Option;
 public final class EngineBenchOptions {
   @Mixin private final SystemOptions system = new SystemOptions();
 
+  @Mixin private final EngineVariants variants = new EngineVariants();
   @Mixin private final LoadOptions load = new LoadOptions();
 
   @Mixin private final DeviceOptions device = new DeviceOptions();
@@ -51,7 +52,7 @@ public final class EngineBenchOptions {
     Workload workload = Workloads.create(options);
     RunPlan run = load.plan();
     return new EngineBenchPlan(
-        system.systems(deviceRate),
+        variants.addTo(system.systems(deviceRate)),
         options,
         system.settings(deviceRate),
         run,

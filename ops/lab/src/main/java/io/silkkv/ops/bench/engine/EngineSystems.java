@@ -51,8 +51,13 @@ final class EngineSystems {
    * Besides the settings.
    *
    * @param fixedRate bytes per second for systems with a fixed rate; 0 for the others
+   * @param options of SilkKV's engine, by key; they override the settings
    */
-  record Context(LongSupplier nanoClock, long seed, long fixedRate) {}
+  record Context(LongSupplier nanoClock, long seed, long fixedRate, Map<String, String> options) {
+    Context(LongSupplier nanoClock, long seed, long fixedRate) {
+      this(nanoClock, seed, fixedRate, Map.of());
+    }
+  }
 
   /**
    * One line of the report.
@@ -60,8 +65,17 @@ final class EngineSystems {
    * @param label name in the report; holds the rate of a sweep
    * @param name the registered name
    * @param fixedRate as in {@link Context}
+   * @param options as in {@link Context}
    */
-  record Chosen(String label, String name, long fixedRate) {}
+  record Chosen(String label, String name, long fixedRate, Map<String, String> options) {
+    Chosen(String label, String name, long fixedRate) {
+      this(label, name, fixedRate, Map.of());
+    }
+
+    Chosen as(String other, Map<String, String> others) {
+      return new Chosen(other, name, fixedRate, others);
+    }
+  }
 
   private EngineSystems() {}
 

@@ -1,11 +1,11 @@
 package io.silkkv.ops.bench.engine;
 
-import java.util.LinkedHashMap;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;

@@ -75,7 +75,8 @@ public final class EngineWorker {
                   task.system(),
                   directory,
                   task.settings(),
-                  new EngineSystems.Context(console.nanoClock(), task.plan().seed(), fixedRate));
+                  new EngineSystems.Context(
+                      console.nanoClock(), task.plan().seed(), fixedRate, task.options()));
       EngineRun run = new EngineRun(task, opening, this::tell, console.nanoClock());
       tell(new WorkerMessage.Done(run.run(() -> gate(task))));
       return ExitCode.OK;

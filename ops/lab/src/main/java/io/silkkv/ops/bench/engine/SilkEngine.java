@@ -108,7 +108,7 @@ final class SilkEngine implements MeasuredEngine {
     this.policy = policy;
     this.nanoClock = context.nanoClock();
     this.counters = new IoCounters();
-    this.options = options(settings);
+    this.options = io.silkkv.engine.EngineSettings.with(options(settings), context.options());
     this.resources =
         EngineResources.create(
             new LocalFileSystem(counters, settings.directIo() ? DirectIo.ON : DirectIo.OFF),
@@ -389,6 +389,8 @@ final class SilkEngine implements MeasuredEngine {
     all.put("restart_interval", Integer.toString(options.restartInterval()));
     all.put("l0_compaction_trigger", Integer.toString(options.l0CompactionTrigger()));
     all.put("l0_stop_writes", Integer.toString(options.l0StopWrites()));
+    all.put("l0_overlap_percent", Integer.toString(options.l0OverlapPercent()));
+    all.put("max_appended_runs", Integer.toString(options.maxAppendedRuns()));
     all.put("level_base_bytes", Long.toString(options.levelBaseBytes()));
     all.put("level_multiplier", Integer.toString(options.levelMultiplier()));
     all.put("max_job_bytes", Long.toString(options.maxJobBytes()));

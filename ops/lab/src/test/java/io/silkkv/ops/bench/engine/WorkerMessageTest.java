@@ -82,6 +82,7 @@ class WorkerMessageTest {
             "rocksdb-fixed-50MB",
             "rocksdb-fixed",
             50_000_000,
+            Map.of("level-base-bytes", "64MiB"),
             2,
             "/data",
             1,

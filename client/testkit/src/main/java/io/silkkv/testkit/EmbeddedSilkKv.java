@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -81,11 +82,11 @@ public final class EmbeddedSilkKv implements AutoCloseable {
     return directory.httpEndpoint();
   }
 
-  /** A client with default settings; always the same one, and closed with the node. */
+  /** A client with a deadline of 30 s; always the same one, and closed with the node. */
   public synchronized KvClient client() {
     checkOpen();
     if (client == null) {
-      client = KvClient.builder().endpoint(endpoint()).build();
+      client = connect(endpoint());
     }
     return client;
   }
@@ -135,6 +136,11 @@ public final class EmbeddedSilkKv implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot delete " + directory.root(), e);
     }
+  }
+
+  /** On a busy build machine, a first call may spend the usual deadline on loading classes. */
+  static KvClient connect(String endpoint) {
+    return KvClient.builder().endpoint(endpoint).deadline(Duration.ofSeconds(30)).build();
   }
 
   Path dataDirectory() {

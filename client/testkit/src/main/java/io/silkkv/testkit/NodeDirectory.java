@@ -13,14 +13,6 @@ import java.util.stream.Stream;
 /** The temporary directory of an embedded node, with a configuration on ports that were free. */
 record NodeDirectory(Path root, String endpoint, String httpEndpoint) {
   private static final String HOST = "127.0.0.1";
-  private static final String CLUSTER =
-      """
-      cluster:
-        id: %s
-        bootstrap: true
-        nodes:
-          - {id: n1, address: "%s", raft-address: "%s", http-address: "%s"}
-      """;
 
   static NodeDirectory create() throws IOException {
     String defaults = NodeClasses.text("node.yaml");
@@ -39,11 +31,22 @@ record NodeDirectory(Path root, String endpoint, String httpEndpoint) {
   /** The section of a configuration that founds a cluster of the one node n1. */
   static String cluster(String address, String raftAddress, String httpAddress) {
     return String.format(
-        Locale.ROOT, CLUSTER, UUID.randomUUID(), address, raftAddress, httpAddress);
+        Locale.ROOT,
+        """
+        cluster:
+          id: %s
+          bootstrap: true
+          nodes:
+            - {id: n1, address: "%s", raft-address: "%s", http-address: "%s"}
+        """,
+        UUID.randomUUID(),
+        address,
+        raftAddress,
+        httpAddress);
   }
 
   private static ServerSocket freePort() throws IOException {
-    return new ServerSocket(0, 1, InetAddress.getByName(HOST));
+    return new ServerSocket(0, 1, InetAddress.getAllByName(HOST)[0]);
   }
 
   private static String address(ServerSocket socket) {

@@ -77,9 +77,9 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
     return published(HTTP_PORT);
   }
 
-  /** A new client with default settings, which the caller closes. */
+  /** A new client with a deadline of 30 s, which the caller closes. */
   public KvClient newClient() {
-    return KvClient.builder().endpoint(endpoint()).build();
+    return EmbeddedSilkKv.connect(endpoint());
   }
 
   private String published(int port) {

@@ -23,6 +23,11 @@ class ApiPromiseTest {
   }
 
   @Test
+  void testKit() throws IOException {
+    assertKept("testkit.txt", JavaApi.factsOf("io.silkkv.testkit"));
+  }
+
+  @Test
   void wireContract() throws IOException {
     assertKept("proto.txt", WireApi.facts());
   }

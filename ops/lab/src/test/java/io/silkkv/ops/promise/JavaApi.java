@@ -18,7 +18,7 @@ final class JavaApi {
       Pattern.compile(
           """
           io\\.silkkv\\.(
-              (client | router | engine | engine\\.api)\\.\\w+
+              (client | testkit | router | engine | engine\\.api)\\.\\w+
             | engine\\.io\\.(\\w*FileSystem | ReadableFile | WritableFile | DirectIo | IoClass | IoCounters)
             | raftsm\\.(ReplicaServer\\w* | ShardReplica | ReplicaListener | ReplicaEvent | \\w+Spec | \\w+Options)
             | raftsm\\.command\\.(Command | CommandResult | Condition | SessionStamp | RosterChange | Split)
@@ -35,11 +35,12 @@ final class JavaApi {
   private JavaApi() {}
 
   static Stream<String> facts() {
+    return factsOf("io.silkkv.client", "io.silkkv.router", "io.silkkv.engine", "io.silkkv.raftsm");
+  }
+
+  static Stream<String> factsOf(String... packages) {
     return new ClassFileImporter()
-            .withImportOption(new ImportOption.DoNotIncludeTests())
-            .importPackages(
-                "io.silkkv.client", "io.silkkv.router", "io.silkkv.engine", "io.silkkv.raftsm")
-            .stream()
+        .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages(packages).stream()
             .filter(type -> OFFERED.matcher(type.getName()).matches())
             .<Class<?>>map(JavaClass::reflect)
             .filter(JavaApi::isVisible)

@@ -24,10 +24,7 @@
     <module>client</module>
     <module>node</module>
     <module>ops</module>
-    <module>client/sdk</module>
-    <module>client/testkit</module>
     <module>ops/lab</module>
-    <module>ops/lab/ycsb</module>
   </modules>
 
   <properties>
@@ -845,6 +842,20 @@
   </build>
 
   <profiles>
+    <!-- What applications use. The launcher and the image need none of it, and pass -Dno-release. -->
+    <profile>
+      <id>sdk</id>
+      <activation>
+        <property>
+          <name>!no-release</name>
+        </property>
+      </activation>
+      <modules>
+        <module>client/sdk</module>
+        <module>client/testkit</module>
+        <module>ops/lab/ycsb</module>
+      </modules>
+    </profile>
     <!-- -Plong: also sabotage, chaos, upgrades, and the benchmarks' own tests. -->
     <profile>
       <id>long</id>

@@ -91,18 +91,6 @@
       <artifactId>commonmark-ext-gfm-tables</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- For its API promise. Without the SDK, whose classes would double the client's. -->
-    <dependency>
-      <groupId>io.silkkv</groupId>
-      <artifactId>silkkv-testkit</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>io.silkkv</groupId>
-          <artifactId>silkkv-sdk</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
     <!-- This module sees all others, so the architecture is tested here. -->
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -234,4 +222,29 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>sdk</id>
+      <activation>
+        <property>
+          <name>!no-release</name>
+        </property>
+      </activation>
+      <dependencies>
+        <!-- For its API promise. Without the SDK, whose classes would double the client's. -->
+        <dependency>
+          <groupId>io.silkkv</groupId>
+          <artifactId>silkkv-testkit</artifactId>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>io.silkkv</groupId>
+              <artifactId>silkkv-sdk</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

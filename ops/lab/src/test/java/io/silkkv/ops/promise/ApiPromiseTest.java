@@ -11,6 +11,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
 /**
  * What a release has offered stays. The files in {@code ops/api} list it, a fact a line; they only
@@ -23,6 +24,7 @@ class ApiPromiseTest {
   }
 
   @Test
+  @DisabledIfSystemProperty(named = "no-release", matches = ".*", disabledReason = "not built")
   void testKit() throws IOException {
     assertKept("testkit.txt", JavaApi.factsOf("io.silkkv.testkit"));
   }

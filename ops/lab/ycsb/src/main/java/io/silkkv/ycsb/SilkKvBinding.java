@@ -26,7 +26,7 @@ import site.ycsb.Status;
 /**
  * Keeps each record in one value, under {@code TABLE/KEY}. YCSB makes one instance for each thread.
  */
-@SuppressWarnings("JdkObsolete") // YCSB's interface has a Vector.
+@SuppressWarnings({"JdkObsolete", "NonApiType"}) // YCSB's interface has Vector and HashMap.
 public final class SilkKvBinding extends DB {
   private static final Logger LOG = Logger.getLogger(SilkKvBinding.class.getName());
   private static final SharedClient SHARED = new SharedClient();

@@ -9,6 +9,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.volume.OfflineFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
@@ -69,7 +70,7 @@ public record EngineDigest(LogPosition flushed, long entries, String sha256) {
     long entries = 0;
     try (EngineResources resources =
             EngineResources.create(
-                new LocalFileSystem(new IoCounters()),
+                new OfflineFileSystem(new LocalFileSystem(new IoCounters())),
                 EngineResources.MIN_MEMTABLE_BUDGET_BYTES,
                 CACHE_BYTES,
                 nanoTime,

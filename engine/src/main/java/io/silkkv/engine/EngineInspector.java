@@ -21,6 +21,7 @@ import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.StoredState;
 import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.version.VersionEdit;
+import io.silkkv.engine.volume.OfflineFileSystem;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -82,7 +83,7 @@ public final class EngineInspector {
 
   /** For files of this machine. */
   public static EngineInspector local() {
-    return new EngineInspector(new LocalFileSystem(new IoCounters()));
+    return new EngineInspector(new OfflineFileSystem(new LocalFileSystem(new IoCounters())));
   }
 
   /**

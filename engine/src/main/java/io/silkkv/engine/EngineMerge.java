@@ -7,6 +7,7 @@ import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.SSTableProperties;
@@ -98,12 +99,20 @@ public final class EngineMerge {
         throw new IllegalArgumentException(parts.get(i - 1) + " must end before " + parts.get(i));
       }
     }
-    EngineMerge merge = new EngineMerge(resources, options, target);
     var flushed = new VersionEdit.Flushed(position, Slice.wrap(attachment));
-    try {
-      DirectoryImage.write(resources.files(), target, () -> merge.fill(parts, flushed));
-    } catch (IOException e) {
-      throw new EngineIoException("merge engines into " + target, e);
+    while (true) {
+      EngineMerge merge = new EngineMerge(resources, options, target);
+      try {
+        DirectoryImage.write(resources.files(), target, () -> merge.fill(parts, flushed));
+        return;
+      } catch (IOException e) {
+        throw new EngineIoException("merge engines into " + target, e);
+      } catch (EngineIoException e) {
+        // After the failure of a volume, the next attempt writes to another.
+        if (!VolumeException.isBehind(e)) {
+          throw e;
+        }
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import io.silkkv.engine.scheduler.EngineLoad;
 import io.silkkv.engine.scheduler.IoScheduler;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.scheduler.ProcessorTurns;
+import io.silkkv.engine.volume.Volumes;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,6 +25,7 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all engines of a node share: the volume and its I/O scheduler, memtable memory, the block
@@ -54,6 +56,9 @@ public final class EngineResources implements AutoCloseable {
 
   /** Written by whoever gives turns. */
   private volatile double firstMemtableShare = 1;
+
+  /** Null with one volume. Set before the first engine opens. */
+  private volatile @Nullable Volumes volumes;
 
   @GuardedBy("this")
   private final SplittableRandom seeds;
@@ -169,7 +174,17 @@ public final class EngineResources implements AutoCloseable {
     return givesWay ? new ProcessorTurns()::giveWay : lane -> {};
   }
 
-  private static IoScheduler scheduler(
+  IoScheduler firstScheduler() {
+    return io;
+  }
+
+  /** See {@link SeveralVolumes#start}. */
+  void spreadOver(Volumes several) {
+    volumes = several;
+    heartbeat.add(several::look);
+  }
+
+  static IoScheduler scheduler(
       FileSystem files, IoCounters counters, IoPolicy policy, LongSupplier nanoTime, long seed) {
     String name = policy.toString();
     RandomGenerator random = new SplittableRandom(seed);
@@ -207,7 +222,8 @@ public final class EngineResources implements AutoCloseable {
   }
 
   public FileSystem files() {
-    return io.files();
+    Volumes several = volumes;
+    return several == null ? io.files() : several.files();
   }
 
   /**
@@ -346,6 +362,10 @@ public final class EngineResources implements AutoCloseable {
     heartbeat.close();
     // First: jobs that wait for the volume could not end.
     io.close();
+    Volumes several = volumes;
+    if (several != null) {
+      several.close();
+    }
     jobs.close();
     slabs.close();
   }

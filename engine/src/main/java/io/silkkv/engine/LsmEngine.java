@@ -243,6 +243,7 @@ public final class LsmEngine implements StorageEngine {
   private void note() {
     stalls.note(stallCause());
     compactions.noteWrites(writer.writtenBytes());
+    store.findLoss(versions.durable().version(), damaged);
   }
 
   private MemTable newMemTable() {

@@ -8,11 +8,14 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.engine.testkit.TestVolumes;
+import io.silkkv.engine.volume.TablePlacement;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +25,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -44,12 +48,27 @@ class EngineCrashTest {
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
+  private TestVolumes.Layout volumes = TestVolumes.Layout.ONE;
+
+  /** Volumes run full in turn, so crashes also meet tables that move. */
+  @Test
+  void alsoWithSeveralVolumes() throws IOException {
+    volumes = new TestVolumes.Layout(3, TablePlacement.OVERLAP, 0);
+    everyCrashLeavesTheStateAtTheFlushedPosition(Loss.SOME_OF_WHAT_WAS_NOT_SYNCED);
+  }
+
+  private static EngineFixture open(FileSystem files, long seed, TestVolumes.Layout volumes) {
+    long cacheBytes = seed % 2 == 0 ? 16 << 10 : 1 << 20;
+    return new EngineFixture(
+        files, EngineFixture.TINY, BackgroundJobs.manual(), seed, cacheBytes, volumes);
+  }
+
   @ParameterizedTest
   @EnumSource
   void everyCrashLeavesTheStateAtTheFlushedPosition(Loss loss) throws IOException {
     MemFileSystem whole = new MemFileSystem();
     FaultInjectingFileSystem counting = new FaultInjectingFileSystem(whole);
-    Run complete = new Run(counting, seeded.seed());
+    Run complete = new Run(counting, seeded.seed(), volumes);
     complete.go();
     assertThat(complete.failure).isNull();
     assertThat(complete.compactions).isPositive();
@@ -68,7 +87,7 @@ class EngineCrashTest {
     MemFileSystem disk = new MemFileSystem();
     FaultInjectingFileSystem faulty = new FaultInjectingFileSystem(disk);
     faulty.crashAtMutation(operation);
-    Run run = new Run(faulty, seeded.seed());
+    Run run = new Run(faulty, seeded.seed(), volumes);
     run.go();
     assertThat(faulty.crashed()).isTrue();
     if (run.failure != null) {
@@ -84,8 +103,7 @@ class EngineCrashTest {
   }
 
   private void verifyRecovery(MemFileSystem left, Run run) throws IOException {
-    try (EngineFixture fixture =
-        new EngineFixture(left, EngineFixture.TINY, BackgroundJobs.manual(), 7)) {
+    try (EngineFixture fixture = open(left, 7, volumes)) {
       long index = fixture.engine.flushed().index();
       assertThat(index).isGreaterThanOrEqualTo(run.confirmed().index());
       assertThat(run.rotatedTo).contains(index);
@@ -121,8 +139,7 @@ class EngineCrashTest {
       return;
     }
     assertThat(left.exists(Run.CHECKPOINT.resolve("CURRENT"))).isTrue();
-    try (EngineFixture resources =
-        new EngineFixture(left, EngineFixture.TINY, BackgroundJobs.manual(), 7)) {
+    try (EngineFixture resources = open(left, 7, volumes)) {
       StorageEngine copy =
           LsmEngine.open(
               Run.CHECKPOINT, EngineFixture.TINY, resources.resources, new EngineFixture.Told());
@@ -154,12 +171,14 @@ class EngineCrashTest {
     private final FaultInjectingFileSystem files;
     private final RandomGenerator random;
     private final long seed;
+    private final TestVolumes.Layout volumes;
     private final List<CompletableFuture<LogPosition>> rotations = new ArrayList<>();
     LogPosition checkpoint;
     EngineException failure;
     long compactions;
 
-    Run(FaultInjectingFileSystem files, long seed) {
+    Run(FaultInjectingFileSystem files, long seed, TestVolumes.Layout volumes) {
+      this.volumes = volumes;
       this.files = files;
       this.seed = seed;
       this.random = new SplittableRandom(seed);
@@ -179,7 +198,7 @@ class EngineCrashTest {
     void go() {
       EngineFixture fixture;
       try {
-        fixture = new EngineFixture(files, EngineFixture.TINY, BackgroundJobs.manual(), seed);
+        fixture = open(files, seed, volumes);
       } catch (EngineException e) {
         failure = e;
         return;
@@ -212,6 +231,10 @@ class EngineCrashTest {
         compactions = Math.max(compactions, fixture.engine.stats().compactions());
         // The notice of a failure is a job too.
         fixture.jobs.runOne(Lane.NOTICE);
+        if (fixture.volumes != null && choice % 9 == 0) {
+          fixture.volumes.fillOnly(choice / 9 % 3);
+          fixture.volumes.move();
+        }
       } else if (choice < 98) {
         if (checkpoint == null && fixture.engine.flushed().index() >= 0) {
           checkpoint = fixture.engine.checkpoint(CHECKPOINT);

@@ -16,6 +16,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.memtable.SlabPool;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
+import io.silkkv.engine.testkit.TestVolumes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -81,6 +82,10 @@ final class EngineFixture implements AutoCloseable {
   final EngineResources resources;
   final EngineOptions options;
   final EngineSettings settings;
+
+  /** Null with one volume. */
+  final TestVolumes volumes;
+
   StorageEngine engine;
 
   EngineFixture(FileSystem files, EngineOptions options, BackgroundJobs jobs, long seed) {
@@ -90,6 +95,16 @@ final class EngineFixture implements AutoCloseable {
 
   EngineFixture(
       FileSystem files, EngineOptions options, BackgroundJobs jobs, long seed, long cacheBytes) {
+    this(files, options, jobs, seed, cacheBytes, TestVolumes.Layout.ONE);
+  }
+
+  EngineFixture(
+      FileSystem files,
+      EngineOptions options,
+      BackgroundJobs jobs,
+      long seed,
+      long cacheBytes,
+      TestVolumes.Layout layout) {
     this.cache = new BlockCache(cacheBytes);
     this.jobs = jobs;
     this.options = options;
@@ -103,6 +118,10 @@ final class EngineFixture implements AutoCloseable {
             nanoTime::get,
             () -> Instant.ofEpochSecond(wallSeconds.get()),
             seed);
+    this.volumes = layout.count() == 1 ? null : new TestVolumes(files, layout, nanoTime, seed);
+    if (volumes != null) {
+      resources.spreadOver(volumes.volumes());
+    }
     this.engine = LsmEngine.open(DIRECTORY, settings::now, resources, told);
   }
 

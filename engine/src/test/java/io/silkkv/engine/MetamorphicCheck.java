@@ -3,6 +3,7 @@ package io.silkkv.engine;
 import io.silkkv.engine.MetamorphicHistory.Step;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
+import io.silkkv.engine.testkit.TestVolumes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,7 +18,11 @@ final class MetamorphicCheck {
   static final int STEPS = 150;
 
   /** How an engine is set up. */
-  record Setup(EngineOptions options, long cacheBytes) {}
+  record Setup(EngineOptions options, long cacheBytes, TestVolumes.Layout volumes) {
+    Setup(EngineOptions options, long cacheBytes) {
+      this(options, cacheBytes, TestVolumes.Layout.ONE);
+    }
+  }
 
   private MetamorphicCheck() {}
 
@@ -30,7 +35,11 @@ final class MetamorphicCheck {
     SplittableRandom random = new SplittableRandom(seed);
     List<Step> steps = MetamorphicHistory.random(random, STEPS);
     for (int set = 0; set < OPTION_SETS; set++) {
-      Setup setup = randomSetup(random);
+      Setup plain = randomSetup(random);
+      Setup setup =
+          set % 3 == 0
+              ? new Setup(plain.options(), plain.cacheBytes(), TestVolumes.Layout.random(random))
+              : plain;
       Throwable failure = failure(steps, setup, seed);
       if (failure != null) {
         throw new AssertionError(report(steps, setup, seed), failure);

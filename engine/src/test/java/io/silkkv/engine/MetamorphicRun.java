@@ -15,6 +15,7 @@ import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.TestVolumes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -39,6 +40,7 @@ final class MetamorphicRun implements AutoCloseable {
   private MemFileSystem disk = new MemFileSystem();
   private FaultInjectingFileSystem files = new FaultInjectingFileSystem(disk);
   private EngineFixture fixture;
+  private TestVolumes.Layout volumes;
   private boolean faultWasSet;
   private int checkpoints;
 
@@ -48,12 +50,14 @@ final class MetamorphicRun implements AutoCloseable {
   MetamorphicRun(MetamorphicCheck.Setup setup, long seed) {
     this.options = setup.options();
     this.cacheBytes = setup.cacheBytes();
+    this.volumes = setup.volumes();
     this.seed = seed;
     this.fixture = open();
   }
 
   private EngineFixture open() {
-    return new EngineFixture(files, options, BackgroundJobs.manual(), seed, cacheBytes);
+    volumes = volumes.drainingNext();
+    return new EngineFixture(files, options, BackgroundJobs.manual(), seed, cacheBytes, volumes);
   }
 
   /** What readers of an engine see of a state: one that keeps no versions shows none. */
@@ -91,6 +95,9 @@ final class MetamorphicRun implements AutoCloseable {
       fixture.wallSeconds.addAndGet(seconds.seconds());
       fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(seconds.seconds()));
       fixture.resources.heartbeat().beat();
+      if (fixture.volumes != null) {
+        fixture.volumes.move();
+      }
     } else if (step instanceof MetamorphicHistory.Reconfigure change) {
       reconfigure(change.seed());
     } else {

@@ -94,6 +94,7 @@ public final class KvNode implements AutoCloseable {
   private final NodeTls tls;
   private final DataDirectory directory;
   private final LogVolume logs;
+  private final NodeVolumes volumes;
   private final EngineResources resources;
   private final ReplicaServer server;
   private final NodeState state;
@@ -133,7 +134,7 @@ public final class KvNode implements AutoCloseable {
           StartException.BAD_INPUT,
           "no permission for "
               + e.getFile()
-              + "; node.data-dir and node.log-dir must belong to the node's user",
+              + "; node.data-dir, node.data-dirs and node.log-dir must belong to the node's user",
           e);
     } catch (LogDamagedException e) {
       throw new StartException(StartException.DAMAGED, String.valueOf(e.getMessage()), e);
@@ -165,20 +166,19 @@ public final class KvNode implements AutoCloseable {
     Host.log(config);
     tls = Options.tls(config);
     IoCounters io = new IoCounters();
-    LocalFileSystem files = new LocalFileSystem(io, Options.directIo(config));
+    IoCounters firstIo = new IoCounters(io);
+    LocalFileSystem files = new LocalFileSystem(firstIo, Options.directIo(config));
     directory = closers.add("data directory", openDirectory(files));
     AdminHttp http = closers.add("HTTP", startHttp());
-    logs =
-        closers.add(
-            "log directory",
-            LogVolume.open(files, directory, config.get(Setting.NODE_LOG_DIR).orElse(null)));
+    logs = closers.add("log directory", openLogs(files));
+    volumes = new NodeVolumes(config, files, directory, logs, closers, nanoTime);
     Host.loadLibraries(directory.root());
     TlsWatch tlsWatch =
         closers.add("TLS watch", TlsWatch.start(tls, config.get(Setting.TLS_RELOAD_MILLIS)));
     String peerId = directory.identity().peerId();
     maps = loadMap();
     AddressCheck.run(config, files, directory, logs.root(), maps);
-    resources = closers.add("engine resources", resources(files, io, nanoTime));
+    resources = closers.add("engine resources", resources(files, firstIo, nanoTime));
     calibrate(files, resources, nanoTime);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
     NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, tls, nanoTime));
@@ -189,7 +189,7 @@ public final class KvNode implements AutoCloseable {
     NodeListener listener =
         new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {});
     EngineSettings engine = new EngineSettings(config.engineOptions());
-    NodeDisks disks = watch(files, faults, nanoTime);
+    NodeDisks disks = volumes.spread(resources, io, watch(files, faults, nanoTime));
     server = closers.add("Raft server", startRaft(engine, channels, listener, disks, nanoTime));
     resources.countTraffic(
         oneVolume ? server::loggedBytes : () -> 0, () -> server.replication().appendBytesSent());
@@ -203,7 +203,7 @@ public final class KvNode implements AutoCloseable {
     CatchUp catchUp = new CatchUp(peerId, maps, replicas, new PeerCommits(channels));
     DiskRoom room = new DiskRoom(self.id(), disks::figures, peers, maps, replicas, nanoTime);
     turns = turns(maps, replicas, peers, nanoTime);
-    state = new NodeState(faults, maps, catchUp, replicas, room);
+    state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes());
     services =
         closers.add(
             "services",
@@ -219,8 +219,7 @@ public final class KvNode implements AutoCloseable {
     placer = Placing.placer(config, channels, events, nanoTime);
     NodeMetrics metrics = metrics(io, replicas, tlsWatch);
     VitalsService vitals = console(http, maps, channels, events, nanoTime);
-    listen(
-        threads, http, metrics, events, vitals, more(replicas, channels, disks.data(), nanoTime));
+    listen(threads, http, metrics, events, vitals, more(replicas, channels, disks, nanoTime));
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
@@ -276,6 +275,10 @@ public final class KvNode implements AutoCloseable {
         Options.claim(config));
   }
 
+  private LogVolume openLogs(FileSystem files) throws IOException {
+    return LogVolume.open(files, directory, config.get(Setting.NODE_LOG_DIR).orElse(null));
+  }
+
   private AdminHttp startHttp() throws IOException {
     NodeAddress address = config.listen().http();
     return Listening.on(
@@ -317,6 +320,7 @@ public final class KvNode implements AutoCloseable {
     Meters.add(metrics, services);
     Meters.add(metrics, turns);
     Meters.add(metrics, state, List.of(directory.root(), logs.root()));
+    VolumeMeters.add(metrics, state.volumes());
     access.bindTo(metrics.registry());
     new PlacementMeters(placer).bindTo(metrics.registry());
     tlsWatch.bindTo(metrics.registry());
@@ -356,12 +360,12 @@ public final class KvNode implements AutoCloseable {
     VolumeProbe probe =
         new VolumeProbe(files, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
     new Volume(directory, probe, InstantSource.system())
-        .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), resources);
+        .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), resources::calibrate);
   }
 
   /** Placement, and the services that move whole files. */
   private List<BindableService> more(
-      ReplicaDirectory replicas, NodeChannels channels, DiskWatch disk, LongSupplier nanoTime)
+      ReplicaDirectory replicas, NodeChannels channels, NodeDisks disk, LongSupplier nanoTime)
       throws IOException {
     String peerId = directory.identity().peerId();
     Limits limits = Options.rpc(config).limits();
@@ -484,7 +488,7 @@ public final class KvNode implements AutoCloseable {
                 engine,
                 listener,
                 peerId -> channels.channelOfPeer(peerId, Link.BULK),
-                disks.data()::room,
+                disks::room,
                 disks.logs()::room,
                 nanoTime));
   }

@@ -9,6 +9,7 @@ import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.node.storage.WatchedVolume;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.router.Shard;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ final class NodeState implements NodeHealth {
   private final CatchUp catchUp;
   private final ReplicaDirectory replicas;
   private final DiskRoom room;
+  private final List<WatchedVolume> volumes;
   private final List<Supplier<Health.Check>> required = new CopyOnWriteArrayList<>();
   private volatile boolean stopping;
 
@@ -34,12 +36,14 @@ final class NodeState implements NodeHealth {
       ShardMapHolder maps,
       CatchUp catchUp,
       ReplicaDirectory replicas,
-      DiskRoom room) {
+      DiskRoom room,
+      List<WatchedVolume> volumes) {
     this.faults = faults;
     this.maps = maps;
     this.catchUp = catchUp;
     this.replicas = replicas;
     this.room = room;
+    this.volumes = volumes;
   }
 
   /** One more condition of readiness: it holds while {@code problem} is empty. */
@@ -106,6 +110,11 @@ final class NodeState implements NodeHealth {
   @Override
   public DiskFigures disk() {
     return room.own();
+  }
+
+  @Override
+  public List<WatchedVolume> volumes() {
+    return volumes;
   }
 
   @Override

@@ -55,8 +55,10 @@ final class Options {
   }
 
   static DirectIo directIo(NodeConfig config) {
+    // Each volume has its part, so that a slow one cannot take the buffers of the others.
+    long part = config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES) / config.dataDirectories().size();
     return new DirectIo(
-        config.get(Setting.ENGINE_DIRECT_IO), config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES));
+        config.get(Setting.ENGINE_DIRECT_IO), Math.max(part, DirectIo.MIN_BUFFER_BYTES));
   }
 
   /** Whether an empty data directory may be used, and as whose. */

@@ -1,6 +1,5 @@
 package io.silkkv.node;
 
-import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.DeviceBudget;
@@ -11,7 +10,7 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.node.rpc.NodeServices;
-import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.MeasuredDirectory;
 import io.silkkv.node.storage.VolumeFacts;
 import io.silkkv.raftsm.ReplicaServer;
 import java.io.IOException;
@@ -20,6 +19,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,11 +32,11 @@ import org.slf4j.LoggerFactory;
 public final class Volume {
   private static final Logger LOG = LoggerFactory.getLogger(Volume.class);
 
-  private final DataDirectory directory;
+  private final MeasuredDirectory directory;
   private final VolumeProbe probe;
   private final InstantSource clock;
 
-  Volume(DataDirectory directory, VolumeProbe probe, InstantSource clock) {
+  Volume(MeasuredDirectory directory, VolumeProbe probe, InstantSource clock) {
     this.directory = directory;
     this.probe = probe;
     this.clock = clock;
@@ -45,7 +45,7 @@ public final class Volume {
   /**
    * Measures the volume of a data directory that no node uses, and stores what was found.
    *
-   * @param root a data directory
+   * @param root a data directory, or another volume of a node
    * @param millis length of each of the three parts
    * @throws io.silkkv.node.storage.DataDirectoryException when it is in use or no data directory
    * @throws IOException when the volume fails or is full
@@ -53,7 +53,7 @@ public final class Volume {
   public static VolumeFacts measureOffline(Path root, int millis, LongSupplier nanoTime)
       throws IOException {
     FileSystem files = new LocalFileSystem(new IoCounters(), DirectIo.ON);
-    try (DataDirectory directory = DataDirectory.openStopped(files, root)) {
+    try (MeasuredDirectory directory = MeasuredDirectory.openStopped(files, root)) {
       VolumeProbe probe =
           new VolumeProbe(files, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
       return new Volume(directory, probe, InstantSource.system()).measure(millis);
@@ -65,7 +65,8 @@ public final class Volume {
    *
    * @param probeMillis length of each of the three parts, should it have to be measured; 0: not now
    */
-  void calibrate(IoPolicy policy, int probeMillis, EngineResources resources) throws IOException {
+  void calibrate(IoPolicy policy, int probeMillis, Consumer<DeviceBudget> scheduler)
+      throws IOException {
     if (!(policy instanceof IoPolicy.Silk silk) || silk.settings().budget() != null) {
       return;
     }
@@ -82,12 +83,13 @@ public final class Volume {
     }
     DeviceBudget budget = facts.result().budget();
     LOG.info(
-        "the volume carries {} MB/s written, {} MB/s read, {} MB/s together (measured {})",
+        "the volume carries {} MB/s written, {} MB/s read, {} MB/s together ({}, measured {})",
         budget.writeBytesPerSecond() / 1_000_000,
         budget.readBytesPerSecond() / 1_000_000,
         budget.totalBytesPerSecond() / 1_000_000,
+        directory.root(),
         facts.measuredAt());
-    resources.calibrate(budget);
+    scheduler.accept(budget);
   }
 
   /** All that moved on the volume, by class. */

@@ -51,7 +51,7 @@ class VolumeTest {
               directory,
               new VolumeProbe(files, System::nanoTime, new SplittableRandom(1)),
               InstantSource.fixed(NOON))
-          .calibrate(parsed, probeMillis, resources);
+          .calibrate(parsed, probeMillis, resources::calibrate);
       return resources.io().deviceRate();
     }
   }

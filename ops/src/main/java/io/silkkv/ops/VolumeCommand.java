@@ -2,8 +2,10 @@ package io.silkkv.ops;
 
 import io.silkkv.node.Volume;
 import io.silkkv.node.storage.DataDirectoryException;
+import io.silkkv.node.storage.DataVolumes;
 import io.silkkv.node.storage.VolumeFacts;
 import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -15,6 +17,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -24,7 +27,7 @@ import picocli.CommandLine.Spec;
 /** What the volume of a node carries: the budget of its I/O scheduler. */
 @Command(
     name = "volume",
-    description = "Measures the volume of a node.",
+    description = "Measures a volume of a stopped node, or gives one up.",
     mixinStandardHelpOptions = true)
 final class VolumeCommand implements Runnable {
   @Spec private @Nullable CommandSpec spec;
@@ -33,7 +36,9 @@ final class VolumeCommand implements Runnable {
 
   /** The group with its commands. */
   static CommandLine commandLine(Console console) {
-    return new CommandLine(new VolumeCommand()).addSubcommand(new Probe(console));
+    return new CommandLine(new VolumeCommand())
+        .addSubcommand(new Probe(console))
+        .addSubcommand(new GiveUp(console));
   }
 
   @Override
@@ -41,6 +46,56 @@ final class VolumeCommand implements Runnable {
     CommandLine group = Objects.requireNonNull(spec).commandLine();
     throw new ParameterException(
         group, "name a command: " + String.join(", ", group.getSubcommands().keySet()));
+  }
+
+  private static OpsException refusal(DataDirectoryException e) {
+    int code =
+        e.kind() == DataDirectoryException.Kind.LOCKED ? ExitCode.IN_USE : ExitCode.BAD_INPUT;
+    return new OpsException(code, String.valueOf(e.getMessage()), e);
+  }
+
+  /** Forgets a dead volume. */
+  @Command(
+      name = "give-up",
+      description = {
+        "Lets a stopped node start without one of its node.data-dirs, whose volume is lost. Shards",
+        "that had tables there are fetched from their other replicas."
+      },
+      mixinStandardHelpOptions = true)
+  private static final class GiveUp implements Callable<Integer> {
+    private final Console console;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "The node's data directory.")
+    private @Nullable Path directory;
+
+    @Parameters(index = "1", paramLabel = "VOLUME", description = "The lost one of node.data-dirs.")
+    private @Nullable Path volume;
+
+    @Mixin private final Confirmation confirmation = new Confirmation();
+
+    GiveUp(Console console) {
+      this.console = console;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+      String question = "Give up " + volume + "? Shards without another replica lose their data.";
+      try {
+        DataVolumes.giveUp(
+            Objects.requireNonNull(directory),
+            Objects.requireNonNull(volume),
+            () -> confirmation.ask(console, question));
+      } catch (DataDirectoryException e) {
+        throw refusal(e);
+      }
+      console
+          .out()
+          .println(
+              "gave up "
+                  + volume
+                  + "; take it out of node.data-dirs, or mount an empty volume there");
+      return ExitCode.OK;
+    }
   }
 
   /** Measures again. */
@@ -58,7 +113,9 @@ final class VolumeCommand implements Runnable {
 
     private final Console console;
 
-    @Parameters(paramLabel = "DIR", description = "The node's node.data-dir.")
+    @Parameters(
+        paramLabel = "DIR",
+        description = "The node's node.data-dir, or one of its node.data-dirs.")
     private @Nullable Path directory;
 
     @Option(
@@ -88,9 +145,7 @@ final class VolumeCommand implements Runnable {
       try {
         found = Volume.measureOffline(root, millis, console.nanoClock());
       } catch (DataDirectoryException e) {
-        int code =
-            e.kind() == DataDirectoryException.Kind.LOCKED ? ExitCode.IN_USE : ExitCode.BAD_INPUT;
-        throw new OpsException(code, String.valueOf(e.getMessage()), e);
+        throw refusal(e);
       }
       console.out().println("device  " + found.device());
       console.out().println("writes  " + rate(found.writeBytesPerSecond()));

@@ -6,6 +6,7 @@ import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.sstable.SSTableOptions;
 import io.silkkv.engine.version.LiveSequences;
+import io.silkkv.engine.version.Overlap;
 import io.silkkv.engine.version.ShadowFilter;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableMetadata;
@@ -14,6 +15,7 @@ import io.silkkv.engine.version.Tier;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.engine.version.VersionSet;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -142,6 +144,12 @@ final class CompactionJob {
       table.retain();
       tables.put(input.number(), table);
     }
+  }
+
+  /** The {@link Overlap} of an output that begins at a key; null for the first. */
+  Map<Path, Double> overlapFrom(@Nullable Slice key) {
+    long bytes = compaction.outputLevel() == 0 ? Long.MAX_VALUE : options.targetFileBytes();
+    return Overlap.ofOutput(place.versions.durable().version(), tables.values(), key, bytes);
   }
 
   /** Needs its inputs no more. */

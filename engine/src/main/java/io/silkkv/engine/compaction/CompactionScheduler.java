@@ -5,6 +5,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineStats.Written;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.IoJob;
@@ -336,7 +337,8 @@ public final class CompactionScheduler {
       Throwable failure = work.failure();
       if (failure != null) {
         work.discard();
-        again = setAside(work, failure);
+        // After the failure of a volume, the next attempt writes to another.
+        again = setAside(work, failure) || VolumeException.isBehind(failure);
         if (!again) {
           callbacks.failed().accept(failure);
         }

@@ -285,7 +285,9 @@ final class RangeMerge {
     SSTableWriter current = writer;
     if (current == null) {
       writerNumber = job.place().versions().newFileNumber();
-      current = store.create(writerNumber, job.layout(), job.place().why());
+      current =
+          store.create(
+              writerNumber, job.layout(), job.place().why(), () -> job.overlapFrom(rangesFrom));
       writer = current;
     }
     return current;

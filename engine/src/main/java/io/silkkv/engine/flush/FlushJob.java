@@ -1,12 +1,15 @@
 package io.silkkv.engine.flush;
 
+import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.sstable.SSTableWriter;
 import io.silkkv.engine.version.LiveSequences;
+import io.silkkv.engine.version.Overlap;
 import io.silkkv.engine.version.ShadowFilter;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableStore;
@@ -57,7 +60,7 @@ public final class FlushJob {
     List<TableFile> tables = new ArrayList<>();
     long written = 0;
     if (memtable != null) {
-      TableFile table = write(memtable, live);
+      TableFile table = writeAnywhere(memtable, live);
       if (table == null) {
         return -1;
       }
@@ -81,10 +84,28 @@ public final class FlushJob {
     }
   }
 
+  /** A volume that fails gets no table for a while, so each attempt goes to another. */
+  private @Nullable TableFile writeAnywhere(MemTable memtable, LiveSequences live) {
+    while (true) {
+      try {
+        return write(memtable, live);
+      } catch (EngineException e) {
+        if (!VolumeException.isBehind(e)) {
+          throw e;
+        }
+      }
+    }
+  }
+
   /** Null when stopped. */
   private @Nullable TableFile write(MemTable memtable, LiveSequences live) {
     long number = versions.newFileNumber();
-    SSTableWriter writer = store.create(number, store.layout(Tier.UPPER), IoClass.FLUSH);
+    SSTableWriter writer =
+        store.create(
+            number,
+            store.layout(Tier.UPPER),
+            IoClass.FLUSH,
+            () -> Overlap.ofFlush(versions.durable().version(), memtable.iterator()));
     boolean finished = false;
     try (InternalIterator entries = memtable.iterator()) {
       RangeDeletions ranges = memtable.ranges();

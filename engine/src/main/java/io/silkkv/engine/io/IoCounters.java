@@ -3,6 +3,7 @@ package io.silkkv.engine.io;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bytes and operations that reached the file system of one volume, per class and direction. Counts
@@ -33,7 +34,17 @@ public final class IoCounters {
   /** Filled by the constructor and never changed after. */
   private final Map<IoClass, Adders> byClass = new EnumMap<>(IoClass.class);
 
+  private final @Nullable IoCounters whole;
+
   public IoCounters() {
+    this(null);
+  }
+
+  /**
+   * @param whole counts all that this one does too, for the sum over several volumes
+   */
+  public IoCounters(@Nullable IoCounters whole) {
+    this.whole = whole;
     for (IoClass each : IoClass.values()) {
       byClass.put(
           each,
@@ -55,11 +66,17 @@ public final class IoCounters {
     Adders adders = of(why);
     adders.bytes(direction).add(count);
     adders.operations(direction).increment();
+    if (whole != null) {
+      whole.add(why, direction, count);
+    }
   }
 
   /** Counts one sync of a file. */
   public void addSync(IoClass why) {
     of(why).syncs().increment();
+    if (whole != null) {
+      whole.addSync(why);
+    }
   }
 
   /** Bytes moved since the start. */

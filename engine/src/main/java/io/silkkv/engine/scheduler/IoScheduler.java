@@ -11,6 +11,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -39,6 +40,9 @@ public final class IoScheduler implements AutoCloseable {
   private final @Nullable SilkControl control;
 
   private volatile boolean flushesAreFree;
+
+  /** Those of the node's other volumes. */
+  private final List<IoScheduler> followers = new CopyOnWriteArrayList<>();
 
   private IoScheduler(
       String policy,
@@ -114,6 +118,17 @@ public final class IoScheduler implements AutoCloseable {
   public void calibrate(DeviceBudget budget) {
     if (control != null) {
       control.calibrate(budget);
+    }
+  }
+
+  /**
+   * Tells the scheduler of another volume what the engines need and whose turn it is, and closes it
+   * in the end. Each volume keeps the whole floors, because a job writes to one at a time.
+   */
+  public void lead(IoScheduler other) {
+    followers.add(other);
+    if (control != null && other.control != null) {
+      other.control.follow(control);
     }
   }
 
@@ -199,6 +214,7 @@ public final class IoScheduler implements AutoCloseable {
   /** From now on flushes wait for nobody: the node stops, and has no clients to spare. */
   public void freeFlushes() {
     flushesAreFree = true;
+    followers.forEach(IoScheduler::freeFlushes);
   }
 
   /** The calling thread works on a job from now on. */
@@ -249,6 +265,7 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   void wakeStopped() {
+    followers.forEach(IoScheduler::wakeStopped);
     if (limiter != null) {
       limiter.wakeStopped();
     }
@@ -269,6 +286,7 @@ public final class IoScheduler implements AutoCloseable {
   /** Ends all waits and the thread. Idempotent. */
   @Override
   public void close() {
+    followers.forEach(IoScheduler::close);
     if (control != null) {
       control.close();
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +73,12 @@ final class SilkControl implements AutoCloseable {
 
   /** Written by the thread only. */
   private volatile Allotment latest;
+
+  /** What the engines needed at the last look. Written by the thread only. */
+  private volatile BandwidthController.Needs needs = BandwidthController.Needs.NONE;
+
+  /** For a further volume, the one that asks the engines and gets the turns. Set at the start. */
+  private volatile @Nullable SilkControl leader;
 
   private final AtomicLong pauses = new AtomicLong();
 
@@ -143,6 +150,10 @@ final class SilkControl implements AutoCloseable {
 
   Strain strain() {
     return latest.strain();
+  }
+
+  void follow(SilkControl first) {
+    leader = first;
   }
 
   void start() {
@@ -223,7 +234,9 @@ final class SilkControl implements AutoCloseable {
   private BandwidthController.Sample sample() {
     long now = nanoTime.getAsLong();
     long process = cpu.process().getAsLong();
-    Given last = given;
+    SilkControl first = leader;
+    Given last = first == null ? given : first.given;
+    needs = first == null ? demand.look(now, memoryRoom.getAsLong()) : first.needs;
     long busy = process < 0 ? 0 : process - deepCpuNanos.get();
     return new BandwidthController.Sample(
         now,
@@ -233,7 +246,7 @@ final class SilkControl implements AutoCloseable {
             + bytes(IoClass.REPLICATION, Direction.WRITE)
             + replicated.getAsLong(),
         busy,
-        demand.look(now, memoryRoom.getAsLong()),
+        needs,
         new BandwidthController.Verdicts(
             watch.look(Direction.READ, now), watch.look(Direction.WRITE, now), waits.look(now)),
         now - last.at() < TURN_NANOS ? last.turn() : Turn.PLAIN);

@@ -6,16 +6,21 @@ import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.engine.io.VolumeException;
+import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.SSTableOptions;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.sstable.SSTableWriter;
+import io.silkkv.engine.volume.SpreadFileSystem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Makes and opens the table files of one engine directory. Thread-safe. */
 public final class TableStore {
@@ -57,11 +62,20 @@ public final class TableStore {
     return options.apply(tier);
   }
 
-  /** Creates a table file of a number that was never used. */
-  public SSTableWriter create(long number, SSTableOptions layout, IoClass why) {
+  /**
+   * Creates a table file of a number that was never used.
+   *
+   * @param overlap see {@link Overlap}; only asked for when there are several volumes
+   */
+  public SSTableWriter create(
+      long number, SSTableOptions layout, IoClass why, Supplier<Map<Path, Double>> overlap) {
     Path path = path(number);
     try {
-      return new SSTableWriter(files.createUncached(path, why), path.toString(), layout);
+      WritableFile file =
+          files instanceof SpreadFileSystem spread
+              ? spread.createTable(path, why, overlap)
+              : files.createUncached(path, why);
+      return new SSTableWriter(file, path.toString(), layout);
     } catch (IOException e) {
       throw new EngineIoException("create " + path, e);
     }
@@ -130,7 +144,33 @@ public final class TableStore {
     } catch (IOException e) {
       throw new EngineIoException("link " + staged.path() + " into " + directory, e);
     }
-    return open(staged.metadata(), why);
+    try {
+      return open(staged.metadata(), why);
+    } catch (CorruptionException e) {
+      if (!VolumeException.isBehind(e)) {
+        throw e;
+      }
+      // The flush must end all the same. The table is open already, and is damaged like any other.
+      return staged.from(staged.metadata().smallest());
+    }
+  }
+
+  /** Reports a table that went with a dead volume, so that the repair waits for no read of it. */
+  public void findLoss(Version tree, DamagedTables damaged) {
+    if (!(files instanceof SpreadFileSystem spread)
+        || !spread.hasDeadVolume()
+        || damaged.count() > 0) {
+      return;
+    }
+    for (int level = 0; level < Levels.COUNT; level++) {
+      for (TableFile table : tree.tables(level)) {
+        String why = spread.whyLost(table.path());
+        if (why != null) {
+          damaged.add(table.metadata(), new CorruptionException(table.path().toString(), -1, why));
+          return;
+        }
+      }
+    }
   }
 
   /** Gives up a table that was begun; its file goes soon. */

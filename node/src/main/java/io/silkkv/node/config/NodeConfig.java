@@ -6,6 +6,8 @@ import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.TierCompression;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -134,6 +136,18 @@ public final class NodeConfig {
       all.put(Setting.CLUSTER_BOOTSTRAP, config -> false);
     }
     return new NodeConfig(all, given, capacity, warnings);
+  }
+
+  /** The directories of all volumes with tables, the data directory first. */
+  public List<Path> dataDirectories() {
+    List<Path> all = new ArrayList<>(get(Setting.NODE_DATA_DIRS));
+    all.remove(get(Setting.NODE_DATA_DIR));
+    all.add(0, get(Setting.NODE_DATA_DIR));
+    return List.copyOf(all);
+  }
+
+  Path firstOfDataDirs() {
+    return get(Setting.NODE_DATA_DIRS).get(0);
   }
 
   /** Where this process listens: {@link #self} with the host that it binds. */

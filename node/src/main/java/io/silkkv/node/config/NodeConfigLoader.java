@@ -1,13 +1,16 @@
 package io.silkkv.node.config;
 
+import io.silkkv.engine.volume.Volumes;
 import io.silkkv.router.SplitPoints;
 import io.silkkv.router.tls.TlsMode;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -78,13 +81,20 @@ public final class NodeConfigLoader {
         violations.add(String.valueOf(e.getMessage()));
       }
     }
-    return new NodeConfig(values, given, capacity, warnings);
+    NodeConfig config = new NodeConfig(values, given, capacity, warnings);
+    if (config.isAuto(Setting.NODE_DATA_DIR)
+        && values.containsKey(Setting.NODE_DATA_DIRS)
+        && config.get(Setting.NODE_DATA_DIRS).isEmpty()) {
+      violations.add("node.data-dir must be given, or node.data-dirs: where this node's data is");
+    }
+    return config;
   }
 
   private void check(NodeConfig config) {
     checkSelf(config);
     checkCluster(config);
     checkTls(config);
+    checkVolumes(config);
     attempt("io.policy with io.device-rate", config::ioPolicy);
     attempt("engine.options", config::engineOptions);
     checkAtLeast(config, Setting.ENGINE_MEMTABLE_BUDGET_BYTES, Setting.ENGINE_MEMTABLE_BYTES);
@@ -198,6 +208,28 @@ public final class NodeConfigLoader {
               + " shards, but cluster.shards is "
               + shards
               + "; make the two agree");
+    }
+  }
+
+  private void checkVolumes(NodeConfig config) {
+    List<Path> all = config.dataDirectories();
+    if (all.size() > Volumes.MOST) {
+      violations.add(
+          "node.data-dirs makes " + all.size() + " volumes; list at most " + Volumes.MOST);
+    }
+    Set<Path> seen = new HashSet<>();
+    for (Path path : all) {
+      if (!seen.add(path)) {
+        violations.add("node.data-dirs has " + path + " twice; list each volume once");
+      }
+    }
+    for (Path path : config.get(Setting.NODE_DRAIN_DIRS)) {
+      if (all.indexOf(path) < 1) {
+        violations.add(
+            "node.drain-dirs has "
+                + path
+                + ", but takes only node.data-dirs other than the data directory");
+      }
     }
   }
 

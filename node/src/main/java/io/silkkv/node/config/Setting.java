@@ -23,6 +23,7 @@ import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.io.DirectIo;
+import io.silkkv.engine.volume.TablePlacement;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.log.KeptLog;
@@ -170,11 +171,37 @@ public final class Setting<T> {
           "Rack or availability zone. The replicas of a shard are kept in different ones.");
 
   public static final Setting<Path> NODE_DATA_DIR =
-      of(
+      auto(
           "node.data-dir",
           directory(),
+          NodeConfig::firstOfDataDirs,
+          "Data directory of this node. A leading `~/` is the home directory. `auto`: the first of"
+              + " node.data-dirs.");
+  public static final Setting<List<Path>> NODE_DATA_DIRS =
+      of(
+          "node.data-dirs",
+          ValueType.directories(),
           "",
-          "Directory of all data of this node. A leading `~/` is the home directory.");
+          "Directories on up to 16 [volumes](volumes.md) for the tables. The data directory always"
+              + " is one; the others must exist.");
+  public static final Setting<List<Path>> NODE_DRAIN_DIRS =
+      of(
+          "node.drain-dirs",
+          ValueType.directories(),
+          "",
+          "Those of node.data-dirs whose tables move to the others, so that they can be removed.");
+  public static final Setting<TablePlacement> NODE_TABLE_PLACEMENT =
+      of(
+          "node.table-placement",
+          ValueType.placement(),
+          "overlap",
+          "How the volume of a new table is chosen.");
+  public static final Setting<Boolean> NODE_HOT_COPIES =
+      of(
+          "node.hot-copies",
+          flag(),
+          "true",
+          "Copies much-read tables from a busy volume to others.");
   public static final Setting<Optional<Path>> NODE_LOG_DIR =
       of(
           "node.log-dir",

@@ -3,6 +3,7 @@ package io.silkkv.node.config;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.api.Quantities;
+import io.silkkv.engine.volume.TablePlacement;
 import io.silkkv.router.KeepTogether;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.TlsMode;
@@ -55,6 +56,18 @@ record ValueType<T>(String description, Function<Object, T> parser) {
 
   static ValueType<Path> directory() {
     return scalar("path", text -> expandHome(text).toAbsolutePath().normalize());
+  }
+
+  static ValueType<List<Path>> directories() {
+    return new ValueType<>(
+        "list of paths",
+        raw -> parseTexts(raw).stream().map(String::strip).map(directory().parser()).toList());
+  }
+
+  static ValueType<TablePlacement> placement() {
+    return form(
+        "overlap, round-robin or hash",
+        text -> TablePlacement.valueOf(text.toUpperCase(Locale.ROOT).replace('-', '_')));
   }
 
   static ValueType<Optional<Path>> optionalFile() {

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.volume.OfflineFileSystem;
 import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.v1.Survivor;
 import java.io.IOException;
@@ -35,7 +36,7 @@ public final class Recovery implements AutoCloseable {
    * @param progress gets a line before each step that may take long
    */
   public Recovery(Consumer<String> progress, LongSupplier nanoTime) {
-    this(new LocalFileSystem(new IoCounters()), progress, nanoTime);
+    this(new OfflineFileSystem(new LocalFileSystem(new IoCounters())), progress, nanoTime);
   }
 
   Recovery(FileSystem files, Consumer<String> progress, LongSupplier nanoTime) {

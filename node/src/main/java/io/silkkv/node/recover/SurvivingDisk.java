@@ -3,6 +3,7 @@ package io.silkkv.node.recover;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.DataVolumes;
 import io.silkkv.node.storage.Identity;
 import io.silkkv.node.storage.LogVolume;
 import io.silkkv.raftsm.recover.RecoveryFiles;
@@ -31,6 +32,7 @@ final class SurvivingDisk implements AutoCloseable {
   SurvivingDisk(Path root, EngineResources resources) throws IOException {
     directory = DataDirectory.openStopped(resources.files(), root);
     try {
+      DataVolumes.checkStopped(resources.files(), directory);
       logs = LogVolume.openStopped(resources.files(), directory);
     } catch (IOException | RuntimeException e) {
       directory.close();

@@ -2,7 +2,9 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.node.storage.WatchedVolume;
 import io.silkkv.router.Shard;
+import java.util.List;
 
 /** What the request path asks and tells the node as a whole. Thread-safe; must not block. */
 public interface NodeHealth {
@@ -20,6 +22,11 @@ public interface NodeHealth {
 
   /** What is known of the volume of this node's data. */
   DiskFigures disk();
+
+  /** Each of them, if there are several. */
+  default List<WatchedVolume> volumes() {
+    return List.of();
+  }
 
   /** A read of a shard met damaged data. The node goes on serving what it can. */
   void corrupt(long shardId, CorruptionException cause);

@@ -5,12 +5,14 @@ import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.volume.VolumeFigures;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.node.storage.WatchedVolume;
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.RepairStatus;
@@ -30,6 +32,7 @@ import io.silkkv.v1.ReleasedShardStatus;
 import io.silkkv.v1.ReplicaStatus;
 import io.silkkv.v1.RequestClassStatus;
 import io.silkkv.v1.StallStatus;
+import io.silkkv.v1.VolumeStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,6 +106,7 @@ final class StatusReport {
     for (EngineOption option : EngineOption.values()) {
       status.putEngineOptions(option.key(), option.get(options));
     }
+    health.volumes().forEach(volume -> status.addVolumes(volumeStatus(volume)));
     requests.get().forEach(figures -> status.addRequests(requestStatus(figures)));
     Map<Long, GroupStatus> groups = new HashMap<>();
     status.getGroupsList().forEach(group -> groups.put(group.getNumber(), group));
@@ -113,6 +117,22 @@ final class StatusReport {
           replicaStatus(replica, group == null ? groupStatus(maps.map(), replica.group()) : group));
     }
     return status.build();
+  }
+
+  private static VolumeStatus volumeStatus(WatchedVolume volume) {
+    VolumeFigures figures = volume.tables().figures();
+    return VolumeStatus.newBuilder()
+        .setPath(volume.path().toString())
+        .setState(figures.state().name())
+        .setDisk(diskStatus(volume.watch().figures()))
+        .setTables(figures.tables())
+        .setTableBytes(figures.tableBytes())
+        .setCopyBytes(figures.copyBytes())
+        .setDeviceRate(figures.deviceRate())
+        .setBusy(figures.busy())
+        .setReadBytes(figures.readBytes())
+        .setWrittenBytes(figures.writtenBytes())
+        .build();
   }
 
   private static DiskStatus diskStatus(DiskFigures disk) {

@@ -44,17 +44,18 @@ import org.slf4j.LoggerFactory;
  *   raft/           Raft logs, one directory per shard
  *   raft-removed/   Raft logs of replicas that were removed
  *   shards/ID/      engine files of each shard
+ *   shards/tables/  with several volumes; see {@link DataVolumes}
  *   witness/        how far each log reached, so that a loss is noticed
  * </pre>
  *
  * <p>Opening is for one thread; reading and writing the shard map is thread-safe.
  */
-public final class DataDirectory implements AutoCloseable {
+public final class DataDirectory implements MeasuredDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   static final String LOCK_FILE = "LOCK";
   private static final String IDENTITY_FILE = "IDENTITY";
   private static final String SHARD_MAP_FILE = "SHARD_MAP";
-  private static final String VOLUME_FILE = "VOLUME";
+  static final String VOLUME_FILE = "VOLUME";
   private static final String MOVES_FILE = "MOVES";
   private static final String RECOVERY_FILE = "RECOVERY";
   private static final String FENCED_FILE = "FENCED";
@@ -240,7 +241,8 @@ public final class DataDirectory implements AutoCloseable {
             ? owner.nodeId()
             : owner.nodeId() + "-" + UUID.randomUUID().toString().substring(0, 8);
     Identity claimed = new Identity(owner.clusterId(), owner.nodeId(), peerId);
-    replace(fileSystem, root, IDENTITY_FILE, claimed.format().getBytes(StandardCharsets.UTF_8));
+    replace(
+        fileSystem, root, IDENTITY_FILE, claimed.format(false).getBytes(StandardCharsets.UTF_8));
     return claimed;
   }
 
@@ -310,6 +312,21 @@ public final class DataDirectory implements AutoCloseable {
     return identity;
   }
 
+  /** Whether its format is the one with tables on other volumes. */
+  synchronized boolean isSpread() throws IOException {
+    byte[] stored = read(fileSystem, root.resolve(IDENTITY_FILE));
+    return new String(stored, StandardCharsets.UTF_8).startsWith(Identity.SPREAD);
+  }
+
+  /** Durably. */
+  synchronized void setSpread(boolean spread) throws IOException {
+    if (spread != isSpread()) {
+      String text = identity.format(spread) + (hasServed(fileSystem, root) ? Identity.SERVED : "");
+      replace(fileSystem, root, IDENTITY_FILE, text.getBytes(StandardCharsets.UTF_8));
+    }
+  }
+
+  @Override
   public Path root() {
     return root;
   }
@@ -358,7 +375,7 @@ public final class DataDirectory implements AutoCloseable {
   public synchronized void writeShardMap(byte[] map) throws IOException {
     replace(fileSystem, root, SHARD_MAP_FILE, map);
     if (!hasServed(fileSystem, root)) {
-      String text = identity.format() + Identity.SERVED;
+      String text = identity.format(isSpread()) + Identity.SERVED;
       replace(fileSystem, root, IDENTITY_FILE, text.getBytes(StandardCharsets.UTF_8));
     }
   }
@@ -420,7 +437,8 @@ public final class DataDirectory implements AutoCloseable {
       }
     }
     Identity next = new Identity(identity.clusterId(), identity.nodeId(), peerId);
-    replace(fileSystem, root, IDENTITY_FILE, next.format().getBytes(StandardCharsets.UTF_8));
+    replace(
+        fileSystem, root, IDENTITY_FILE, next.format(isSpread()).getBytes(StandardCharsets.UTF_8));
     identity = next;
   }
 
@@ -438,11 +456,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /**
-   * What was measured of the volume; null before the first time.
-   *
-   * @throws IllegalArgumentException when the file holds something else
-   */
+  @Override
   public synchronized @Nullable VolumeFacts readVolume() throws IOException {
     Path file = root.resolve(VOLUME_FILE);
     return fileSystem.exists(file)
@@ -450,7 +464,7 @@ public final class DataDirectory implements AutoCloseable {
         : null;
   }
 
-  /** Durably replaces what was measured of the volume. */
+  @Override
   public synchronized void writeVolume(VolumeFacts facts) throws IOException {
     replace(fileSystem, root, VOLUME_FILE, facts.format().getBytes(StandardCharsets.UTF_8));
   }

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,7 @@ public final class DiskWatch implements AutoCloseable {
   private static final long STOP_SECONDS = 2;
 
   private final Path directory;
-  private final FaultHandler faults;
+  private final Consequences consequences;
   private final LongSupplier nanoTime;
   private final ScheduledExecutorService thread;
   private final DiskProbe probe;
@@ -61,6 +62,14 @@ public final class DiskWatch implements AutoCloseable {
   private long begun;
 
   /**
+   * What the state of a volume means to the node.
+   *
+   * @param whenFull for the log
+   * @param whenDead told once, with what failed and why
+   */
+  public record Consequences(String whenFull, BiConsumer<String, Throwable> whenDead) {}
+
+  /**
    * @param directory on the volume; the probe's file goes there
    * @param reserveBytes what writes of clients must leave free; negative: see {@link FreeSpace}
    * @param slowMillis longest time of a probe that is not slow; 0: none is
@@ -73,8 +82,25 @@ public final class DiskWatch implements AutoCloseable {
       long slowMillis,
       FaultHandler faults,
       LongSupplier nanoTime) {
+    this(
+        files,
+        directory,
+        reserveBytes,
+        slowMillis,
+        new Consequences("writes that need room are refused", faults::fatal),
+        nanoTime);
+  }
+
+  /** The same for a volume that the node can do without. */
+  public DiskWatch(
+      FileSystem files,
+      Path directory,
+      long reserveBytes,
+      long slowMillis,
+      Consequences consequences,
+      LongSupplier nanoTime) {
     this.directory = directory;
-    this.faults = faults;
+    this.consequences = consequences;
     this.nanoTime = nanoTime;
     this.probe = new DiskProbe(files, directory.resolve(PROBE_FILE));
     this.space = new FreeSpace(reserveBytes);
@@ -98,6 +124,9 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   private void round(FileStore store) {
+    if (failures >= MOST_FAILURES) {
+      return;
+    }
     try {
       boolean full = look(store);
       looks++;
@@ -116,8 +145,10 @@ public final class DiskWatch implements AutoCloseable {
   private void failed(Exception cause) {
     failures++;
     if (failures == MOST_FAILURES) {
-      faults.fatal(
-          "the disk of " + directory + " failed " + MOST_FAILURES + " times in a row", cause);
+      consequences
+          .whenDead()
+          .accept(
+              "the disk of " + directory + " failed " + MOST_FAILURES + " times in a row", cause);
     } else {
       // Whoever needs the disk meets the same failure, and knows what it means there.
       LOG.warn("the disk of {} failed", directory, cause);
@@ -144,11 +175,12 @@ public final class DiskWatch implements AutoCloseable {
   private void tell(boolean full) {
     if (full) {
       LOG.error(
-          "the disk of {} is nearly full: {} bytes are free and {} are kept in reserve; writes that"
-              + " need room are refused until there is more",
+          "the disk of {} is nearly full: {} bytes are free and {} are kept in reserve; {}"
+              + " until there is more",
           directory,
           last.freeBytes(),
-          last.reserveBytes());
+          last.reserveBytes(),
+          consequences.whenFull());
     } else {
       LOG.info("the disk of {} has room again: {} bytes", directory, last.freeBytes());
     }

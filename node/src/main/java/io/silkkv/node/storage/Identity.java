@@ -15,7 +15,8 @@ import java.util.UUID;
  * served        once a shard map was stored: this file alone is then no first start
  * </pre>
  *
- * The number in the first line is the format version of the whole directory.
+ * The number in the first line is the format version of the whole directory: 2 while it has tables
+ * on other volumes (see {@link DataVolumes}), else 1.
  *
  * @param clusterId identity of the cluster
  * @param nodeId name of the node
@@ -24,14 +25,14 @@ import java.util.UUID;
  */
 public record Identity(UUID clusterId, String nodeId, String peerId) {
   private static final String MAGIC = "silkkv-data-directory";
-  private static final int FORMAT_VERSION = 1;
+  private static final int FORMAT_VERSION = 2;
+  static final String SPREAD = MAGIC + " 2\n";
 
   static final String SERVED = "served\n";
 
-  String format() {
+  String format(boolean spread) {
     return MAGIC
-        + " "
-        + FORMAT_VERSION
+        + (spread ? " 2" : " 1")
         + "\ncluster "
         + clusterId
         + "\nnode "
@@ -60,7 +61,7 @@ public record Identity(UUID clusterId, String nodeId, String peerId) {
       }
       String node = fields.getOrDefault("node", "");
       String peer = fields.getOrDefault("peer", "");
-      if (version == FORMAT_VERSION && !node.isEmpty() && !peer.isEmpty()) {
+      if (version >= 1 && !node.isEmpty() && !peer.isEmpty()) {
         return new Identity(UUID.fromString(fields.getOrDefault("cluster", "")), node, peer);
       }
     } catch (IllegalArgumentException e) {

@@ -1,23 +1,42 @@
 package io.silkkv.node.storage;
 
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
- * The volumes of a node as one: it is full or slow when either is. Thread-safe.
+ * The volumes of a node as one. It is full when the data directory or the logs are: tables go to
+ * the data directory's last room only when no other volume has more. It is slow when any is.
+ * Thread-safe.
  *
  * @param logs the same as {@code data}, unless the logs have a directory of their own
+ * @param volumes all that hold tables, the data directory first; empty when there is only that
  */
-public record NodeDisks(DiskWatch data, DiskWatch logs) {
+public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volumes) {
+  public NodeDisks(DiskWatch data, DiskWatch logs) {
+    this(data, logs, List.of());
+  }
 
-  /** Sizes are those of the data volume, unless only the other one is full. Never waits. */
+  /** Bytes of tables that may be received without touching a reserve. Never waits. */
+  public long room() {
+    return data.room() + further().mapToLong(DiskWatch::room).sum();
+  }
+
+  private Stream<DiskWatch> further() {
+    return volumes.stream().skip(1).filter(WatchedVolume::takesTables).map(WatchedVolume::watch);
+  }
+
+  /** Sizes are those of the volume that is full, or else of all that take tables. Never waits. */
   public DiskFigures figures() {
     DiskFigures ofData = data.figures();
     DiskFigures ofLogs = logs.figures();
     DiskFigures sizes = ofLogs.full() && !ofData.full() ? ofLogs : ofData;
+    List<DiskFigures> more = sizes.full() ? List.of() : further().map(DiskWatch::figures).toList();
     return new DiskFigures(
-        sizes.totalBytes(),
-        sizes.freeBytes(),
-        sizes.reserveBytes(),
+        sizes.totalBytes() + more.stream().mapToLong(DiskFigures::totalBytes).sum(),
+        sizes.freeBytes() + more.stream().mapToLong(DiskFigures::freeBytes).sum(),
+        sizes.reserveBytes() + more.stream().mapToLong(DiskFigures::reserveBytes).sum(),
         sizes.full(),
-        ofData.slow() || ofLogs.slow(),
+        ofData.slow() || ofLogs.slow() || volumes.stream().anyMatch(WatchedVolume::slowsReads),
         Math.max(ofData.probeNanos(), ofLogs.probeNanos()));
   }
 }

@@ -59,6 +59,22 @@ class NodeConfigLoaderTest {
   }
 
   @Test
+  void theDataDirectoryIsTheFirstVolume() throws IOException {
+    Path a = Path.of("/a");
+    Path b = Path.of("/b");
+    assertThat(load("node.data-dir=auto", "node.data-dirs=/a, /b").dataDirectories())
+        .containsExactly(a, b);
+    assertThat(load("node.data-dir=/b", "node.data-dirs=/a,/b").dataDirectories())
+        .containsExactly(b, a);
+    assertThatThrownBy(() -> load("node.data-dir=auto")).hasMessageContaining("must be given");
+    assertThatThrownBy(() -> load("node.data-dirs=/a,/a/")).hasMessageContaining("/a twice");
+    assertThatThrownBy(() -> load("node.data-dir=/a", "node.drain-dirs=/a"))
+        .hasMessageContaining("node.drain-dirs has /a");
+    assertThatThrownBy(() -> load("node.data-dirs=a,b,c,d,e,f,g,h,i,j,k,l,m,n,o,p"))
+        .hasMessageContaining("at most 16");
+  }
+
+  @Test
   void readsTheFileAndFillsInDefaults() {
     NodeConfig config = load();
     assertThat(config.get(Setting.CLUSTER_SHARDS)).isEqualTo(4);

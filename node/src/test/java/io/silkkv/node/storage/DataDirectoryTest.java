@@ -92,10 +92,10 @@ class DataDirectoryTest {
     open(N1, Claim.FOUND).close();
     Path identity = root.resolve("IDENTITY");
     String good = Files.readString(identity);
-    Files.writeString(identity, good.replace("directory 1", "directory 2"));
+    Files.writeString(identity, good.replace("directory 1", "directory 3"));
     assertThatThrownBy(() -> open(N1, Claim.FOUND))
         .hasMessageContaining(identity.toString())
-        .hasMessageContaining("format version 2")
+        .hasMessageContaining("format version 3")
         .hasMessageContaining("use a newer SilkKV");
     Files.writeString(identity, good.replace("peer n1", "per"));
     assertThatThrownBy(() -> open(N1, Claim.FOUND)).hasMessageContaining("is damaged");

@@ -56,6 +56,9 @@ public final class StatusJson {
     if (status != null) {
       item.addProperty("uptime_millis", status.getUptimeMillis());
       item.addProperty("version", status.getVersion());
+      if (status.getVolumesCount() > 0) {
+        item.add("volumes", VolumeTable.json(status));
+      }
     }
     return item;
   }

@@ -70,7 +70,13 @@ public final class StatusText {
             .map(line -> line + "\n")
             .collect(Collectors.joining());
     return Stream.of(
-            head(), nodes(), groups(), shards(shown), brief ? totals(wanted.size()) : "", notes)
+            head(),
+            nodes(),
+            VolumeTable.text(status),
+            groups(),
+            shards(shown),
+            brief ? totals(wanted.size()) : "",
+            notes)
         .filter(block -> !block.isEmpty())
         .collect(Collectors.joining("\n"));
   }

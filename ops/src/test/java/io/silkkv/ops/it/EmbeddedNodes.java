@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The nodes of a local cluster's directory, run in this JVM. */
 final class EmbeddedNodes implements AutoCloseable {
@@ -28,10 +29,15 @@ final class EmbeddedNodes implements AutoCloseable {
 
   /** Returns when all of them are ready. */
   void start(List<String> ids) throws Exception {
+    start(ids, List.of());
+  }
+
+  void start(List<String> ids, List<String> moreSettings) throws Exception {
+    List<String> all = Stream.concat(settings.stream(), moreSettings.stream()).toList();
     for (String id : ids) {
       cluster.directory().writeNodeConfig(cluster.spec(), id, !cluster.founded());
       Path file = cluster.directory().configFile(id);
-      NodeConfig config = NodeConfigLoader.load(file, Map.of(), settings, 640 << 20);
+      NodeConfig config = NodeConfigLoader.load(file, Map.of(), all, 640 << 20);
       FaultHandler faults = new FaultHandler(code -> exitCodes.put(id, code));
       running.put(id, KvNode.start(config, faults, System::nanoTime));
     }

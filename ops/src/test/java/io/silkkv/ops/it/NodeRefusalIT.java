@@ -97,11 +97,11 @@ class NodeRefusalIT {
 
     Path identity = data.resolve("IDENTITY");
     String text = Files.readString(identity);
-    Files.writeString(identity, text.replace("silkkv-data-directory 1", "silkkv-data-directory 2"));
+    Files.writeString(identity, text.replace("silkkv-data-directory 1", "silkkv-data-directory 3"));
     OpsException tooNew = refusal(cluster);
     assertThat(tooNew.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(tooNew)
-        .hasMessageContaining(identity + " has format version 2, newer than this release reads");
+        .hasMessageContaining(identity + " has format version 3, newer than this release reads");
 
     Files.writeString(identity, text);
     Path vote = lostVote(data);

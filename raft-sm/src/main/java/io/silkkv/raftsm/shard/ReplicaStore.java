@@ -9,6 +9,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.VolumeException;
 import io.silkkv.raftsm.apply.CommandApplier;
 import io.silkkv.raftsm.apply.IngestApplier;
 import io.silkkv.raftsm.apply.RunningClock;
@@ -145,9 +146,7 @@ public final class ReplicaStore implements AutoCloseable {
         try {
           openEngine();
         } catch (CorruptionException cause) {
-          swap.setAside();
-          openEngine();
-          damaged(cause);
+          startEmpty(cause);
         }
       }
     } catch (IOException e) {
@@ -393,7 +392,14 @@ public final class ReplicaStore implements AutoCloseable {
       closeEngine();
       swap.finish();
       damage.set(null);
-      openEngine();
+      try {
+        openEngine();
+      } catch (CorruptionException cause) {
+        if (!VolumeException.isBehind(cause)) {
+          throw cause;
+        }
+        startEmpty(cause);
+      }
     } catch (IOException | RuntimeException | Error failure) {
       broken = true;
       setup.fatal().accept("shard " + shardId + " cannot use a checkpoint", failure);
@@ -512,6 +518,14 @@ public final class ReplicaStore implements AutoCloseable {
     } finally {
       mutex.unlock();
     }
+  }
+
+  /** Sets aside an engine that cannot be opened; an empty one waits for the repair. */
+  @GuardedBy("mutex")
+  private void startEmpty(CorruptionException cause) throws IOException {
+    swap.setAside();
+    openEngine();
+    damaged(cause);
   }
 
   @GuardedBy("mutex")

@@ -47,6 +47,14 @@ final class BenchEngineCommand implements Callable<Integer> {
 
   @Mixin private final EngineBenchOptions options = new EngineBenchOptions();
 
+  @Option(
+      names = "--volumes",
+      paramLabel = "N",
+      description =
+          "Instead, compare the ways to place tables on N limited devices in memory, by their gets;"
+              + " needs root. Takes --device-limit (4MB/s), --prefill (200MB), --seconds (120) and --seed.")
+  private @Nullable Integer volumes;
+
   @Option(names = "--json", paramLabel = "FILE", description = "Write all figures there.")
   private @Nullable Path json;
 
@@ -68,6 +76,10 @@ final class BenchEngineCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (volumes != null) {
+      return BenchVolumesRun.run(
+          volumes, Objects.requireNonNull(spec).commandLine().getParseResult(), console);
+    }
     int width = ResultTable.terminalWidth(console.environment());
     EngineBench bench =
         new EngineBench(

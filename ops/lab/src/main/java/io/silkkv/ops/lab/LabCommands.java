@@ -13,6 +13,7 @@ public final class LabCommands implements CommandSet {
         .addSubcommand(new ChaosCommand(console))
         .addSubcommand(new BenchEngineWorkerCommand(console))
         .addSubcommand(new BenchStepWorkerCommand(console))
+        .addSubcommand(new BenchVolumeWorkerCommand(console))
         .addSubcommand(new BenchClusterWorkerCommand(console))
         .addSubcommand(new RheaNodeCommand(console));
   }

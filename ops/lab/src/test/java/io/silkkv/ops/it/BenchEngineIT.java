@@ -63,6 +63,16 @@ class BenchEngineIT {
   }
 
   @Test
+  void placementsAreComparedOnSeveralVolumes() throws Exception {
+    assumeTrue(Files.isWritable(BLKIO), "devices cannot be limited here");
+    assumeTrue(Files.isWritable(Path.of("/dev/loop-control")), "no loop devices");
+    List<String> arguments =
+        List.of("bench engine --volumes 2 --prefill 20MB --seconds 4".split(" "));
+    assertThat(Programs.output(TestCluster.launcher().command(arguments)))
+        .contains("one volume", "hash", "round-robin", "overlap, copies", "skewed, end");
+  }
+
+  @Test
   void bothEnginesAreMeasuredAndFoundCorrect() throws Exception {
     assertEnds(start("--systems", "silkkv-none,rocksdb", "--seconds", "3"));
     RunReport report = ReportJson.read(json());

@@ -39,10 +39,15 @@ final class WorkerJvm {
    */
   static WorkerJvm start(Launcher launcher, String command, EngineSettings settings)
       throws IOException {
+    return start(launcher, command, settings.cacheBytes());
+  }
+
+  /** The same for an engine with a block cache of that size. */
+  static WorkerJvm start(Launcher launcher, String command, long cacheBytes) throws IOException {
     ProcessBuilder builder =
         launcher.command(List.of(command)).redirectError(ProcessBuilder.Redirect.INHERIT);
     // What a system may hold is an option of the benchmark, and so is not known to the launcher.
-    long heap = HEAP_MIB + settings.cacheBytes() / MIB;
+    long heap = HEAP_MIB + cacheBytes / MIB;
     long direct = 2 * EngineSettings.UNFLUSHED_BYTES / MIB + 256;
     builder
         .environment()

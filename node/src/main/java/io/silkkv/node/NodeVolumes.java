@@ -1,0 +1,173 @@
+package io.silkkv.node;
+
+import io.silkkv.engine.EngineResources;
+import io.silkkv.engine.SeveralVolumes;
+import io.silkkv.engine.VolumeProbe;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.volume.Pool;
+import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.volume.TableVolume;
+import io.silkkv.engine.volume.Volumes;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.DataVolumes;
+import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.node.storage.DiskWatch;
+import io.silkkv.node.storage.LogVolume;
+import io.silkkv.node.storage.MeasuredDirectory;
+import io.silkkv.node.storage.NodeDisks;
+import io.silkkv.node.storage.WatchedVolume;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Puts the further volumes of a node to work: each gets a watch, a scheduler and a measured T. */
+final class NodeVolumes {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
+
+  private final NodeConfig config;
+  private final DataVolumes directories;
+  private final Closers closers;
+  private final LongSupplier nanoTime;
+
+  /** A volume whose watch runs already. */
+  private record Further(
+      MeasuredDirectory directory,
+      SeveralVolumes.Disk disk,
+      DiskWatch watch,
+      CompletableFuture<Void> death) {}
+
+  /** Checks and locks the directories. */
+  NodeVolumes(
+      NodeConfig config,
+      FileSystem files,
+      DataDirectory data,
+      LogVolume logs,
+      Closers closers,
+      LongSupplier nanoTime)
+      throws IOException {
+    this.config = config;
+    this.closers = closers;
+    this.nanoTime = nanoTime;
+    List<Path> all = config.dataDirectories();
+    this.directories =
+        closers.add(
+            "volumes", DataVolumes.open(files, data, all.subList(1, all.size()), logs.root()));
+  }
+
+  /**
+   * Spreads the tables, if there are several volumes. No engine may be open yet.
+   *
+   * @param io counts for all volumes together
+   * @return the same disks with those volumes
+   */
+  NodeDisks spread(EngineResources resources, IoCounters io, NodeDisks disks) throws IOException {
+    if (directories.others().isEmpty()) {
+      return disks;
+    }
+    warnOfSharedDevices();
+    List<Further> others = new ArrayList<>();
+    for (MeasuredDirectory directory : directories.others()) {
+      others.add(watch(directory, new IoCounters(io)));
+    }
+    List<TableVolume> volumes =
+        SeveralVolumes.start(
+                resources,
+                directories.engines(),
+                () -> space(disks.data()),
+                others.stream().map(Further::disk).toList(),
+                config.ioPolicy(),
+                new Volumes.Options(
+                    config.get(Setting.NODE_TABLE_PLACEMENT),
+                    config.get(Setting.NODE_HOT_COPIES),
+                    this::drained))
+            .all();
+    List<WatchedVolume> watched = new ArrayList<>();
+    watched.add(new WatchedVolume(config.get(Setting.NODE_DATA_DIR), disks.data(), volumes.get(0)));
+    for (Further other : others) {
+      TableVolume volume = volumes.get(watched.size());
+      var unused = other.death().thenRun(volume::giveUp);
+      calibrate(other, volume);
+      watched.add(new WatchedVolume(other.directory().root(), other.watch(), volume));
+    }
+    return new NodeDisks(disks.data(), disks.logs(), watched);
+  }
+
+  private Further watch(MeasuredDirectory directory, IoCounters counters) throws IOException {
+    Path path = directory.root();
+    FileSystem files = new LocalFileSystem(counters, Options.directIo(config));
+    CompletableFuture<Void> death = new CompletableFuture<>();
+    // In the pool: that is gone when the volume is unmounted, while its mount point takes writes.
+    DiskWatch watch =
+        new DiskWatch(
+            files,
+            Pool.of(path).directory(),
+            config.get(Setting.NODE_DISK_RESERVE_BYTES),
+            config.get(Setting.NODE_DISK_SLOW_MILLIS),
+            new DiskWatch.Consequences(
+                "new tables go to other volumes",
+                (what, cause) -> {
+                  LOG.error(
+                      "{}; volume {} is dead, and this node goes on without it", what, path, cause);
+                  death.complete(null);
+                }),
+            nanoTime);
+    closers.add("disk watch", watch).start();
+    boolean draining = config.get(Setting.NODE_DRAIN_DIRS).contains(path);
+    TableVolume.Role role = draining ? TableVolume.Role.DRAINING : TableVolume.Role.TABLES;
+    var disk = new SeveralVolumes.Disk(path, role, files, counters, () -> space(watch));
+    return new Further(directory, disk, watch, death);
+  }
+
+  private static Space space(DiskWatch watch) {
+    DiskFigures now = watch.figures();
+    return new Space(now.totalBytes(), now.freeBytes(), now.reserveBytes(), now.slow());
+  }
+
+  private void calibrate(Further other, TableVolume volume) {
+    var random = new SplittableRandom(nanoTime.getAsLong());
+    VolumeProbe probe = new VolumeProbe(other.disk().files(), nanoTime, random);
+    try {
+      new Volume(other.directory(), probe, InstantSource.system())
+          .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), volume::calibrate);
+    } catch (IOException e) {
+      LOG.warn("cannot measure {}; nothing is held up there", other.directory().root(), e);
+    }
+  }
+
+  private void warnOfSharedDevices() throws IOException {
+    Map<Object, Path> devices = new HashMap<>();
+    for (Path path : config.dataDirectories()) {
+      Path other = devices.putIfAbsent(Files.getAttribute(path, "unix:dev"), path);
+      if (other != null) {
+        LOG.warn(
+            "{} and {} are on one file system, whose space and bandwidth count twice. Is one of"
+                + " them not mounted?",
+            other,
+            path);
+      }
+    }
+  }
+
+  private void drained(Path volume) {
+    try {
+      directories.markDrained(volume);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

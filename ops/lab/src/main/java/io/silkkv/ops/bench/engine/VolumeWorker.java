@@ -1,0 +1,152 @@
+package io.silkkv.ops.bench.engine;
+
+import io.silkkv.engine.volume.TablePlacement;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * The process that holds one engine of {@link VolumeBench}. It reads a {@link Task}, fills the
+ * engine and says so, waits for a line, reads as fast as it can, and answers with a {@link Result}.
+ */
+public final class VolumeWorker {
+  /** So many that a volume's queue outlasts a time slice of its limit. */
+  private static final int THREADS = 64;
+
+  /** Skewed gets: nine in ten go to one twentieth of the key range. */
+  private static final double HOT_GETS = 0.9;
+
+  private static final int HOT_PART = 20;
+
+  /**
+   * What to measure.
+   *
+   * @param directories one on each volume
+   * @param limit of each volume, in bytes per second
+   * @param windowMillis length of the first and of the last part of the run, which are reported
+   */
+  record Task(
+      List<String> directories,
+      Variant variant,
+      long dataBytes,
+      long limit,
+      long millis,
+      long windowMillis,
+      long seed) {}
+
+  /** How tables are placed, and how they are read. */
+  record Variant(TablePlacement placement, boolean hotCopies, boolean skewed) {}
+
+  /**
+   * Figures of a part of the run.
+   *
+   * @param readRates bytes per second that gets read from each volume
+   * @param copyShare size of copies over that of all tables, at its end
+   */
+  record Window(double getsPerSecond, List<Double> readRates, double copyShare) {}
+
+  /** The answer. */
+  record Result(int tables, Window first, Window last) {}
+
+  private final Task task;
+  private final SpreadEngine engine;
+  private final LongSupplier nanoClock;
+  private final LongAdder gets = new LongAdder();
+  private final CountDownLatch ended = new CountDownLatch(1);
+
+  private VolumeWorker(Task task, SpreadEngine engine, LongSupplier nanoClock) {
+    this.task = task;
+    this.engine = engine;
+    this.nanoClock = nanoClock;
+  }
+
+  /** Returns the exit code of the process. */
+  public static int serve(InputStream input, Console console)
+      throws IOException, InterruptedException, ExecutionException {
+    BufferedReader lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
+    Task task = WorkerMessage.GSON.fromJson(lines.readLine(), Task.class);
+    if (task == null) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "this command is a part of 'bench engine --volumes'");
+    }
+    try (SpreadEngine engine = new SpreadEngine(task, console.nanoClock())) {
+      engine.fill();
+      tell(console, "filled");
+      if (lines.readLine() != null) {
+        engine.calibrate();
+        tell(console, new VolumeWorker(task, engine, console.nanoClock()).measure());
+      }
+    }
+    return ExitCode.OK;
+  }
+
+  private static void tell(Console console, Object answer) {
+    console.out().println(WorkerMessage.GSON.toJson(answer));
+    console.out().flush();
+  }
+
+  private Result measure() throws InterruptedException, ExecutionException {
+    ExecutorService threads = Executors.newFixedThreadPool(THREADS);
+    try {
+      SplittableRandom seeds = new SplittableRandom(task.seed());
+      long hotStart = seeds.nextLong(engine.keys() - engine.keys() / HOT_PART);
+      List<Future<?>> readers = new ArrayList<>();
+      for (int i = 0; i < THREADS; i++) {
+        SplittableRandom random = seeds.split();
+        readers.add(threads.submit(() -> read(random, hotStart)));
+      }
+      Window first = watch(task.windowMillis());
+      var unused = watch(task.millis() - 2 * task.windowMillis());
+      Window last = watch(task.windowMillis());
+      ended.countDown();
+      for (Future<?> reader : readers) {
+        reader.get();
+      }
+      return new Result(engine.tables(), first, last);
+    } finally {
+      ended.countDown();
+      threads.shutdown();
+    }
+  }
+
+  private void read(SplittableRandom random, long hotStart) {
+    long keys = engine.keys();
+    while (ended.getCount() > 0) {
+      boolean hot = task.variant().skewed() && random.nextDouble() < HOT_GETS;
+      engine.check(hot ? hotStart + random.nextLong(keys / HOT_PART) : random.nextLong(keys));
+      gets.increment();
+    }
+  }
+
+  private Window watch(long millis) throws InterruptedException {
+    long began = nanoClock.getAsLong();
+    long getsBefore = gets.sum();
+    List<Long> before = engine.readBytes();
+    boolean unused = ended.await(millis, TimeUnit.MILLISECONDS);
+    List<Long> after = engine.readBytes();
+    double seconds = Math.max(1, nanoClock.getAsLong() - began) / 1e9;
+    return new Window(
+        (gets.sum() - getsBefore) / seconds,
+        IntStream.range(0, after.size())
+            .mapToObj(i -> (after.get(i) - before.get(i)) / seconds)
+            .toList(),
+        engine.copyShare());
+  }
+}

@@ -66,6 +66,25 @@ class ScanPagesTest {
   }
 
   @Test
+  void aCountGoesOnFromPageToPageInBothDirections() {
+    ScanPages slow = new ScanPages(TestCluster.options(), () -> clock.addAndGet(5_000_000));
+    for (boolean reverse : new boolean[] {false, true}) {
+      ScanRequest.Builder rest =
+          scan("k100010", "k100050").toBuilder().setCount(true).setReverse(reverse);
+      long total = 0;
+      ScanPage page;
+      do {
+        page = whole(slow.begin(engine, expiresAt -> 0, rest.build(), shard));
+        assertThat(page.getEntriesCount()).isZero();
+        assertThat(page.getCount()).isBetween(1L, 5L);
+        total += page.getCount();
+        rest = reverse ? rest.setEnd(page.getResumeKey()) : rest.setStart(page.getResumeKey());
+      } while (page.getMore());
+      assertThat(total).isEqualTo(40);
+    }
+  }
+
+  @Test
   void anEntryLargerThanAPageIsAPage() {
     engine.put("a", "x".repeat(2 << 20));
 

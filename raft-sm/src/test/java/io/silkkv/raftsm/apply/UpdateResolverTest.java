@@ -1,0 +1,54 @@
+package io.silkkv.raftsm.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.CommandResult.Fault;
+import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.Stores;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class UpdateResolverTest {
+  private static final Slice KEY = Slice.utf8("key");
+
+  private final ReplicaStore store =
+      Stores.open((directory, listener) -> new FakeEngine(new FakeEngine.Disk(), listener));
+
+  private List<CommandResult> apply(Slice value, Command... commands) {
+    Command put = Command.of(new WriteBatch().put(KEY, value));
+    var unused = store.apply(new ShardEntry(0, 0, List.of(put)), Stores.step(1, 0));
+    return store.apply(new ShardEntry(0, 0, List.of(commands)), Stores.step(1, 1));
+  }
+
+  private static Command touches(int count) {
+    return Command.updating(null, List.of(), Collections.nCopies(count, new Update.Touch(KEY, 1)));
+  }
+
+  @Test
+  void aSmallEntryOfTouchesWritesABoundedAmount() {
+    assertThat(apply(Slice.wrap(new byte[2 << 20]), touches(1), touches(10_000), touches(1)))
+        .containsExactly(
+            new CommandResult.Applied(2),
+            new CommandResult.Rejected(2, Fault.TOO_LARGE),
+            new CommandResult.Deferred());
+    assertThat(store.applied().sequence()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " 1", "+1", "01", "-0", "1.0", "\u0661", "9223372036854775808"})
+  void onlyPlainDecimalTextIsANumber(String text) {
+    Command add = Command.updating(null, List.of(), List.of(new Update.Increment(KEY, 1, 0)));
+    assertThat(apply(Slice.utf8(text), add))
+        .containsExactly(new CommandResult.Rejected(0, Fault.NOT_A_NUMBER));
+    assertThat(store.applied().sequence()).isEqualTo(1);
+  }
+}

@@ -50,6 +50,11 @@ final class ClientCore {
     return sources.nanoTime().getAsLong() + nanos;
   }
 
+  /** Opens a watch and waits for that. */
+  KvWatch watch(WatchOptions what, long deadlineNanos) {
+    return new WatchRun(this, dispatcher.watches(), what, deadlineNanos).open();
+  }
+
   /** Where the application's code runs, and may block. */
   Executor callbacks() {
     return task -> callbacks.execute(onCallbackExecutor(task));

@@ -42,6 +42,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   private final NodeStreams streams;
   private final RouteCache routes;
   private final Hedges hedges;
+  private final WatchStreams watches;
   private final WriteOrder order;
   private final Set<Operation<?>> active = new LinkedHashSet<>();
   private boolean ticking;
@@ -65,9 +66,14 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
             retryPolicy,
             this::dispatch,
             sessions::retain);
+    this.watches = new WatchStreams(loop, routes, streams, retryPolicy, options.endpoints());
     this.order = new WriteOrder(this, loop);
     this.hedges =
         new Hedges(options.hedgePercent(), routes, sources.nanoTime(), loop::schedule, this::hedge);
+  }
+
+  WatchStreams watches() {
+    return watches;
   }
 
   /** Takes over a call whose room the caller acquired. */
@@ -89,6 +95,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   /** Fails all calls, closes the sessions and then the connections, and ends the thread. */
   void close() {
     closed = true;
+    watches.close();
     for (Operation<?> operation : List.copyOf(active)) {
       if (!(operation instanceof CloseSessionOperation)) {
         fail(operation, new KvException.Closed(mayStillApply(operation)));

@@ -57,5 +57,7 @@ public enum ErrorReason {
   /** The result of an increment does not fit 64 bits. */
   COUNTER_OVERFLOW,
   /** The cluster's feature level is too low for the call. */
-  UNSUPPORTED
+  UNSUPPORTED,
+  /** Changes that a watch needs are not kept any more. */
+  HISTORY_LOST
 }

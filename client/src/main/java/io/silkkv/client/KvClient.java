@@ -212,6 +212,14 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
+   * The changes of a key or prefix. Once this returns, the watch gets every write that is
+   * acknowledged later. Close it when you are done.
+   */
+  public KvWatch watch(WatchOptions options) {
+    return core.watch(options, deadlineNanos);
+  }
+
+  /**
    * Fails the calls in flight and closes the connections, also for all other views of this client.
    * Frees the client's sessions in the shards that it wrote to; when the cluster does not answer
    * within a second, they are left to expire. Returns within three seconds. Idempotent.

@@ -112,6 +112,18 @@ public abstract sealed class KvException extends RuntimeException {
   }
 
   /**
+   * Changes that a watch needs are not kept any more: its token was too old, or its reader too
+   * slow. Drop what was built from it, and watch anew {@link WatchOptions#withScan with a scan}.
+   */
+  public static final class HistoryLost extends KvException {
+    private static final long serialVersionUID = 1;
+
+    HistoryLost(String message) {
+      super(ErrorReason.HISTORY_LOST, message, false, null);
+    }
+  }
+
+  /**
    * Authentication failed, in either direction, or the user lacks a right. Fix the credentials or
    * the roles; a retry does not help.
    */
@@ -145,12 +157,16 @@ public abstract sealed class KvException extends RuntimeException {
     }
   }
 
-  /** The client was closed before the call ended. */
+  /** The client, or the watch, was closed before the call ended. */
   public static final class Closed extends KvException {
     private static final long serialVersionUID = 1;
 
     Closed(boolean maybeApplied) {
       super(ErrorReason.CLOSED, "the client is closed", maybeApplied, null);
+    }
+
+    Closed(String message) {
+      super(ErrorReason.CLOSED, message, false, null);
     }
   }
 
@@ -188,6 +204,7 @@ public abstract sealed class KvException extends RuntimeException {
           new Unavailable(reason, message, maybeApplied);
       case UNAUTHENTICATED, PERMISSION_DENIED -> new AccessDenied(reason, message, maybeApplied);
       case VIEW_EXPIRED -> new ViewExpired(message);
+      case HISTORY_LOST -> new HistoryLost(message);
       case OVERLOADED, DISK_FULL -> new Overloaded(reason, message, maybeApplied);
       case SESSION_EXPIRED -> new SessionExpired(message, maybeApplied);
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message, maybeApplied, null);
@@ -217,6 +234,7 @@ public abstract sealed class KvException extends RuntimeException {
       case TOO_MANY_HOPS -> ErrorReason.TOO_MANY_HOPS;
       case TOO_STALE -> ErrorReason.TOO_STALE;
       case VIEW_EXPIRED -> ErrorReason.VIEW_EXPIRED;
+      case HISTORY_LOST -> ErrorReason.HISTORY_LOST;
       case UNAUTHENTICATED -> ErrorReason.UNAUTHENTICATED;
       case PERMISSION_DENIED -> ErrorReason.PERMISSION_DENIED;
       case NOT_A_NUMBER -> ErrorReason.NOT_A_NUMBER;

@@ -56,6 +56,7 @@ final class RetryPolicy {
           COUNTER_OVERFLOW,
           UNSUPPORTED,
           VIEW_EXPIRED,
+          HISTORY_LOST,
           PERMISSION_DENIED,
           DISK_FULL ->
           Advice.FAIL;

@@ -45,10 +45,14 @@ final class FlushLane {
    *
    * @param stopped whether it does nothing any more
    * @param failed takes whatever a flush failed with
+   * @param flushing told before each flush
    * @param flushed told after each flush, before those who wait for it
    */
   record Engine(
-      BooleanSupplier stopped, Consumer<Throwable> failed, Consumer<LogPosition> flushed) {}
+      BooleanSupplier stopped,
+      Consumer<Throwable> failed,
+      Consumer<LogPosition> flushing,
+      Consumer<LogPosition> flushed) {}
 
   FlushLane(
       FlushQueue queue,
@@ -101,6 +105,7 @@ final class FlushLane {
       return;
     }
     try {
+      engine.flushing().accept(next.flushed().position());
       long written = flush(next);
       if (written < 0) {
         return;

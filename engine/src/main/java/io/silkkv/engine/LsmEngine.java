@@ -151,7 +151,7 @@ public final class LsmEngine implements StorageEngine {
             state,
             resources,
             io,
-            new FlushLane.Engine(this::isStopped, this::fail, this::flushed));
+            new FlushLane.Engine(this::isStopped, this::fail, listener::flushing, this::flushed));
     this.scrubber = newScrubber();
     this.upkeep = newUpkeep();
     this.heartbeat = upkeep::look;

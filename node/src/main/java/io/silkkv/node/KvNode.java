@@ -54,6 +54,7 @@ import io.silkkv.node.storage.DiskWatch;
 import io.silkkv.node.storage.LogVolume;
 import io.silkkv.node.storage.NodeDisks;
 import io.silkkv.node.tls.TlsWatch;
+import io.silkkv.node.watch.WatchService;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.log.LogDamagedException;
@@ -219,7 +220,8 @@ public final class KvNode implements AutoCloseable {
     placer = Placing.placer(config, channels, events, nanoTime);
     NodeMetrics metrics = metrics(io, replicas, tlsWatch);
     VitalsService vitals = console(http, maps, channels, events, nanoTime);
-    listen(threads, http, metrics, events, vitals, more(replicas, channels, disks, nanoTime));
+    List<BindableService> more = more(replicas, channels, metrics, disks, nanoTime);
+    listen(threads, http, metrics, events, vitals, more);
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
@@ -363,13 +365,24 @@ public final class KvNode implements AutoCloseable {
         .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), resources::calibrate);
   }
 
-  /** Placement, and the services that move whole files. */
+  /** Placement, watches, and the services that move whole files. */
   private List<BindableService> more(
-      ReplicaDirectory replicas, NodeChannels channels, NodeDisks disk, LongSupplier nanoTime)
+      ReplicaDirectory replicas,
+      NodeChannels channels,
+      NodeMetrics metrics,
+      NodeDisks disk,
+      LongSupplier nanoTime)
       throws IOException {
     String peerId = directory.identity().peerId();
     Limits limits = Options.rpc(config).limits();
+    var node = new WatchService.Node(config.self().id(), server, maps, channels, this::refreshMap);
+    WatchService watches =
+        closers.add(
+            "watches", WatchService.start(node, config.get(Setting.WATCH_MAX_WATCHES), nanoTime));
+    watches.bindTo(metrics.registry());
     return List.of(
+        watches,
+        watches.historyService(),
         new PlacementService(
             Placing.self(config),
             replicas,

@@ -14,6 +14,7 @@ import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.ReplicaOptions;
 import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.history.HistoryOptions;
 import io.silkkv.raftsm.log.KeptLog;
 import io.silkkv.raftsm.transfer.TransferOptions;
 import io.silkkv.router.GroupCount;
@@ -131,7 +132,10 @@ final class Options {
             config.get(Setting.RAFT_RETURN_WAIT_MICROS),
             defaults.retryMillis()),
         config.get(Setting.RAFT_SESSION_BYTES),
-        config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES));
+        config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES),
+        new HistoryOptions(
+            Duration.ofMillis(config.get(Setting.WATCH_HISTORY_MILLIS)),
+            config.get(Setting.WATCH_HISTORY_BYTES)));
   }
 
   /**

@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,14 +40,18 @@ import picocli.CommandLine.ParseResult;
     mixinStandardHelpOptions = true,
     preprocessor = DataArgument.LeadingDashes.class,
     footer = {"", "Write -- before a key or value that looks like an option (--word, -h, -V)."},
-    synopsisSubcommandLabel = "(get | put | touch | incr | del | scan)")
+    synopsisSubcommandLabel = "(get | put | touch | incr | del | scan | watch)")
 final class KvCommand {
   private static final int DEADLINE_SECONDS = 5;
 
   private final Console console;
 
-  KvCommand(Console console) {
+  private KvCommand(Console console) {
     this.console = console;
+  }
+
+  static CommandLine commandLine(Console console) {
+    return new CommandLine(new KvCommand(console)).addSubcommand(new KvWatchCommand(console));
   }
 
   @Command(

@@ -61,7 +61,8 @@ public final class OpsMain {
     CommandLine commands =
         args.length > 0 && args[0].equals("kv")
             ? configure(
-                new CommandLine(new OpsMain()).addSubcommand(new KvCommand(console)), console)
+                new CommandLine(new OpsMain()).addSubcommand(KvCommand.commandLine(console)),
+                console)
             : commandLine(console);
     if (args.length == 0) {
       commands.usage(console.err());
@@ -76,7 +77,7 @@ public final class OpsMain {
         new CommandLine(new OpsMain())
             .addSubcommand(new UpCommand(console))
             .addSubcommand(new NodeCommand())
-            .addSubcommand(new KvCommand(console))
+            .addSubcommand(KvCommand.commandLine(console))
             .addSubcommand(new StatusCommand(console))
             .addSubcommand(new EventsCommand(console))
             .addSubcommand(new OptionsCommand(console))

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.history.HistoryOptions;
 
 /**
  * How replicas work.
@@ -12,9 +13,14 @@ import io.silkkv.raftsm.apply.SessionOptions;
  *     about equally many replicas
  * @param unflushedLogBytes applied log after which a memtable is flushed however small it is: it
  *     bounds what a restart replays and what cannot be purged
+ * @param history how many changes of watched shards a node keeps
  */
 public record ReplicaOptions(
-    SessionOptions sessions, ProposalOptions proposals, long sessionBytes, long unflushedLogBytes) {
+    SessionOptions sessions,
+    ProposalOptions proposals,
+    long sessionBytes,
+    long unflushedLogBytes,
+    HistoryOptions history) {
   /** 128 MiB of sessions, 256 MiB of un-flushed log. */
   public static final ReplicaOptions DEFAULT =
       new ReplicaOptions(SessionOptions.DEFAULT, ProposalOptions.DEFAULT, 128L << 20, 256L << 20);
@@ -26,5 +32,14 @@ public record ReplicaOptions(
     if (unflushedLogBytes < 1 || sessionBytes < 1) {
       throw new IllegalArgumentException("unflushedLogBytes and sessionBytes must be positive");
     }
+  }
+
+  /** With the default history. */
+  public ReplicaOptions(
+      SessionOptions sessions,
+      ProposalOptions proposals,
+      long sessionBytes,
+      long unflushedLogBytes) {
+    this(sessions, proposals, sessionBytes, unflushedLogBytes, HistoryOptions.DEFAULT);
   }
 }

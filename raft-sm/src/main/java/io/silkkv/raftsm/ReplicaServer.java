@@ -6,6 +6,7 @@ import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.group.StagedSweeper;
+import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.KvStateMachine;
 import io.silkkv.raftsm.host.RaftHost;
@@ -62,6 +63,7 @@ public final class ReplicaServer implements AutoCloseable {
   private final RaftTransport transport;
   private final ReplicaThreads threads;
   private final LogBudget logBudget;
+  private final NodeHistory history;
   private final ShardStores stores;
   private final CheckpointService checkpoints;
   private final CheckpointFetcher fetcher;
@@ -92,6 +94,12 @@ public final class ReplicaServer implements AutoCloseable {
     this.transport = RaftHost.transport(options, files, listener, nanoTime);
     this.threads = new ReplicaThreads(options.peerId());
 
+    this.history =
+        new NodeHistory(
+            files,
+            options.shardsDirectory().resolve("history"),
+            options.replicas().history(),
+            nanoTime);
     this.stores =
         new ShardStores(
             new StoreSetup(
@@ -101,7 +109,8 @@ public final class ReplicaServer implements AutoCloseable {
                 engines,
                 options.replicas().sessions(),
                 listener::fatal,
-                nanoTime),
+                nanoTime,
+                history::recorder),
             room);
     this.open = new OpenReplicas(nanoTime);
     this.fetcher =
@@ -188,6 +197,7 @@ public final class ReplicaServer implements AutoCloseable {
     files.createDirectories(options.shardsDirectory());
     new StartingGroups(files, options).prepareAll();
     checkpoints.removeStale();
+    history.load();
     RaftHost started = RaftHost.start(options, transport, this::newMachine, listener);
     started.everyTick(checkpoints::tick);
     started.everyTick(() -> machines.values().forEach(KvStateMachine::tick));
@@ -439,6 +449,11 @@ public final class ReplicaServer implements AutoCloseable {
   /** The shards of all open groups. */
   public Collection<ShardReplica> replicas() {
     return open.shards();
+  }
+
+  /** The changes of watched shards. Its owner must {@link NodeHistory#tick} it. */
+  public NodeHistory history() {
+    return history;
   }
 
   /** Where tables wait for {@link ShardReplica#ingest}. */

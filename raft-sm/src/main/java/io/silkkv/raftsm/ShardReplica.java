@@ -192,6 +192,12 @@ public final class ShardReplica implements AutoCloseable {
             });
   }
 
+  /** Whether it knows a leader and keeps up with its group's log. A hint: it proves no read. */
+  public boolean follows() {
+    GroupReplica now = group;
+    return now.leaderPeerId() != null && now.serves(shardId());
+  }
+
   /** The last entry of this shard that readers see, on the shard's own clock. */
   public long appliedIndex() {
     return store.applied().index();

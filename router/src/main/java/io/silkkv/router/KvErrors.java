@@ -124,6 +124,7 @@ public final class KvErrors {
           SHARD_NOT_FOUND,
           SESSION_EXPIRED,
           VIEW_EXPIRED,
+          HISTORY_LOST,
           NOT_A_NUMBER,
           COUNTER_OVERFLOW,
           UNSUPPORTED ->

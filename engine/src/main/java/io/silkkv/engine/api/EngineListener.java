@@ -8,6 +8,12 @@ public interface EngineListener {
   /** The engine needs its memory or the log needs the space: please call {@code rotate} soon. */
   void flushWanted();
 
+  /**
+   * A flush up to {@code position} begins, and waits for this call: the one that may take long. The
+   * owner makes durable here what it could only rebuild by replaying its log.
+   */
+  default void flushing(LogPosition position) {}
+
   /** Everything up to {@code position} is now durable in files. */
   void flushed(LogPosition position);
 

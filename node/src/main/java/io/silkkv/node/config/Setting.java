@@ -625,6 +625,21 @@ public final class Setting<T> {
           "Bytes written to shards since their oldest pinned view, summed over the node."
               + " Bounds the space that views hold; beyond, the oldest end.");
 
+  public static final Setting<Integer> WATCH_HISTORY_MILLIS =
+      of(
+          "watch.history-millis",
+          millis(1_000),
+          "10m",
+          "How long the changes of watched shards are kept, and are recorded after their last watcher has left.");
+  public static final Setting<Long> WATCH_HISTORY_BYTES =
+      of(
+          "watch.history-bytes",
+          size(MIB),
+          "1GiB",
+          "Disk space of a node for them; beyond, the oldest go sooner.");
+  public static final Setting<Integer> WATCH_MAX_WATCHES =
+      of("watch.max-watches", count(1), "10000", "Watches that a node serves; beyond, OVERLOADED.");
+
   public static final Setting<Boolean> ACCESS_ENFORCE =
       of(
           "access.enforce",

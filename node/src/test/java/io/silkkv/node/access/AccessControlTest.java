@@ -73,6 +73,8 @@ class AccessControlTest {
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
       ann silkkv.v1.Kv/ Get BatchGet Write Scan Stream
+      ann silkkv.v1.Watch/ Stream
+      node silkkv.v1.History/ Keep Read
       ann silkkv.v1.Admin/ GetShardMap
       watcher silkkv.v1.Admin/ GetNodeStatus GetEvents RefreshShardMap
       root silkkv.v1.Admin/ TransferLeadership ChangeReplicas CancelChange SplitShard MergeShards

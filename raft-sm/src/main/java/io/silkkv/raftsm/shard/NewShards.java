@@ -6,9 +6,12 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
+import io.silkkv.raftsm.history.HistoryRecords;
+import io.silkkv.v1.HistoryRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.LongFunction;
 
 /**
  * Makes the data of a new shard from that of its parents on this node. Each parent is taken exactly
@@ -67,6 +70,11 @@ public final class NewShards {
         return;
       }
       long sequence = Math.max(first.position().sequence(), second.position().sequence());
+      LongFunction<HistoryRecord> end =
+          after ->
+              HistoryRecords.merged(after, left.start(), right.end(), child.shardId(), sequence);
+      left.store().retire(first, end);
+      right.store().retire(second, end);
       ShardState state = ShardState.merged(first.state(), second.state());
       setup
           .merger()

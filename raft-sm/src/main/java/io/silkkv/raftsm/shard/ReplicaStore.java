@@ -20,6 +20,9 @@ import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.expiry.Sweep;
+import io.silkkv.raftsm.history.ChangeRecorder;
+import io.silkkv.raftsm.history.HistoryRecords;
+import io.silkkv.v1.HistoryRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -31,9 +34,11 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,6 +57,7 @@ public final class ReplicaStore implements AutoCloseable {
   private final long shardId;
   private final StoreSetup setup;
   private final CheckpointSwap swap;
+  private final ChangeRecorder history;
   private final EngineReference reference = new EngineReference();
   private final RunningClock clock;
   private final ReentrantLock mutex = new ReentrantLock();
@@ -113,6 +119,7 @@ public final class ReplicaStore implements AutoCloseable {
     this.shardId = shardId;
     this.setup = setup;
     this.swap = setup.directories(shardId);
+    this.history = setup.histories().apply(shardId);
     this.clock =
         new RunningClock(
             setup.nanoTime(), new SplittableRandom(UUID.randomUUID().getLeastSignificantBits()));
@@ -171,7 +178,14 @@ public final class ReplicaStore implements AutoCloseable {
             // Before the keys are deleted: readers look at it after they have read.
             end = split.at().copy();
           }
-          return now.applier().apply(entry, step.term(), step.index());
+          List<CommandResult> results = now.applier().apply(entry, step.term(), step.index());
+          record(
+              now,
+              (after, upTo) ->
+                  split == null
+                      ? HistoryRecords.written(after, now.applier().written())
+                      : HistoryRecords.split(after, upTo, split));
+          return results;
         });
   }
 
@@ -194,7 +208,9 @@ public final class ReplicaStore implements AutoCloseable {
                 missingTable = entry.ingest();
                 return null;
               }
-              return List.of(applier.apply(entry, file, step.term(), step.index()));
+              CommandResult result = applier.apply(entry, file, step.term(), step.index());
+              record(now, (after, upTo) -> HistoryRecords.ingested(after, upTo, entry.ingest()));
+              return List.of(result);
             });
     if (results == null) {
       return null;
@@ -202,6 +218,21 @@ public final class ReplicaStore implements AutoCloseable {
     // Also after a refusal or a repeat: the staged file stays until this step is flushed.
     flushSoon();
     return results.get(0);
+  }
+
+  /** Adds the step that was just applied to the history, if it changed a watched shard. */
+  private void record(Open now, BiFunction<Long, Long, HistoryRecord> step) {
+    if (now.state().watched() && now.engine().applied().sequence() > applied.sequence()) {
+      history.record(step.apply(applied.sequence(), now.engine().applied().sequence()));
+    }
+  }
+
+  /** Ends the history of a shard that is merged, durably: no replay repeats a finished merge. */
+  void retire(Copy last, LongFunction<HistoryRecord> end) {
+    if (last.state().watched()) {
+      history.record(end.apply(last.position().sequence()));
+      history.sync(last.position().sequence());
+    }
   }
 
   /** The ingest that is its next step, if its table was not on this node; else null. */
@@ -513,6 +544,9 @@ public final class ReplicaStore implements AutoCloseable {
   public void close() {
     mutex.lock();
     try {
+      if (!closed) {
+        history.close();
+      }
       closed = true;
       closeEngine();
     } finally {
@@ -567,6 +601,7 @@ public final class ReplicaStore implements AutoCloseable {
       missingTable = null;
     }
     applied = position;
+    history.reached(position.sequence());
   }
 
   @GuardedBy("mutex")
@@ -607,6 +642,11 @@ public final class ReplicaStore implements AutoCloseable {
     @Override
     public void flushWanted() {
       flushSoon();
+    }
+
+    @Override
+    public void flushing(LogPosition position) {
+      history.sync(position.sequence());
     }
 
     @Override

@@ -2,8 +2,10 @@ package io.silkkv.raftsm.shard;
 
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.raftsm.history.ChangeRecorder;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
 /**
@@ -12,6 +14,7 @@ import java.util.function.LongSupplier;
  * @param shardsDirectory holds a directory for each shard, named by its id
  * @param fatal told when an engine cannot go on
  * @param nanoTime a clock that never goes back
+ * @param histories gives each new store its recorder, by the shard's id
  */
 public record StoreSetup(
     FileSystem files,
@@ -20,8 +23,9 @@ public record StoreSetup(
     EngineMerger merger,
     SessionOptions sessions,
     BiConsumer<String, Throwable> fatal,
-    LongSupplier nanoTime) {
-  /** For stores that no leader asks for the time. */
+    LongSupplier nanoTime,
+    LongFunction<ChangeRecorder> histories) {
+  /** For stores that no leader asks for the time, and nobody watches. */
   public StoreSetup(
       FileSystem files,
       Path shardsDirectory,
@@ -29,7 +33,15 @@ public record StoreSetup(
       EngineMerger merger,
       SessionOptions sessions,
       BiConsumer<String, Throwable> fatal) {
-    this(files, shardsDirectory, opener, merger, sessions, fatal, () -> 0);
+    this(
+        files,
+        shardsDirectory,
+        opener,
+        merger,
+        sessions,
+        fatal,
+        () -> 0,
+        shardId -> ChangeRecorder.NONE);
   }
 
   CheckpointSwap directories(long shardId) {

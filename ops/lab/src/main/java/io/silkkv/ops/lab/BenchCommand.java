@@ -27,6 +27,7 @@ final class BenchCommand implements Runnable {
         .addSubcommand(new BenchSpaceCommand(console))
         .addSubcommand(new BenchClusterCommand(console))
         .addSubcommand(new BenchBulkCommand(console))
+        .addSubcommand(new BenchWatchCommand(console))
         .addSubcommand(new BenchAvailabilityCommand(console))
         .addSubcommand(new BenchCompareCommand(console));
   }

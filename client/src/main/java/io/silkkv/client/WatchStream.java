@@ -1,0 +1,145 @@
+package io.silkkv.client;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.silkkv.router.KvErrors;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.WatchGrpc;
+import io.silkkv.v1.WatchRequest;
+import io.silkkv.v1.WatchResponse;
+import io.silkkv.v1.WatchUpdate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The watches of a client at one node. It ends with its last watch. Confined to the I/O thread. */
+final class WatchStream extends ClientCall.Listener<WatchResponse> {
+  private final String address;
+  private final ManagedChannel channel;
+  private final ClientCall<WatchRequest, WatchResponse> call;
+  private final WatchStreams streams;
+  private final Map<Long, WatchRun> runs = new LinkedHashMap<>();
+  private long lastId;
+  private boolean ended;
+
+  /** Looks of {@link WatchStreams} since the node was heard. */
+  private int silentLooks;
+
+  private WatchStream(String address, ManagedChannel channel, WatchStreams streams) {
+    this.address = address;
+    this.channel = channel;
+    this.streams = streams;
+    // An update is as large as all that one log entry has changed.
+    this.call =
+        channel.newCall(
+            WatchGrpc.getStreamMethod(),
+            CallOptions.DEFAULT.withMaxInboundMessageSize(Integer.MAX_VALUE));
+  }
+
+  static WatchStream open(String address, ManagedChannel channel, WatchStreams streams) {
+    WatchStream stream = new WatchStream(address, channel, streams);
+    stream.call.start(stream, new Metadata());
+    stream.call.request(1);
+    return stream;
+  }
+
+  String address() {
+    return address;
+  }
+
+  /** Returns the id of the watch here. */
+  long add(WatchRun run) {
+    runs.put(++lastId, run);
+    return lastId;
+  }
+
+  /** What waits in gRPC is bounded: a watch opens once, and grants credit only for what it got. */
+  void send(WatchRequest request) {
+    if (!ended) {
+      call.sendMessage(request);
+    }
+  }
+
+  void cancel(long id) {
+    runs.remove(id);
+    send(WatchRequest.newBuilder().setWatchId(id).setCancel(true).build());
+    endIfEmpty();
+  }
+
+  /** Gives the node up after so many looks without a message. */
+  void look(int limit) {
+    if (++silentLooks > limit) {
+      streams.avoid(address);
+      end(KvErrors.refused(Reason.UNAVAILABLE, "the node at " + address + " is silent"));
+      channel.enterIdle();
+    }
+  }
+
+  @Override
+  public void onMessage(WatchResponse response) {
+    silentLooks = 0;
+    for (WatchUpdate update : response.getUpdatesList()) {
+      WatchRun run = runs.get(update.getWatchId());
+      if (run != null && update.hasError()) {
+        refused(run, update);
+      } else if (run != null) {
+        run.take(update);
+      }
+    }
+    if (!ended) {
+      call.request(1);
+    }
+  }
+
+  private void refused(WatchRun run, WatchUpdate update) {
+    ErrorDetail error = update.getError();
+    streams.avoid(address);
+    if (error.getReason() == Reason.UNAUTHENTICATED) {
+      // The files may hold newer credentials, which only a new stream sends.
+      end(error);
+    } else {
+      runs.remove(update.getWatchId());
+      endIfEmpty();
+      run.failed(error);
+    }
+  }
+
+  @Override
+  public void onClose(Status status, Metadata trailers) {
+    if (ended) {
+      return;
+    }
+    streams.avoid(address);
+    ErrorDetail denial = Denials.find(address, status.asException(trailers));
+    String why = KvErrors.fromStatus(status.asException(trailers)).getMessage();
+    if (denial != null) {
+      end(denial);
+    } else if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+      end(
+          KvErrors.refused(
+              Reason.UNSUPPORTED,
+              "the node at " + address + " is too old for watches; upgrade all nodes"));
+    } else {
+      end(KvErrors.refused(Reason.UNAVAILABLE, "the connection to " + address + " ended: " + why));
+    }
+  }
+
+  private void endIfEmpty() {
+    if (runs.isEmpty() && !ended) {
+      end(ErrorDetail.getDefaultInstance());
+    }
+  }
+
+  private void end(ErrorDetail why) {
+    ended = true;
+    call.cancel("its watches have ended", null);
+    streams.ended(this);
+    List<WatchRun> left = List.copyOf(runs.values());
+    runs.clear();
+    left.forEach(run -> run.failed(why));
+  }
+}

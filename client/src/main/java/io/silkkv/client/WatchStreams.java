@@ -1,0 +1,141 @@
+package io.silkkv.client;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.Link;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.ShardMap;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The watches of a client, and the nodes that serve them. Any node can, but one with a replica
+ * needs no other. Confined to the I/O thread, but for {@link #start} and {@link #execute}.
+ */
+final class WatchStreams {
+  private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** A node sends a message every second. */
+  private static final int SILENT_LOOKS = 5;
+
+  private final ClientLoop loop;
+  private final RouteCache routes;
+  private final NodeStreams nodes;
+  private final RetryPolicy retryPolicy;
+  private final List<String> endpoints;
+
+  /** Spreads clients over the replicas, and keeps the watches of each together. */
+  private final int favourite;
+
+  private final Set<WatchRun> runs = new LinkedHashSet<>();
+  private final Map<String, WatchStream> streams = new HashMap<>();
+
+  /** Addresses that have failed, and when, counted in failures. Bounded by the known addresses. */
+  private final Map<String, Long> failedAt = new HashMap<>();
+
+  private long failures;
+  private boolean looking;
+  private boolean closed;
+
+  WatchStreams(
+      ClientLoop loop,
+      RouteCache routes,
+      NodeStreams nodes,
+      RetryPolicy retryPolicy,
+      List<Endpoint> endpoints) {
+    this.loop = loop;
+    this.routes = routes;
+    this.nodes = nodes;
+    this.retryPolicy = retryPolicy;
+    this.endpoints = endpoints.stream().map(Endpoint::toString).toList();
+    this.favourite = System.identityHashCode(this);
+  }
+
+  void start(WatchRun run) {
+    try {
+      loop.execute(
+          () -> {
+            if (closed) {
+              run.fail(new KvException.Closed(false));
+            } else {
+              runs.add(run);
+              run.attempt();
+            }
+          });
+    } catch (RejectedExecutionException ended) {
+      throw new KvException.Closed(false);
+    }
+  }
+
+  /** Runs a task on the I/O thread, unless that has ended. */
+  void execute(Runnable task) {
+    try {
+      loop.execute(task);
+    } catch (RejectedExecutionException ended) {
+      // All watches have failed before it.
+    }
+  }
+
+  /** Runs a task after a wait that grows with the failures so far. */
+  void later(int earlier, Runnable task) {
+    loop.schedule(task, retryPolicy.jitterNanos(earlier));
+  }
+
+  /** The stream to the node that has not failed for longest; between equals, to a replica. */
+  WatchStream choose(ByteString key) {
+    routes.refreshIfOld();
+    Set<String> candidates = new LinkedHashSet<>();
+    ShardMap map = routes.map();
+    if (map != null) {
+      List<ReplicaRef> replicas = new ArrayList<>(map.find(key).replicas());
+      Collections.rotate(replicas, favourite);
+      replicas.forEach(replica -> candidates.add(routes.address(map.node(replica.nodeId()))));
+    }
+    candidates.addAll(endpoints);
+    if (map != null) {
+      map.nodes().forEach(node -> candidates.add(routes.address(node)));
+    }
+    failedAt.keySet().retainAll(candidates);
+    String address =
+        Collections.min(candidates, Comparator.comparing(each -> failedAt.getOrDefault(each, 0L)));
+    if (!looking) {
+      looking = true;
+      loop.schedule(this::look, LOOK_NANOS);
+    }
+    return streams.computeIfAbsent(
+        address, at -> WatchStream.open(at, nodes.at(at, Link.BULK).channel(), this));
+  }
+
+  private void look() {
+    List.copyOf(streams.values()).forEach(stream -> stream.look(SILENT_LOOKS));
+    looking = !streams.isEmpty();
+    if (looking) {
+      loop.schedule(this::look, LOOK_NANOS);
+    }
+  }
+
+  void avoid(String address) {
+    failedAt.put(address, ++failures);
+  }
+
+  void ended(WatchStream stream) {
+    streams.remove(stream.address(), stream);
+  }
+
+  void ended(WatchRun run) {
+    runs.remove(run);
+  }
+
+  /** Fails all watches, which ends their streams. */
+  void close() {
+    closed = true;
+    List.copyOf(runs).forEach(run -> run.fail(new KvException.Closed(false)));
+  }
+}

@@ -1,0 +1,24 @@
+package io.silkkv.node.watch;
+
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.HistoryPage;
+import io.silkkv.v1.KeepHistoryResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** The nodes, this one included, as watches need them. Futures complete on the watch thread. */
+interface Cluster {
+  /** The id of this node. */
+  String self();
+
+  ShardMap map();
+
+  /** Reads the map again soon. */
+  void refreshMap();
+
+  /** Fails when the node does not answer in time. */
+  CompletableFuture<HistoryPage> read(String nodeId, long shardId, long after);
+
+  /** Asks the shard's leader to have its changes recorded; fails when none does so in time. */
+  CompletableFuture<KeepHistoryResponse> keep(Shard shard);
+}

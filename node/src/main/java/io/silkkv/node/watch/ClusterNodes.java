@@ -1,0 +1,170 @@
+package io.silkkv.node.watch;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Link;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.HistoryGrpc;
+import io.silkkv.v1.HistoryPage;
+import io.silkkv.v1.KeepHistoryRequest;
+import io.silkkv.v1.KeepHistoryResponse;
+import io.silkkv.v1.ReadHistoryRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** The real {@link Cluster}: this node directly, the others through {@code silkkv.v1.History}. */
+final class ClusterNodes implements Cluster {
+  /** A read waits for a second by itself. */
+  private static final int CALL_SECONDS = 3;
+
+  private final WatchService.Node node;
+  private final LocalHistory local;
+  private final Duration lease;
+  private final Executor loop;
+
+  /**
+   * @param lease how long a shard is recorded after it was asked to
+   */
+  ClusterNodes(WatchService.Node node, LocalHistory local, Duration lease, Executor loop) {
+    this.node = node;
+    this.local = local;
+    this.lease = lease;
+    this.loop = loop;
+  }
+
+  @Override
+  public String self() {
+    return node.id();
+  }
+
+  @Override
+  public ShardMap map() {
+    return node.maps().map();
+  }
+
+  @Override
+  public void refreshMap() {
+    node.refreshMap().run();
+  }
+
+  @Override
+  public CompletableFuture<HistoryPage> read(String nodeId, long shardId, long after) {
+    return nodeId.equals(self())
+        ? local.read(shardId, after)
+        : call(
+            nodeId,
+            Link.BULK,
+            HistoryGrpc.getReadMethod(),
+            ReadHistoryRequest.newBuilder().setShardId(shardId).setAfter(after).build());
+  }
+
+  @Override
+  public CompletableFuture<KeepHistoryResponse> keep(Shard shard) {
+    ShardReplica own = node.server().replica(shard.shardId());
+    String leader = own == null ? null : own.leaderPeerId();
+    KeepHistoryRequest request =
+        KeepHistoryRequest.newBuilder().setShardId(shard.shardId()).build();
+    List<ReplicaRef> replicas = shard.replicas();
+    List<ReplicaRef> leading =
+        replicas.stream().filter(each -> each.peerId().equals(leader)).toList();
+    // All at once, because one may be silent. Those that do not lead refuse.
+    List<ReplicaRef> asked = leading.isEmpty() ? replicas : leading;
+    CompletableFuture<KeepHistoryResponse> first = new CompletableFuture<>();
+    AtomicInteger left = new AtomicInteger(asked.size());
+    for (ReplicaRef replica : asked) {
+      var answer =
+          replica.nodeId().equals(self())
+              ? keepHere(shard.shardId())
+              : call(replica.nodeId(), Link.SHORT, HistoryGrpc.getKeepMethod(), request);
+      var unused =
+          answer.whenCompleteAsync(
+              (kept, failure) -> {
+                if (failure == null) {
+                  first.complete(kept);
+                } else if (left.decrementAndGet() == 0) {
+                  first.completeExceptionally(failure);
+                }
+              },
+              loop);
+    }
+    return first;
+  }
+
+  /** For any thread; completes on any. */
+  CompletableFuture<KeepHistoryResponse> keepHere(long shardId) {
+    ShardReplica replica = node.server().replica(shardId);
+    if (replica == null || shardId == ShardMap.META_SHARD_ID || !map().allows(Feature.WATCH)) {
+      return CompletableFuture.failedFuture(notHere(shardId));
+    }
+    return replica
+        .propose(Command.watching(lease.toMillis()))
+        .thenApply(
+            result -> {
+              if (!(result instanceof CommandResult.Applied applied)) {
+                throw notHere(shardId);
+              }
+              Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
+              return KeepHistoryResponse.newBuilder()
+                  .setSequence(applied.version())
+                  .setEnd(ByteString.copyFrom(end.toByteBuffer()))
+                  .build();
+            })
+        .orTimeout(CALL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private RuntimeException notHere(long shardId) {
+    return new IllegalStateException("node " + self() + " cannot record shard " + shardId);
+  }
+
+  private <Q, R> CompletableFuture<R> call(
+      String nodeId, Link link, MethodDescriptor<Q, R> method, Q request) {
+    CompletableFuture<R> answer = new CompletableFuture<>();
+    Channel channel;
+    try {
+      channel = node.channels().channel(nodeId, link);
+    } catch (IllegalArgumentException | IllegalStateException gone) {
+      return CompletableFuture.failedFuture(gone);
+    }
+    // A record is as large as all that one log entry has changed.
+    CallOptions options =
+        CallOptions.DEFAULT
+            .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+            .withMaxInboundMessageSize(Integer.MAX_VALUE);
+    ClientCalls.asyncUnaryCall(
+        channel.newCall(method, options),
+        request,
+        new StreamObserver<R>() {
+          @Override
+          public void onNext(R reply) {
+            loop.execute(() -> answer.complete(reply));
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            loop.execute(() -> answer.completeExceptionally(failure));
+          }
+
+          @Override
+          public void onCompleted() {
+            // The reply came in onNext.
+          }
+        });
+    return answer;
+  }
+}

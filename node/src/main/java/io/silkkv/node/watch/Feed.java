@@ -1,0 +1,115 @@
+package io.silkkv.node.watch;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.v1.HistoryRecord;
+import io.silkkv.v1.WatchChange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * All parts that stand at one sequence of a shard. They share each read, and a change costs a
+ * look-up per length of key or prefix, however many they are. Watch thread only.
+ */
+final class Feed {
+  private final long shardId;
+  private long sequence;
+
+  /** By the length of the watch's key or prefix, and then by its bytes. */
+  private final NavigableMap<Integer, Map<ByteString, Set<Part>>> parts = new TreeMap<>();
+
+  private int size;
+
+  Feed(long shardId, long sequence) {
+    this.shardId = shardId;
+    this.sequence = sequence;
+  }
+
+  long shardId() {
+    return shardId;
+  }
+
+  long sequence() {
+    return sequence;
+  }
+
+  int size() {
+    return size;
+  }
+
+  void add(Part part) {
+    ByteString key = part.watch().keys().start();
+    parts
+        .computeIfAbsent(key.size(), length -> new HashMap<>())
+        .computeIfAbsent(key, same -> new LinkedHashSet<>())
+        .add(part);
+    size++;
+  }
+
+  void remove(Part part) {
+    ByteString key = part.watch().keys().start();
+    parts.computeIfPresent(
+        key.size(),
+        (length, byKey) -> {
+          byKey.computeIfPresent(
+              key, (k, same) -> same.remove(part) && same.isEmpty() ? null : same);
+          return byKey.isEmpty() ? null : byKey;
+        });
+    size--;
+  }
+
+  List<Part> parts() {
+    return parts.values().stream()
+        .flatMap(byKey -> byKey.values().stream())
+        .flatMap(Set::stream)
+        .toList();
+  }
+
+  /** Gives its parts the next record. Some may leave. */
+  void take(HistoryRecord record) {
+    if (record.hasSplit()) {
+      parts().forEach(part -> part.watch().split(part, record));
+    } else if (record.hasMerge()) {
+      parts().forEach(part -> part.watch().merge(part, record.getMerge()));
+    } else {
+      Map<Part, List<WatchChange>> matches = new LinkedHashMap<>();
+      for (WatchChange change : record.getChangesList()) {
+        if (isNew(change)) {
+          match(change, matches);
+        }
+      }
+      matches.forEach((part, changes) -> part.watch().send(part, changes, record.getUpTo()));
+    }
+    sequence = record.getUpTo();
+  }
+
+  /** A watch may begin between two commands of a record. */
+  private boolean isNew(WatchChange change) {
+    return change.getVersion() > sequence;
+  }
+
+  private void match(WatchChange change, Map<Part, List<WatchChange>> matches) {
+    ByteString key = change.getKey();
+    if (!change.getEnd().isEmpty()) {
+      for (Part part : parts()) {
+        if (part.overlaps(key, change.getEnd())) {
+          matches.computeIfAbsent(part, first -> new ArrayList<>()).add(part.clip(change));
+        }
+      }
+      return;
+    }
+    for (var byKey : parts.headMap(key.size(), true).entrySet()) {
+      for (Part part : byKey.getValue().getOrDefault(key.substring(0, byKey.getKey()), Set.of())) {
+        if (part.holds(key)) {
+          matches.computeIfAbsent(part, first -> new ArrayList<>()).add(change);
+        }
+      }
+    }
+  }
+}

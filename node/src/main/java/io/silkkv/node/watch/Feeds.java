@@ -1,0 +1,150 @@
+package io.silkkv.node.watch;
+
+import io.silkkv.v1.HistoryRecord;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the feeds of a node through the histories. Feeds that meet become one, so watchers that
+ * keep up share one per shard. Nothing is queued for a watcher: a slow one falls behind in the
+ * history. Watch thread only.
+ */
+final class Feeds {
+  /** Reads of one shard for feeds that catch up. Those at its end never wait for them. */
+  private static final int CATCH_UP_READS = 4;
+
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  private final Cluster cluster;
+  private final LongUnaryOperator known;
+  private final LongSupplier nanoTime;
+
+  /** Bounded by the number of parts. */
+  private final Map<Place, Reader> readers = new HashMap<>();
+
+  /** Those without a read under way, in the order of their turns. */
+  private List<Reader> idle = new ArrayList<>();
+
+  /** Reads under way that catch up, by shard. */
+  private final Map<Long, Integer> catchingUp = new HashMap<>();
+
+  private record Place(long shardId, long sequence) {}
+
+  /**
+   * @param known a sequence that a shard has reached, by its id
+   */
+  Feeds(Cluster cluster, LongUnaryOperator known, LongSupplier nanoTime) {
+    this.cluster = cluster;
+    this.known = known;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Lets a part go on from where it stands. */
+  void attach(Part part) {
+    Reader reader =
+        readers.computeIfAbsent(
+            new Place(part.shardId(), part.sequence()),
+            place -> {
+              Reader first = new Reader(new Feed(place.shardId(), place.sequence()));
+              idle.add(first);
+              return first;
+            });
+    part.ride(reader.feed);
+  }
+
+  boolean isIdle() {
+    return readers.isEmpty();
+  }
+
+  /** Begins the reads that are due. */
+  void tick() {
+    long now = nanoTime.getAsLong();
+    List<Reader> due = idle;
+    idle = new ArrayList<>(due.size());
+    for (Reader reader : due) {
+      if (reader.feed.size() == 0) {
+        readers.remove(reader.place(), reader);
+      } else if (now - reader.dueNanos < 0 || !reader.begin()) {
+        idle.add(reader);
+      }
+    }
+  }
+
+  /** Reads for one feed. */
+  private final class Reader {
+    private final Feed feed;
+    private final Search search;
+    private long dueNanos = nanoTime.getAsLong();
+
+    /** Whether its last page was not full. */
+    private boolean atEnd;
+
+    Reader(Feed feed) {
+      this.feed = feed;
+      this.search = new Search(cluster, feed.shardId(), nanoTime);
+    }
+
+    Place place() {
+      return new Place(feed.shardId(), feed.sequence());
+    }
+
+    /** False when it is not its turn. */
+    boolean begin() {
+      long shardId = feed.shardId();
+      if (!atEnd) {
+        if (catchingUp.getOrDefault(shardId, 0) >= CATCH_UP_READS) {
+          return false;
+        }
+        catchingUp.merge(shardId, 1, Integer::sum);
+      }
+      search.next(feed.sequence(), known.applyAsLong(shardId), this::ended);
+      return true;
+    }
+
+    private void ended(Search.Outcome outcome) {
+      if (!atEnd) {
+        catchingUp.computeIfPresent(feed.shardId(), (id, reads) -> reads == 1 ? null : reads - 1);
+      }
+      idle.add(this);
+      if (outcome instanceof Search.Found found) {
+        take(found.records());
+      } else if (outcome instanceof Search.Failed failed) {
+        feed.parts().forEach(part -> part.watch().fail(failed.error()));
+        readers.remove(place(), this);
+      } else {
+        dueNanos = nanoTime.getAsLong() + RETRY_NANOS;
+      }
+    }
+
+    private void take(List<HistoryRecord> records) {
+      readers.remove(place(), this);
+      long bytes = 0;
+      for (HistoryRecord record : records) {
+        feed.take(record);
+        bytes += record.getSerializedSize();
+      }
+      atEnd = bytes < LocalHistory.PAGE_BYTES / 2;
+      if (feed.size() > 0) {
+        meet(readers.get(place()));
+      }
+    }
+
+    /** The smaller feed joins the larger. A read of one that has emptied changes nothing. */
+    private void meet(@Nullable Reader other) {
+      Reader larger = other == null || other.feed.size() < feed.size() ? this : other;
+      readers.put(place(), larger);
+      if (other != null) {
+        for (Part part : (larger == this ? other : this).feed.parts()) {
+          part.halt();
+          part.ride(larger.feed);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,267 @@
+package io.silkkv.node.watch;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.ShardMap;
+import io.silkkv.router.UuidBytes;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.HistoryRecord;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.WatchChange;
+import io.silkkv.v1.WatchCursor;
+import io.silkkv.v1.WatchPosition;
+import io.silkkv.v1.WatchUpdate;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** One watch of a client: its parts, and how they pass splits and merges. Watch thread only. */
+final class Watch {
+  private final long id;
+  private final WatchCursor asked;
+  private final WatchedKeys keys;
+  private final Client client;
+  private final Feeds feeds;
+
+  /** By their first keys; they cover the watch once it is open. */
+  private final NavigableMap<ByteString, Part> parts = new TreeMap<>(KeyOrder::compare);
+
+  /** What a resumed watch has yet to reach before it has caught up. */
+  private final Deque<Mark> goals = new ArrayDeque<>();
+
+  private long credit;
+  private boolean parked;
+  private boolean ended;
+
+  /** Where its updates go. */
+  interface Client {
+    /** Why the keys may not be read now; null when they may. */
+    @Nullable ErrorDetail refusal(WatchedKeys keys);
+
+    boolean hasRoom();
+
+    void send(WatchUpdate update);
+
+    void ended(Watch watch);
+  }
+
+  Watch(long id, WatchCursor asked, Client client, Feeds feeds) {
+    this.id = id;
+    this.asked = asked;
+    this.keys = WatchedKeys.of(asked);
+    this.client = client;
+    this.feeds = feeds;
+  }
+
+  long id() {
+    return id;
+  }
+
+  WatchedKeys keys() {
+    return keys;
+  }
+
+  /** Begins at the marks of its shards, or resumes and catches up with them. */
+  void open(List<Mark> marks, ShardMap map) {
+    if (asked.getPositionsCount() == 0) {
+      for (Mark mark : marks) {
+        ByteString end = KeyOrder.smallerEnd(mark.shard().end(), keys.end());
+        add(
+            mark.shard().start(),
+            end == null ? ByteString.EMPTY : end,
+            mark.shard().shardId(),
+            mark.sequence());
+      }
+    } else if (asked.getRecoveries() != map.recoveries() || isAheadOf(marks)) {
+      fail(
+          KvErrors.refused(
+              Reason.HISTORY_LOST,
+              "the cluster has lost writes since the token was made; watch anew with a scan"));
+      return;
+    } else {
+      for (WatchPosition at : asked.getPositionsList()) {
+        add(
+            at.getStart(),
+            at.getEnd().isEmpty() ? keys.end() : at.getEnd(),
+            at.getShardId(),
+            at.getSequence());
+      }
+      goals.addAll(marks);
+    }
+    WatchCursor.Builder opened =
+        asked.toBuilder()
+            .setClusterId(UuidBytes.of(map.clusterId()))
+            .setRecoveries(map.recoveries())
+            .clearPositions();
+    parts.values().forEach(part -> opened.addPositions(part.tell(part.sequence())));
+    client.send(update().setOpened(opened).build());
+  }
+
+  private boolean isAheadOf(List<Mark> marks) {
+    Map<Long, Long> reached = new HashMap<>();
+    marks.forEach(mark -> reached.put(mark.shard().shardId(), mark.sequence()));
+    return asked.getPositionsList().stream()
+        .anyMatch(at -> at.getSequence() > reached.getOrDefault(at.getShardId(), Long.MAX_VALUE));
+  }
+
+  @CanIgnoreReturnValue
+  private Part add(ByteString start, ByteString end, long shardId, long sequence) {
+    ByteString first = KeyOrder.compare(start, keys.start()) < 0 ? keys.start() : start;
+    Part part = new Part(this, first, end, shardId, sequence);
+    parts.put(first, part);
+    feeds.attach(part);
+    return part;
+  }
+
+  /** Sends the changes of one record, or halts the part before them. */
+  void send(Part part, List<WatchChange> changes, long upTo) {
+    if (!isAllowed()) {
+      return;
+    }
+    if (credit <= 0 || !client.hasRoom()) {
+      part.halt();
+      parked = true;
+      return;
+    }
+    WatchUpdate update = update().addAllChanges(changes).addPositions(part.tell(upTo)).build();
+    credit -= update.getSerializedSize();
+    client.send(update);
+  }
+
+  /** The keys behind the split go on in the new shard, which begins where this one stands. */
+  void split(Part part, HistoryRecord record) {
+    ByteString at = record.getSplit().getAt();
+    if (ended || !KeyOrder.isBefore(at, part.end())) {
+      return;
+    }
+    part.halt();
+    WatchUpdate.Builder update = update();
+    boolean both = KeyOrder.compare(part.start(), at) < 0;
+    if (both) {
+      update.addPositions(
+          add(part.start(), at, part.shardId(), record.getUpTo()).tell(record.getUpTo()));
+    }
+    Part moved =
+        add(
+            both ? at : part.start(),
+            part.end(),
+            record.getSplit().getShardId(),
+            record.getAfter());
+    client.send(update.addPositions(moved.tell(record.getAfter())).build());
+  }
+
+  /** The parts of a merged shard go on as one, so that no batch is torn. The first waits. */
+  void merge(Part part, HistoryRecord.Merge merge) {
+    part.awaitMerge(merge.getShardId());
+    List<Part> halves = overlapping(merge.getStart(), merge.getEnd());
+    if (ended
+        || halves.isEmpty()
+        || halves.stream().anyMatch(half -> half.heir() != merge.getShardId())) {
+      return;
+    }
+    halves.forEach(half -> parts.remove(half.start()));
+    Part whole =
+        add(
+            halves.get(0).start(),
+            halves.get(halves.size() - 1).end(),
+            merge.getShardId(),
+            merge.getSequence());
+    client.send(update().addPositions(whole.tell(merge.getSequence())).build());
+  }
+
+  private List<Part> overlapping(ByteString start, @Nullable ByteString end) {
+    ByteString first = Objects.requireNonNullElse(parts.floorKey(start), start);
+    return parts.tailMap(first).values().stream()
+        .takeWhile(part -> part.overlaps(start, end))
+        .toList();
+  }
+
+  void addCredit(long bytes) {
+    credit += bytes;
+  }
+
+  /** Whether {@link #tick} has something to wait for. */
+  boolean isWaiting() {
+    return parked || !goals.isEmpty();
+  }
+
+  /** Goes on once the client can take more, and tells it when it has caught up. */
+  void tick() {
+    if (parked && credit > 0 && client.hasRoom()) {
+      parked = false;
+      parts.values().stream().filter(Part::isParked).forEach(feeds::attach);
+    }
+    if (!goals.isEmpty()) {
+      while (!goals.isEmpty() && hasReached(goals.element())) {
+        goals.remove();
+      }
+      if (goals.isEmpty()) {
+        client.send(progress().setCaughtUp(true).build());
+      }
+    }
+  }
+
+  /** The versions of a key grow through all its shards. */
+  private boolean hasReached(Mark goal) {
+    return overlapping(goal.shard().start(), goal.shard().end()).stream()
+        .allMatch(part -> part.sequence() >= goal.sequence());
+  }
+
+  /** Checks its rights, and keeps the token of a quiet watch young. */
+  void everySecond() {
+    if (isAllowed() && client.hasRoom()) {
+      WatchUpdate.Builder progress = progress();
+      if (progress.getPositionsCount() > 0) {
+        client.send(progress.build());
+      }
+    }
+  }
+
+  private WatchUpdate.Builder progress() {
+    WatchUpdate.Builder update = update();
+    for (Part part : parts.values()) {
+      if (part.hasUntoldProgress()) {
+        update.addPositions(part.tell(part.sequence()));
+      }
+    }
+    return update;
+  }
+
+  private boolean isAllowed() {
+    ErrorDetail refusal = ended ? null : client.refusal(keys);
+    if (refusal != null) {
+      fail(refusal);
+    }
+    return !ended;
+  }
+
+  void fail(ErrorDetail error) {
+    if (!ended) {
+      client.send(update().setError(error).build());
+      end();
+    }
+  }
+
+  /** Idempotent. */
+  void end() {
+    if (!ended) {
+      ended = true;
+      parked = false;
+      goals.clear();
+      parts.values().forEach(Part::halt);
+      client.ended(this);
+    }
+  }
+
+  private WatchUpdate.Builder update() {
+    return WatchUpdate.newBuilder().setWatchId(id);
+  }
+}

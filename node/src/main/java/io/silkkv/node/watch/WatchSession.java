@@ -1,0 +1,169 @@
+package io.silkkv.node.watch;
+
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.WatchCursor;
+import io.silkkv.v1.WatchRequest;
+import io.silkkv.v1.WatchResponse;
+import io.silkkv.v1.WatchUpdate;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** The watches of one stream. Their updates of one tick share a message. Watch thread only. */
+final class WatchSession implements Watch.Client {
+  /** What a watch holds apart from its keys and parts, and what each part does. */
+  private static final int WATCH_BYTES = 1024;
+
+  private static final int PART_BYTES = 256;
+
+  private final Watches all;
+  private final Call call;
+  private final Map<Long, Held> watches = new LinkedHashMap<>();
+  private WatchResponse.Builder pending = WatchResponse.newBuilder();
+  private long pendingBytes;
+
+  /** Requests that were handled. More are taken only while the client reads. */
+  private int handled;
+
+  private boolean closed;
+
+  private record Held(Watch watch, Runnable free) {}
+
+  /** The call, and who makes it. */
+  interface Call {
+    boolean isReady();
+
+    void send(WatchResponse response);
+
+    /** Takes so many more requests. */
+    void request(int count);
+
+    @Nullable ErrorDetail refusal(StreamCall read);
+
+    /** Returns what frees the memory; null when the connection has used its share. */
+    @Nullable Runnable reserve(long bytes);
+  }
+
+  WatchSession(Watches all, Call call) {
+    this.all = all;
+    this.call = call;
+  }
+
+  void handle(WatchRequest request) {
+    handled++;
+    if (request.hasOpen() && !closed) {
+      open(request.getWatchId(), request.getOpen());
+    }
+    Held held = watches.get(request.getWatchId());
+    if (held != null && request.getCancel()) {
+      held.watch().end();
+    } else if (held != null) {
+      held.watch().addCredit(Integer.toUnsignedLong(request.getCreditBytes()));
+    }
+  }
+
+  private void open(long id, WatchCursor cursor) {
+    Held same = watches.get(id);
+    if (same != null) {
+      same.watch()
+          .fail(
+              KvErrors.badField(
+                  Reason.INVALID_ARGUMENT, "watch_id", "watch " + id + " was opened twice"));
+      return;
+    }
+    ErrorDetail refusal = all.refusal(cursor);
+    refusal = refusal == null ? refusal(WatchedKeys.of(cursor)) : refusal;
+    Runnable free = refusal == null ? call.reserve(bytes(cursor)) : null;
+    if (free == null) {
+      ErrorDetail noMemory =
+          KvErrors.overloaded(
+              "this connection's watches have used its share of clients.call-bytes");
+      send(
+          WatchUpdate.newBuilder()
+              .setWatchId(id)
+              .setError(refusal == null ? noMemory : refusal)
+              .build());
+      return;
+    }
+    watches.put(id, new Held(all.open(id, cursor, this), free));
+  }
+
+  private long bytes(WatchCursor cursor) {
+    int parts =
+        Math.max(cursor.getPositionsCount(), WatchedKeys.of(cursor).shards(all.map()).size());
+    return WATCH_BYTES + 2L * cursor.getSerializedSize() + (long) PART_BYTES * parts;
+  }
+
+  @Override
+  public @Nullable ErrorDetail refusal(WatchedKeys keys) {
+    return call.refusal(keys.asRead());
+  }
+
+  @Override
+  public boolean hasRoom() {
+    return call.isReady();
+  }
+
+  @Override
+  public void send(WatchUpdate update) {
+    all.count(update);
+    pending.addUpdates(update);
+    pendingBytes += update.getSerializedSize();
+    if (pendingBytes >= Limits.PACKED_BYTES) {
+      flush();
+    }
+  }
+
+  @Override
+  public void ended(Watch watch) {
+    Held held = watches.remove(watch.id());
+    if (held != null) {
+      held.free().run();
+      all.ended(watch);
+    }
+  }
+
+  /**
+   * @param heartbeat whether a second has passed
+   */
+  void tick(boolean heartbeat) {
+    if (heartbeat) {
+      watches().forEach(Watch::everySecond);
+    }
+    for (Held held : watches.values()) {
+      if (held.watch().isWaiting()) {
+        held.watch().tick();
+      }
+    }
+    if (handled > 0 && call.isReady()) {
+      call.request(handled);
+      handled = 0;
+    }
+    if (pending.getUpdatesCount() > 0 || (heartbeat && call.isReady())) {
+      flush();
+    }
+  }
+
+  List<Watch> watches() {
+    return watches.values().stream().map(Held::watch).toList();
+  }
+
+  private void flush() {
+    WatchResponse response = pending.build();
+    pending = WatchResponse.newBuilder();
+    pendingBytes = 0;
+    if (!closed) {
+      call.send(response);
+    }
+  }
+
+  void close() {
+    closed = true;
+    watches().forEach(Watch::end);
+  }
+}

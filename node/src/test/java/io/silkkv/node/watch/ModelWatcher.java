@@ -1,0 +1,109 @@
+package io.silkkv.node.watch;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.WatchChange;
+import io.silkkv.v1.WatchCursor;
+import io.silkkv.v1.WatchPosition;
+import io.silkkv.v1.WatchRequest;
+import io.silkkv.v1.WatchResponse;
+import io.silkkv.v1.WatchUpdate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** A client of one watch, which keeps its cursor and what it has got. */
+final class ModelWatcher {
+  final List<List<WatchChange>> updates = new ArrayList<>();
+  WatchCursor cursor;
+  @Nullable ErrorDetail error;
+  @Nullable ErrorDetail denial;
+  boolean reads = true;
+  boolean caughtUp;
+
+  /** The number of batches before it was first open; -1 until then. */
+  int openedAt = -1;
+
+  private final ModelCluster cluster;
+  private @Nullable WatchSession session;
+  private String node = "";
+
+  ModelWatcher(ModelCluster cluster, String key, boolean prefix) {
+    this.cluster = cluster;
+    this.cursor =
+        WatchCursor.newBuilder().setKey(ByteString.copyFromUtf8(key)).setPrefix(prefix).build();
+  }
+
+  void connect(String to, int credit) {
+    disconnect();
+    node = to;
+    error = null;
+    caughtUp = false;
+    session = new WatchSession(cluster.watches(to), new Call());
+    cluster.watches(to).add(session);
+    session.handle(WatchRequest.newBuilder().setOpen(cursor).setCreditBytes(credit).build());
+  }
+
+  void grant(int credit) {
+    if (session != null) {
+      session.handle(WatchRequest.newBuilder().setCreditBytes(credit).build());
+    }
+  }
+
+  void disconnect() {
+    if (session != null) {
+      cluster.watches(node).remove(session);
+      session = null;
+    }
+  }
+
+  private void take(WatchUpdate update) {
+    error = update.hasError() ? update.getError() : error;
+    caughtUp |= update.getCaughtUp();
+    if (update.hasOpened()) {
+      cursor = update.getOpened();
+      openedAt = openedAt < 0 ? cluster.batches.size() : openedAt;
+    }
+    if (update.getChangesCount() > 0) {
+      updates.add(update.getChangesList());
+    }
+    List<WatchPosition> positions = new ArrayList<>(cursor.getPositionsList());
+    for (WatchPosition newer : update.getPositionsList()) {
+      positions.removeIf(
+          old ->
+              KeyOrder.isBefore(old.getStart(), newer.getEnd())
+                  && KeyOrder.isBefore(newer.getStart(), old.getEnd()));
+      positions.add(newer);
+    }
+    positions.sort(Comparator.comparing(WatchPosition::getStart, KeyOrder::compare));
+    cursor = cursor.toBuilder().clearPositions().addAllPositions(positions).build();
+  }
+
+  private final class Call implements WatchSession.Call {
+    @Override
+    public boolean isReady() {
+      return reads;
+    }
+
+    @Override
+    public void send(WatchResponse response) {
+      response.getUpdatesList().forEach(ModelWatcher.this::take);
+    }
+
+    @Override
+    public void request(int count) {}
+
+    @Override
+    public @Nullable ErrorDetail refusal(StreamCall read) {
+      return denial;
+    }
+
+    @Override
+    public Runnable reserve(long bytes) {
+      return () -> {};
+    }
+  }
+}

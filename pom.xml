@@ -853,6 +853,7 @@
       <modules>
         <module>client/sdk</module>
         <module>client/testkit</module>
+        <module>client/example</module>
         <module>ops/lab/ycsb</module>
       </modules>
     </profile>

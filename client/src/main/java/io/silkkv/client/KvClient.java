@@ -44,6 +44,11 @@ public final class KvClient implements AutoCloseable {
     return async;
   }
 
+  /** This client with keys and values of other types. */
+  public <K, V> TypedClient<K, V> typed(Codec<K> keys, Codec<V> values) {
+    return new TypedClient<>(this, keys, values);
+  }
+
   /** This client with another deadline: the same connections, session and limits. */
   public KvClient withDeadline(Duration deadline) {
     long nanos = KvClientBuilder.checked("deadline", deadline).toNanos();

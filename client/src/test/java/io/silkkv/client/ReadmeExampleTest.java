@@ -19,26 +19,26 @@ class ReadmeExampleTest {
       String endpoint = cluster.node("n1").address();
       // example begin
       try (KvClient client = KvClient.builder().endpoint(endpoint).build()) {
-        client.put("user:1", "Ada");
-        KvEntry user = client.get("user:1").orElseThrow();
+        client.put("user/1/name", "Ada");
+        KvEntry user = client.get("user/1/name").orElseThrow();
 
         // Only if nobody changed it meanwhile; several changes happen together or not at all.
         WriteResult result =
             client.write(
                 KvBatch.create()
-                    .ifVersion("user:1", user.version())
-                    .put("user:1", "Ada Lovelace")
-                    .put("user:2", "Grace"));
+                    .ifVersion("user/1/name", user.version())
+                    .put("user/1/name", "Ada Lovelace")
+                    .put("user/1/city", "London"));
         System.out.println(result.applied() + " " + result.version());
 
-        try (KvScan users = client.scan(ScanOptions.prefix("user:").reversed().limit(10))) {
+        try (KvScan users = client.scan(ScanOptions.prefix("user/").reversed().limit(10))) {
           while (users.hasNext()) {
             KvEntry entry = users.next();
             System.out.println(entry.keyText() + " = " + entry.valueText());
           }
         }
 
-        CompletableFuture<Optional<KvEntry>> later = client.async().get("user:2");
+        CompletableFuture<Optional<KvEntry>> later = client.async().get("user/1/city");
         later.thenAccept(found -> System.out.println(found.isPresent())).join();
       } catch (KvException failure) {
         System.err.println(failure.reason() + ", applied perhaps: " + failure.maybeApplied());

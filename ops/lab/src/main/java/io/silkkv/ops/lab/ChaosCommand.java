@@ -62,6 +62,18 @@ final class ChaosCommand implements Callable<Integer> {
   private static final List<String> GENTLE =
       List.of("pause", "transfers", "flushes", "delay", "resets", "partition-minority");
 
+  /** The load's shards grow and shrink across these limits all the time. */
+  private static final List<String> EAGER_PLANNER =
+      List.of(
+          "cluster.keep-together=none",
+          "placement.split-bytes=256KiB",
+          "placement.split-load=200",
+          "placement.dead-after-millis=8s",
+          "placement.window-millis=2s",
+          "placement.rest-millis=3s",
+          "placement.merge-after-millis=10s",
+          "placement.max-shards=24");
+
   private static final Map<String, ChaosPlan.Order> ORDERS =
       Map.of(
           "random", ChaosPlan.Order.RANDOM,
@@ -179,6 +191,12 @@ final class ChaosCommand implements Callable<Integer> {
       description =
           "Takes backups throughout, checks each, and restores one. --groups then defaults to 3.")
   private boolean backups;
+
+  @Option(
+      names = "--placement",
+      description =
+          "The planner splits, merges, moves and repairs within seconds instead of minutes.")
+  private boolean placement;
 
   @Option(names = "--html", paramLabel = "FILE", description = "Writes a page.")
   private @Nullable Path html;
@@ -339,6 +357,7 @@ final class ChaosCommand implements Callable<Integer> {
       // A cut has to agree across logs, and a small machine would have only one.
       all.add("cluster.groups=" + Math.min(3, shards));
     }
+    all.addAll(placement ? EAGER_PLANNER : List.of());
     all.addAll(settings);
     if (image != null) {
       return new DockerCluster(

@@ -51,6 +51,17 @@ final class AdminFaults {
     }
   }
 
+  /** Otherwise the other nemeses would soon hold every shard in place. */
+  static void release(Scene scene) throws InterruptedException {
+    try {
+      scene.crew().admin().releasePlacement(List.of());
+      scene.note("all shards released");
+    } catch (OpsException e) {
+      scene.note("refused (" + e.getMessage() + ")");
+    }
+    scene.hold(3_000, 8_000);
+  }
+
   /** Memtables are flushed all the time, so there are many files, and compactions of them. */
   static void flushes(Scene scene) throws InterruptedException {
     long end = scene.until(3_000, 8_000);

@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.nemesis;
 
+import java.util.Set;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -34,6 +35,11 @@ public final class Nemeses {
         "the power of a node, or of all, is cut",
         DiskFaults::powerCut,
         Nemeses::hasDisks);
+    add(
+        "outage",
+        "a node is dead for 20 to 30 s: with --placement, long enough to be replaced",
+        ProcessFaults::outage,
+        Nemeses::hasSpareNode);
     add("stop", "clean stop of a node", ProcessFaults::stop, c -> true);
     add("rolling-restart", "clean restart of each node", ProcessFaults::rollingRestart, c -> true);
     add("pause", "a node, sometimes a majority, stands still", ProcessFaults::pause, c -> true);
@@ -68,6 +74,7 @@ public final class Nemeses {
     add("transfers", "leaders move all the time", AdminFaults::transfers, c -> true);
     add("flushes", "memtables are flushed all the time", AdminFaults::flushes, c -> true);
     add("replicas", "replicas come, go and move", AdminFaults::replicas, c -> true);
+    add("releases", "what was placed by hand is left to the planner", AdminFaults::release, c -> true);
     add("splits", "shards are split", ShardFaults.repeated(ShardChoices::split), c -> true);
     add("merges", "shards are merged", ShardFaults.repeated(ShardChoices::merge), c -> true);
     add(
@@ -121,7 +128,16 @@ public final class Nemeses {
         Nemeses::hasLimits);
   }
 
+  /** After these a node may lack changes that it had kept for watchers. */
+  private static final Set<String> LOSE_FILES =
+      Set.of("power-cut", "corrupt-table", "corrupt-log", "lost-files", "old-files", "dead-disk", "full-disk");
+
   private Nemeses() {}
+
+  /** Whether one of some kinds destroys files, or keeps a node from writing them. */
+  public static boolean loseFiles(List<Kind> kinds) {
+    return kinds.stream().map(Kind::name).anyMatch(LOSE_FILES::contains);
+  }
 
   private static void add(
       String name, String description, Nemesis nemesis, Predicate<ChaosCluster> fits) {

@@ -12,6 +12,15 @@ final class ProcessFaults {
   private ProcessFaults() {}
 
   static void kill(Scene scene) throws IOException, InterruptedException {
+    killWhile(scene, () -> scene.hold(200, 5_000));
+  }
+
+  /** Longer than the pace allows other faults. */
+  static void outage(Scene scene) throws IOException, InterruptedException {
+    killWhile(scene, () -> Scene.sleep(TimeUnit.SECONDS.toNanos(20 + scene.random().nextInt(11))));
+  }
+
+  private static void killWhile(Scene scene, Scene.Harm wait) throws IOException, InterruptedException {
     String victim = scene.victim();
     scene.with(
         List.of(victim),
@@ -19,7 +28,7 @@ final class ProcessFaults {
           scene.note(victim + " killed");
           scene.cluster().kill(victim);
           try {
-            scene.hold(200, 5_000);
+            wait.run();
           } finally {
             scene.revive(List.of(victim));
           }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.report;
 
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.base.Table;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.load.Judged;
@@ -33,7 +34,7 @@ public final class ChaosText {
     if (!result.completed().isEmpty()) {
       text.append(result.completed()).append('\n');
     }
-    text.append(summary(result));
+    text.append(feed(result.feed())).append(summary(result));
     List<Finding> findings = result.findings();
     for (Finding finding : findings.subList(0, Math.min(MOST_FINDINGS, findings.size()))) {
       text.append("\n").append(finding.check()).append(": ").append(finding.text()).append('\n');
@@ -46,6 +47,18 @@ public final class ChaosText {
       text.append("\n... and ").append(findings.size() - MOST_FINDINGS).append(" more\n");
     }
     return text.toString();
+  }
+
+  private static String feed(FeedCheck.Figures feed) {
+    return String.format(
+        Locale.ROOT,
+        "Watchers saw %,d changes of %,d increments and %,d expiring keys; they resumed %,d times,"
+            + " and lost their history %d times.%n",
+        feed.changes(),
+        feed.increments(),
+        feed.leases(),
+        feed.resumes(),
+        feed.lostHistories());
   }
 
   private static String summary(ChaosResult result) {

@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.run;
 
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param strikes all strikes in the order of their begin
  * @param judged all generations
  * @param incidents findings that belong to no generation: nodes, replicas, leaks
+ * @param feed what was checked of counters, expiring keys and watches
  * @param replicasCompared replicas whose digests were compared
  * @param seconds what was done in each second
  * @param gaps times without a success
@@ -36,6 +38,7 @@ public record ChaosResult(
     List<Strike> strikes,
     List<Judged> judged,
     List<Incident> incidents,
+    FeedCheck.Figures feed,
     int replicasCompared,
     List<Pulse.Second> seconds,
     List<Pulse.Gap> gaps,

@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.run;
 
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.check.Finding;
@@ -86,16 +87,18 @@ public final class ChaosRun {
             plan.seed());
     try (Crew crew = new Crew(cluster, nanoClock);
         ChaosLoad load = new ChaosLoad(options, nanoClock);
+        FeedCheck feed = new FeedCheck(cluster.endpoints(), plan.seed(), nanoClock);
         ResourceWatch watch =
             new ResourceWatch(crew, nanoClock, load.pulse().origin(), SAMPLE_PERIOD)) {
       load.start();
+      feed.start(Nemeses.loseFiles(plan.kinds()));
       backups.ifPresent(BackupCheck::start);
       // Faults meet the first generation too, when it is in the middle of its work.
       pause(plan.load().generation().dividedBy(2));
-      strike(crew, load);
+      strike(crew, load, feed);
       backups.ifPresent(BackupCheck::endFaults);
-      if (isOver(crew, load)) {
-        return result(load, crew.incidents(), 0, watch.samples());
+      if (isOver(crew, load, feed)) {
+        return result(load, feed, crew.incidents(), 0, watch.samples());
       }
       pauseAfter();
       progress.accept("faults are over; the rest is judged");
@@ -105,9 +108,10 @@ public final class ChaosRun {
           backups.get().finish();
         }
         load.finish();
+        feed.finish();
       }
-      if (isOver(crew, load)) {
-        return result(load, crew.incidents(), 0, watch.samples());
+      if (isOver(crew, load, feed)) {
+        return result(load, feed, crew.incidents(), 0, watch.samples());
       }
       List<Finding> others = new ArrayList<>();
       ReplicaCheck replicas = new ReplicaCheck(cluster, nanoClock);
@@ -124,7 +128,7 @@ public final class ChaosRun {
       others.addAll(answer.findings());
       List<Incident> incidents = new ArrayList<>(crew.incidents());
       others.forEach(finding -> incidents.add(Incident.atTheEnd(finding)));
-      return result(load, incidents, answer.compared(), samples);
+      return result(load, feed, incidents, answer.compared(), samples);
     }
   }
 
@@ -160,14 +164,15 @@ public final class ChaosRun {
   }
 
   private ChaosResult result(
-      ChaosLoad load, List<Incident> incidents, int replicas, List<Sample> samples) {
+      ChaosLoad load, FeedCheck feed, List<Incident> incidents, int replicas, List<Sample> samples) {
     return new ChaosResult(
         plan,
         cluster.describe(),
         load.pulse().origin(),
         strikes(),
         load.judge().judged(),
-        Stream.concat(incidents.stream(), backupIncidents().stream()).toList(),
+        Stream.concat(incidents.stream(), sideIncidents(feed).stream()).toList(),
+        feed.figures(),
         replicas,
         load.pulse().seconds(),
         load.pulse().gaps(),
@@ -175,15 +180,17 @@ public final class ChaosRun {
         samples);
   }
 
-  private List<Incident> backupIncidents() {
-    return backups.map(BackupCheck::incidents).orElse(List.of());
+  private List<Incident> sideIncidents(FeedCheck feed) {
+    return Stream.concat(
+            feed.incidents().stream(), backups.stream().flatMap(one -> one.incidents().stream()))
+        .toList();
   }
 
   /** Whether all is known that the run is for. */
-  private boolean isOver(Crew crew, ChaosLoad load) {
+  private boolean isOver(Crew crew, ChaosLoad load, FeedCheck feed) {
     return crew.hasLostShard()
         || (plan.goal() == ChaosPlan.Goal.FIRST_FINDING
-            && (!backupIncidents().isEmpty()
+            && (!sideIncidents(feed).isEmpty()
                 || load.judge().judged().stream()
                     .anyMatch(judged -> !judged.findings().isEmpty())));
   }
@@ -199,7 +206,7 @@ public final class ChaosRun {
     progress.accept(strike.nemesis() + ": " + strike.text());
   }
 
-  private void strike(Crew crew, ChaosLoad load) throws InterruptedException {
+  private void strike(Crew crew, ChaosLoad load, FeedCheck feed) throws InterruptedException {
     long end = nanoClock.getAsLong() + plan.length().toNanos();
     Random random = new Random(plan.seed() ^ 0x5DEECE66DL);
     Strikes faults =
@@ -207,7 +214,7 @@ public final class ChaosRun {
             crew,
             nanoClock,
             plan.pace(),
-            () -> enough.getCount() == 0 || isOver(crew, load),
+            () -> enough.getCount() == 0 || isOver(crew, load, feed),
             this::struck);
     if (plan.kinds().isEmpty() || enough.getCount() == 0) {
       pause(plan.length());

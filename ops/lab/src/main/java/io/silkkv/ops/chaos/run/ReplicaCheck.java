@@ -63,6 +63,8 @@ final class ReplicaCheck {
             cluster.nodes().stream().map(cluster::adminAddress).toList(), ADMIN_DEADLINE)) {
       while (nanoClock.getAsLong() - end < 0) {
         try {
+          // Or it would merge shards while nodes are stopped to be compared.
+          admin.pausePlacement(true);
           Map<String, NodeStatus> nodes = statuses(admin);
           Standings now = Standings.of(nodes);
           List<String> diverged = now.diverged(before);

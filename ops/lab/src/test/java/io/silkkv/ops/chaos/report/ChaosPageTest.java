@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.report;
 
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.ErrorReason;
@@ -73,6 +74,7 @@ class ChaosPageTest {
             new Judged(1, at(6), at(11), 500, 0, 0, 250, 0, List.of(), List.of()),
             new Judged(2, at(11), at(18), 700, 80, 40, 300, 9, List.of("k"), findings)),
         List.of(incidents),
+        new FeedCheck.Figures(90, 30, 240, 12, 0),
         15,
         seconds,
         List.of(new Pulse.Gap(2 * SECOND, 5 * SECOND), new Pulse.Gap(13 * SECOND, 14 * SECOND)),

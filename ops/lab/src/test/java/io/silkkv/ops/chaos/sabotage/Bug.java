@@ -50,6 +50,12 @@ enum Bug {
   /** A backup pins its shards while writes go on. */
   CUT_WITHOUT_HOLD("flushes", ChaosPlan.Order.RANDOM, 0, "backups"),
 
+  /** Keys live only half as long as they were told. */
+  LIFETIMES_HALVED("transfers", ChaosPlan.Order.RANDOM, 0, "expiry"),
+
+  /** One change in a hundred reaches no watcher. */
+  CHANGES_DROPPED("splits", ChaosPlan.Order.RANDOM, 0, "watches"),
+
   /** What was deleted comes back when memory goes to a file. */
   TOMBSTONES_DROPPED("flushes", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans");
 

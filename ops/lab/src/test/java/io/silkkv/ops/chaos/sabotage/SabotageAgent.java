@@ -1,5 +1,7 @@
 package io.silkkv.ops.chaos.sabotage;
 
+import java.util.concurrent.ThreadLocalRandom;
+import io.silkkv.raftsm.command.Update;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
@@ -91,6 +93,14 @@ public final class SabotageAgent {
             NotHeld.class);
         change(instrumentation, "io.silkkv.node.backup.Cut", named("pin"), LatePin.class);
       }
+      case LIFETIMES_HALVED ->
+          change(
+              instrumentation,
+              "io.silkkv.raftsm.apply.UpdateResolver",
+              named("expiresAt"),
+              HalfALife.class);
+      case CHANGES_DROPPED ->
+          change(instrumentation, "io.silkkv.node.watch.Feed", named("isNew"), Overlooked.class);
       case TOMBSTONES_DROPPED ->
           change(
               instrumentation,
@@ -124,6 +134,30 @@ public final class SabotageAgent {
     static void exit(
         @Advice.Argument(0) long[] sorted, @Advice.Return(readOnly = false) long majority) {
       majority = sorted[sorted.length - 1];
+    }
+  }
+
+  /** Half of each lifetime is over at once. */
+  public static final class HalfALife {
+    private HalfALife() {}
+
+    // What is assigned becomes the method's result.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodExit
+    static void exit(@Advice.Argument(0) Update update, @Advice.Return(readOnly = false) long end) {
+      end -= update.lifetimeMillis() / 2;
+    }
+  }
+
+  /** Now and then a watcher is taken to have a change already. */
+  public static final class Overlooked {
+    private Overlooked() {}
+
+    // What is assigned becomes the method's result.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false) boolean isNew) {
+      isNew &= ThreadLocalRandom.current().nextInt(100) > 0;
     }
   }
 

@@ -179,6 +179,7 @@ final class Balance {
       return;
     }
     List<Group> groups = new ArrayList<>(groupsByNode.getOrDefault(from, List.of()));
+    groups.removeIf(g -> measure.of(layout.of(g)) < measure.leastMove(round.settings));
     groups.removeIf(g -> g.replicaOn(to) != null || !round.nodes.keepsZones(g, from, to));
     groups.sort(Comparator.comparingDouble(group -> -measure.of(layout.of(group))));
     for (Group group : groups) {
@@ -308,10 +309,17 @@ final class Balance {
             .limit(nodes.size())
             .toList();
     for (Group group : smallest) {
-      if (isFree(group) && joinNeighbour(group)) {
+      if (isAlone(group) && isFree(group) && joinNeighbour(group)) {
         return;
       }
     }
+  }
+
+  /** One that shares its nodes with another saves no set, and may be waiting to join that one. */
+  private boolean isAlone(Group group) {
+    Set<String> set = Layout.nodesOf(group);
+    return groupsByNode.getOrDefault(group.replicas().get(0).nodeId(), List.of()).stream()
+        .noneMatch(other -> other.number() != group.number() && Layout.nodesOf(other).equals(set));
   }
 
   private boolean joinNeighbour(Group group) {
@@ -323,7 +331,8 @@ final class Balance {
         double margin = measure.tolerance / 2 * fair(from, to);
         boolean staysEven =
             size < measure.leastMove(round.settings)
-                || (amount(from) - size >= fair(from, to) - margin
+                || (size <= margin
+                    && amount(from) - size >= fair(from, to) - margin
                     && amount(to) + size <= fair(from, to) + margin);
         if (staysEven
             && group.replicaOn(to) == null

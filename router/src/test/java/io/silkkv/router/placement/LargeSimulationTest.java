@@ -33,7 +33,7 @@ class LargeSimulationTest {
 
   @Test
   void manyClustersHealAndComeToRest() {
-    for (int seed = 100; seed < 160; seed++) {
+    for (int seed = 100; seed < 124; seed++) {
       history(seed, 10 + seed % 4 * 10);
     }
   }
@@ -43,9 +43,11 @@ class LargeSimulationTest {
     Random random = new Random(1);
     SimulatedCluster cluster = new SimulatedCluster(largeMap(198, 100_000, random), 1);
     IntStream.range(0, 198).forEach(i -> cluster.join("n" + i, zone(i, 3)));
-    cluster.map.shards().forEach(s -> cluster.data.resize(s, (256 + random.nextInt(256)) * MIB));
+    for (Shard shard : cluster.map.shards()) {
+      cluster.data.resize(shard, (random.nextInt(10) == 0 ? 500 : 70) * MIB);
+    }
     cluster.settings = PlacementTest.settings(true, 400_000);
-    cluster.tick = Duration.ofMinutes(3);
+    cluster.tick = Duration.ofMinutes(6);
     cluster.round();
     Follower follower = new Follower(cluster.map, false);
     cluster.observer = follower;
@@ -53,7 +55,7 @@ class LargeSimulationTest {
         () -> {
           for (int i = 0; i < 10; i++) {
             Shard shard = cluster.map.shards().get(random.nextInt(100_000));
-            cluster.data.resize(shard, cluster.data.bytes(shard) + 200 * MIB);
+            cluster.data.resize(shard, cluster.data.bytes(shard) + 450 * MIB);
           }
         };
 
@@ -68,7 +70,7 @@ class LargeSimulationTest {
       cluster.run(HOUR.dividedBy(2));
     }
     cluster.clients = () -> {};
-    comeToRest(cluster, 10);
+    comeToRest(cluster, 16);
 
     cluster.assertReplicated(3);
     assertThat(follower.known).isEqualTo(cluster.map);

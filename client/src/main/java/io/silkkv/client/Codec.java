@@ -42,7 +42,8 @@ public interface Codec<T> {
   }
 
   /** A codec for another type, by way of this one. */
-  default <U> Codec<U> map(Function<? super U, ? extends T> to, Function<? super T, ? extends U> from) {
+  default <U> Codec<U> map(
+      Function<? super U, ? extends T> to, Function<? super T, ? extends U> from) {
     return of(value -> encode(to.apply(value)), bytes -> from.apply(decode(bytes)));
   }
 }

@@ -177,9 +177,7 @@ public final class KvBatch {
   /** A positive lifetime is rounded up, so that no key goes early. */
   static long millis(Duration ttl) {
     long whole = TimeUnit.MILLISECONDS.convert(ttl);
-    return ttl.isNegative() || whole == Long.MAX_VALUE || ttl.getNano() % 1_000_000 == 0
-        ? whole
-        : whole + 1;
+    return whole < Long.MAX_VALUE && ttl.compareTo(Duration.ofMillis(whole)) > 0 ? whole + 1 : whole;
   }
 
   private static ByteString copy(byte[] bytes) {

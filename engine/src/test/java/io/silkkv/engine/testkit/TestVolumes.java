@@ -38,7 +38,8 @@ public final class TestVolumes {
     public static final Layout ONE = new Layout(1, TablePlacement.OVERLAP, 0);
 
     public static Layout random(RandomGenerator random) {
-      return new Layout(2 + random.nextInt(4), List.of(TablePlacement.values()).get(random.nextInt(3)), 0);
+      return new Layout(
+          2 + random.nextInt(4), List.of(TablePlacement.values()).get(random.nextInt(3)), 0);
     }
 
     public Layout drainingNext() {

@@ -1,5 +1,6 @@
 package io.silkkv.node.console;
 
+import org.jspecify.annotations.Nullable;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -70,7 +71,7 @@ public record Questions(String self, VitalsService own, NodeChannels channels)
         call,
         new FutureCallback<T>() {
           @Override
-          public void onSuccess(T result) {
+          public void onSuccess(@Nullable T result) {
             answer.complete(result);
           }
 

@@ -32,7 +32,7 @@ final class Browser implements AutoCloseable, WebSocket.Listener {
   private final Process process;
   private final Map<Integer, CompletableFuture<JsonObject>> calls = new ConcurrentHashMap<>();
   private final List<String> complaints = new CopyOnWriteArrayList<>();
-  private final StringBuffer message = new StringBuffer();
+  private final StringBuilder message = new StringBuilder();
   private @Nullable WebSocket socket;
   private @Nullable String session;
   private int lastCall;

@@ -1,14 +1,14 @@
 package io.silkkv.ops.chaos.feed;
 
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvException;
 import io.silkkv.client.ReadMode;
+import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.chaos.check.Finding;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
-import io.silkkv.client.ScanOptions;
-import io.silkkv.client.KvEntry;
 import java.util.List;
 import java.util.Random;
 
@@ -66,9 +66,7 @@ final class Lessor {
     long called = ledger.now();
     var present = new HashSet<String>();
     try (var keys = client.stream(ScanOptions.all().keysOnly())) {
-      keys.map(KvEntry::keyText)
-          .filter(key -> Ledger.leaseNumber(key) >= 0)
-          .forEach(present::add);
+      keys.map(KvEntry::keyText).filter(key -> Ledger.leaseNumber(key) >= 0).forEach(present::add);
     }
     long ended = ledger.now();
     ledger.leases.values().forEach(one -> one.read(called, ended, present.contains(one.key())));

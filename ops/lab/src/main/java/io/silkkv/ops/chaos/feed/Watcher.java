@@ -32,7 +32,11 @@ final class Watcher {
 
   /** Opens the watch once, before anything is written. */
   Watcher(
-      Ledger ledger, List<KvClient> clients, Random random, String prefix, boolean historyMayBeLost) {
+      Ledger ledger,
+      List<KvClient> clients,
+      Random random,
+      String prefix,
+      boolean historyMayBeLost) {
     this.ledger = ledger;
     this.clients = clients;
     this.random = random;

@@ -1,6 +1,5 @@
 package io.silkkv.ops.chaos.nemesis;
 
-import java.util.Set;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -10,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** All nemeses by name, with what a cluster must offer for them. */
@@ -74,7 +74,11 @@ public final class Nemeses {
     add("transfers", "leaders move all the time", AdminFaults::transfers, c -> true);
     add("flushes", "memtables are flushed all the time", AdminFaults::flushes, c -> true);
     add("replicas", "replicas come, go and move", AdminFaults::replicas, c -> true);
-    add("releases", "what was placed by hand is left to the planner", AdminFaults::release, c -> true);
+    add(
+        "releases",
+        "what was placed by hand is left to the planner",
+        AdminFaults::release,
+        c -> true);
     add("splits", "shards are split", ShardFaults.repeated(ShardChoices::split), c -> true);
     add("merges", "shards are merged", ShardFaults.repeated(ShardChoices::merge), c -> true);
     add(
@@ -130,7 +134,14 @@ public final class Nemeses {
 
   /** After these a node may lack changes that it had kept for watchers. */
   private static final Set<String> LOSE_FILES =
-      Set.of("power-cut", "corrupt-table", "corrupt-log", "lost-files", "old-files", "dead-disk", "full-disk");
+      Set.of(
+          "power-cut",
+          "corrupt-table",
+          "corrupt-log",
+          "lost-files",
+          "old-files",
+          "dead-disk",
+          "full-disk");
 
   private Nemeses() {}
 

@@ -20,7 +20,8 @@ final class ProcessFaults {
     killWhile(scene, () -> Scene.sleep(TimeUnit.SECONDS.toNanos(20 + scene.random().nextInt(11))));
   }
 
-  private static void killWhile(Scene scene, Scene.Harm wait) throws IOException, InterruptedException {
+  private static void killWhile(Scene scene, Scene.Harm wait)
+      throws IOException, InterruptedException {
     String victim = scene.victim();
     scene.with(
         List.of(victim),

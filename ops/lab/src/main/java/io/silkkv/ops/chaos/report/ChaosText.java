@@ -1,8 +1,8 @@
 package io.silkkv.ops.chaos.report;
 
-import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.base.Table;
 import io.silkkv.ops.chaos.check.Finding;
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.Judged;
 import io.silkkv.ops.chaos.run.ChaosResult;
 import java.util.List;

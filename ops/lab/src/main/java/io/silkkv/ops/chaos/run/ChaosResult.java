@@ -1,9 +1,9 @@
 package io.silkkv.ops.chaos.run;
 
-import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.Judged;
 import io.silkkv.ops.chaos.load.Pulse;
 import io.silkkv.ops.chaos.nemesis.Strike;

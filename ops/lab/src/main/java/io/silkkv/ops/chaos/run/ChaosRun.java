@@ -1,11 +1,11 @@
 package io.silkkv.ops.chaos.run;
 
-import io.silkkv.ops.chaos.feed.FeedCheck;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.ChaosLoad;
 import io.silkkv.ops.chaos.nemesis.Crew;
 import io.silkkv.ops.chaos.nemesis.Nemeses;
@@ -164,7 +164,11 @@ public final class ChaosRun {
   }
 
   private ChaosResult result(
-      ChaosLoad load, FeedCheck feed, List<Incident> incidents, int replicas, List<Sample> samples) {
+      ChaosLoad load,
+      FeedCheck feed,
+      List<Incident> incidents,
+      int replicas,
+      List<Sample> samples) {
     return new ChaosResult(
         plan,
         cluster.describe(),

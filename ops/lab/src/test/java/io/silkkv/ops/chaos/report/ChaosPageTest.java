@@ -1,11 +1,11 @@
 package io.silkkv.ops.chaos.report;
 
-import io.silkkv.ops.chaos.feed.FeedCheck;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.client.ErrorReason;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.Judged;
 import io.silkkv.ops.chaos.load.Pulse;
 import io.silkkv.ops.chaos.nemesis.Nemeses;

@@ -1,7 +1,5 @@
 package io.silkkv.ops.chaos.sabotage;
 
-import java.util.concurrent.ThreadLocalRandom;
-import io.silkkv.raftsm.command.Update;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 
@@ -10,6 +8,7 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.flush.PendingFlush;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.v1.PinCutRequest;
 import java.lang.instrument.Instrumentation;
@@ -17,6 +16,7 @@ import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.description.method.MethodDescription;

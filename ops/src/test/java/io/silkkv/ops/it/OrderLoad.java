@@ -25,7 +25,7 @@ import org.HdrHistogram.Recorder;
  */
 final class OrderLoad implements AutoCloseable {
   static final int ITEMS = 32;
-  static final int ITEM_BYTES = 1024;
+  static final int ITEM_BYTES = Integer.getInteger("silkkv.placement.value-bytes", 1024);
 
   private static final int CLERKS = 2;
   private static final int LOADERS = 4;

@@ -39,8 +39,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A cluster of processes grows, splits, balances and repairs itself under load. The test only
- * starts nodes, kills one, and looks. {@code -Dsilkkv.placement.mib} is the size of the data, and
- * {@code -Dsilkkv.placement.split-mib} that of a shard.
+ * starts nodes, kills one, and looks. {@code -Dsilkkv.placement.mib} is the size of the data,
+ * {@code -Dsilkkv.placement.split-mib} that of a shard, and {@code -Dsilkkv.placement.value-bytes}
+ * that of a value.
  */
 @Tag("long")
 class PlacementIT {

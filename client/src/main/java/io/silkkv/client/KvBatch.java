@@ -177,7 +177,9 @@ public final class KvBatch {
   /** A positive lifetime is rounded up, so that no key goes early. */
   static long millis(Duration ttl) {
     long whole = TimeUnit.MILLISECONDS.convert(ttl);
-    return whole < Long.MAX_VALUE && ttl.compareTo(Duration.ofMillis(whole)) > 0 ? whole + 1 : whole;
+    return whole < Long.MAX_VALUE && ttl.compareTo(Duration.ofMillis(whole)) > 0
+        ? whole + 1
+        : whole;
   }
 
   private static ByteString copy(byte[] bytes) {

@@ -12,4 +12,9 @@ public record VersionedValue(Slice value, long version, long expiresAt) {
   public VersionedValue(Slice value, long version) {
     this(value, version, 0);
   }
+
+  /** Whether a key's time has passed; never with an {@code expiresAt} of 0. */
+  public static boolean isOver(long expiresAt, long clock) {
+    return expiresAt != 0 && expiresAt < clock;
+  }
 }

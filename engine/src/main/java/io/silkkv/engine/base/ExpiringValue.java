@@ -30,9 +30,4 @@ public final class ExpiringValue {
   public static Slice value(Slice stored) {
     return stored.slice(HEADER_BYTES, stored.length() - HEADER_BYTES);
   }
-
-  /** Whether a key's time has passed; never with an {@code expiresAt} of 0. */
-  public static boolean isOver(long expiresAt, long clock) {
-    return expiresAt != 0 && expiresAt < clock;
-  }
 }

@@ -147,7 +147,7 @@ final class ReadState {
       case PUT -> new VersionedValue(found.value(), written);
       case EXPIRING -> {
         long expiresAt = ExpiringValue.expiresAt(found.value());
-        yield ExpiringValue.isOver(expiresAt, clock)
+        yield VersionedValue.isOver(expiresAt, clock)
             ? null
             : new VersionedValue(ExpiringValue.value(found.value()), written, expiresAt);
       }

@@ -2,6 +2,7 @@ package io.silkkv.engine.read;
 
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
@@ -280,7 +281,7 @@ final class UserCursor implements Cursor {
     return switch (entries.kind()) {
       case PUT -> survivesRanges(at);
       case EXPIRING ->
-          !ExpiringValue.isOver(ExpiringValue.expiresAt(entries.value()), clock)
+          !VersionedValue.isOver(ExpiringValue.expiresAt(entries.value()), clock)
               && survivesRanges(at);
       case DELETE -> false;
     };

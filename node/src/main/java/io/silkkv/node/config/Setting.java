@@ -182,7 +182,7 @@ public final class Setting<T> {
           "node.data-dirs",
           ValueType.directories(),
           "",
-          "Directories on up to 16 [volumes](volumes.md) for the tables. The data directory always"
+          "Directories on up to 16 volumes for the tables. The data directory always"
               + " is one; the others must exist.");
   public static final Setting<List<Path>> NODE_DRAIN_DIRS =
       of(

@@ -1,6 +1,5 @@
 package io.silkkv.node.console;
 
-import org.jspecify.annotations.Nullable;
 import com.google.common.util.concurrent.FutureCallback;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -19,6 +18,7 @@ import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Vitals;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** What a console asks of the nodes. Thread-safe. */
 public record Questions(String self, VitalsService own, NodeChannels channels)

@@ -107,6 +107,10 @@ class AccessControlTest {
       bob ann write {mutations {put {key: 'w/1'}}}
       root bob write {mutations {put {key: 'rw/1'}} mutations {put {key: 'r/1'}}}
       bob ann write {mutations {delete {key: 'w/1'}}}
+      bob ann write {mutations {expiring_put {key: 'w/2' ttl_millis: 60000}}}
+      bob ann write {mutations {touch {key: 'w/2' ttl_millis: 60000}}}
+      bob ann write {mutations {increment {key: 'rw/n' delta: 1}}}
+      root bob write {mutations {increment {key: 'w/n' delta: 1}}}
       bob ann write {mutations {delete_range {start: 'w/' end: 'w0'}}}
       root bob write {mutations {delete_range {start: 'w/' end: 'w1'}}}
       bob ann write {mutations {put {key: 'rw/1'}} conditions {key: 'r/1' absent: true}}

@@ -7,7 +7,6 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
-import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.raftsm.command.Condition;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -114,16 +113,16 @@ final class PendingWrites {
   /** Null when the key is absent or has expired. */
   @Nullable VersionedValue get(Slice key) {
     VersionedValue stored = stored(key);
-    return stored == null || ExpiringValue.isOver(stored.expiresAt(), clock) ? null : stored;
+    return stored == null || VersionedValue.isOver(stored.expiresAt(), clock) ? null : stored;
   }
 
   /** Whether its time has passed, and nothing has deleted it yet. */
   boolean hasExpired(Slice key) {
-    return ExpiringValue.isOver(state(key).expiresAt(), clock);
+    return VersionedValue.isOver(state(key).expiresAt(), clock);
   }
 
   private boolean isLive(KeyState state) {
-    return state.length() >= 0 && !ExpiringValue.isOver(state.expiresAt(), clock);
+    return state.length() >= 0 && !VersionedValue.isOver(state.expiresAt(), clock);
   }
 
   private boolean hasValue(Slice key, Slice value) {

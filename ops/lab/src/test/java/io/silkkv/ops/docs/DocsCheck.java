@@ -128,7 +128,9 @@ final class DocsCheck {
 
   private void names(Path file, String code) throws IOException {
     for (MatchResult setting : find(SETTING, code)) {
-      if (!settings.contains(setting.group(1))) {
+      // The variants of the engine's benchmark name its options without their prefix.
+      String implied = setting.group().startsWith("--variant") ? "engine." : "";
+      if (!settings.contains(setting.group(1)) && !settings.contains(implied + setting.group(1))) {
         report(file, "no setting " + setting.group(1));
       }
     }

@@ -79,6 +79,8 @@ public record Ownership(ShardMap map) {
             });
     wanted.add(data.resolve("shards/backups"));
     wanted.add(data.resolve("shards/staged"));
+    wanted.add(data.resolve("shards/history"));
+    wanted.add(data.resolve("shards/tables"));
     List<Path> found = new ArrayList<>(list(data.resolve("raft")));
     found.addAll(list(data.resolve("witness")));
     for (Path shard : list(data.resolve("shards"))) {

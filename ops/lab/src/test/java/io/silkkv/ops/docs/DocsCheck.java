@@ -1,5 +1,6 @@
 package io.silkkv.ops.docs;
 
+import io.silkkv.engine.EngineOption;
 import io.silkkv.node.config.Setting;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
@@ -128,9 +129,12 @@ final class DocsCheck {
 
   private void names(Path file, String code) throws IOException {
     for (MatchResult setting : find(SETTING, code)) {
-      // The variants of the engine's benchmark name its options without their prefix.
-      String implied = setting.group().startsWith("--variant") ? "engine." : "";
-      if (!settings.contains(setting.group(1)) && !settings.contains(implied + setting.group(1))) {
+      // The variants of the engine's benchmark name engine options.
+      boolean option =
+          setting.group().startsWith("--variant")
+              && Arrays.stream(EngineOption.values())
+                  .anyMatch(known -> known.key().equals(setting.group(1)));
+      if (!option && !settings.contains(setting.group(1))) {
         report(file, "no setting " + setting.group(1));
       }
     }

@@ -6,6 +6,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -44,7 +45,7 @@ public final class GreetingService implements AutoCloseable {
   private record Answer(int status, String text) {}
 
   GreetingService(KvClient client, int port, Duration idleLimit) throws IOException {
-    server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
     sessions = new Sessions(client, idleLimit);
     settings = PrefixCache.load(client, "config/site/");
     server.setExecutor(workers);

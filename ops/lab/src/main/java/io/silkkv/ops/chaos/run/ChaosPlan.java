@@ -57,7 +57,10 @@ public record ChaosPlan(
     /** The same, and whether processes grow on and on. */
     SOAK,
     /** The first finding ends the run, or else the verdict; for nodes with a known bug. */
-    FIRST_FINDING
+    FIRST_FINDING,
+
+    /** The same for a bug in counters, expiry or watches, whose findings end no other run. */
+    FIRST_FEED_FINDING
   }
 
   public ChaosPlan {

@@ -193,8 +193,9 @@ public final class ChaosRun {
   /** Whether all is known that the run is for. */
   private boolean isOver(Crew crew, ChaosLoad load, FeedCheck feed) {
     return crew.hasLostShard()
+        || (plan.goal() == ChaosPlan.Goal.FIRST_FEED_FINDING && !feed.incidents().isEmpty())
         || (plan.goal() == ChaosPlan.Goal.FIRST_FINDING
-            && (!sideIncidents(feed).isEmpty()
+            && (backups.filter(check -> !check.incidents().isEmpty()).isPresent()
                 || load.judge().judged().stream()
                     .anyMatch(judged -> !judged.findings().isEmpty())));
   }

@@ -56,7 +56,9 @@ class SabotageIT {
               new Strikes.Pace(bug.shortestHold(), LONGEST_HOLD, QUIET, Integer.MAX_VALUE),
               LOAD,
               seed,
-              ChaosPlan.Goal.FIRST_FINDING);
+              bug == Bug.LIFETIMES_HALVED || bug == Bug.CHANGES_DROPPED
+                  ? ChaosPlan.Goal.FIRST_FEED_FINDING
+                  : ChaosPlan.Goal.FIRST_FINDING);
       ChaosResult result =
           new ChaosRun(plan, cluster, System::nanoTime, System.out::println, backups).run();
       assertThat(result.findings())

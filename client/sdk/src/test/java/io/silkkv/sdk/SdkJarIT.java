@@ -114,7 +114,7 @@ class SdkJarIT {
   }
 
   private static Stream<String> signatures(Class<?> type) {
-    if (!Modifier.isPublic(type.getModifiers())) {
+    if (!isVisible(type)) {
       return Stream.empty();
     }
     return Stream.of(
@@ -123,6 +123,12 @@ class SdkJarIT {
             Stream.of(type.getFields()).map(Field::toGenericString),
             Stream.of(type.getGenericInterfaces()).map(Type::getTypeName))
         .flatMap(some -> some);
+  }
+
+  /** The members of an interface are public even where the interface is not. */
+  private static boolean isVisible(Class<?> type) {
+    Class<?> outer = type.getEnclosingClass();
+    return Modifier.isPublic(type.getModifiers()) && (outer == null || isVisible(outer));
   }
 
   private static List<String> files() throws IOException {

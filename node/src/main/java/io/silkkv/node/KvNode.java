@@ -7,9 +7,6 @@ import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.IoPolicy;
-import io.silkkv.engine.NativeLibraryException;
-import io.silkkv.engine.VolumeProbe;
-import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
@@ -49,15 +46,12 @@ import io.silkkv.node.rpc.PlacementService;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.node.storage.DataDirectoryException;
-import io.silkkv.node.storage.DiskWatch;
 import io.silkkv.node.storage.LogVolume;
 import io.silkkv.node.storage.NodeDisks;
 import io.silkkv.node.tls.TlsWatch;
 import io.silkkv.node.watch.WatchService;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
-import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
@@ -65,16 +59,10 @@ import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
@@ -88,7 +76,6 @@ import org.slf4j.LoggerFactory;
 public final class KvNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
   private static final String VERSION = "0.1.0";
-  private static final long READY_POLL_MILLIS = 100;
 
   private final NodeConfig config;
   private final Closers closers;
@@ -106,8 +93,7 @@ public final class KvNode implements AutoCloseable {
   private final MemberTasks members;
   private final Departure departure;
   private final ShardMapHolder maps;
-  private final CompletableFuture<Void> ready = new CompletableFuture<>();
-  private final CompletableFuture<Void> forgotten = new CompletableFuture<>();
+  private final Readiness readiness;
 
   /**
    * Starts a node; returns before it has caught up, see {@link #ready}.
@@ -122,36 +108,8 @@ public final class KvNode implements AutoCloseable {
       KvNode node = new KvNode(Introduction.complete(config, nanoTime), faults, nanoTime, closers);
       started = true;
       return node;
-    } catch (DataDirectoryException e) {
-      int code =
-          e.kind() == DataDirectoryException.Kind.LOCKED
-              ? StartException.IN_USE
-              : StartException.BAD_INPUT;
-      throw new StartException(code, String.valueOf(e.getMessage()), e);
-    } catch (NativeLibraryException e) {
-      throw new StartException(StartException.BAD_INPUT, String.valueOf(e.getMessage()), e);
-    } catch (AccessDeniedException e) {
-      throw new StartException(
-          StartException.BAD_INPUT,
-          "no permission for "
-              + e.getFile()
-              + "; node.data-dir, node.data-dirs and node.log-dir must belong to the node's user",
-          e);
-    } catch (LogDamagedException e) {
-      throw new StartException(StartException.DAMAGED, String.valueOf(e.getMessage()), e);
-    } catch (EngineException e) {
-      throw new StartException(FaultHandler.EXIT_CODE, String.valueOf(e.getMessage()), e);
-    } catch (StartException e) {
-      throw e;
     } catch (IOException | RuntimeException e) {
-      if (e.getCause() instanceof LogDamagedException lost) {
-        throw new StartException(StartException.DAMAGED, String.valueOf(lost.getMessage()), lost);
-      }
-      // Also what the Raft library throws: a process that does not start must end.
-      throw new StartException(
-          FaultHandler.EXIT_CODE,
-          "cannot start in " + config.get(Setting.NODE_DATA_DIR) + ": " + e,
-          e);
+      throw StartException.of(e, config.get(Setting.NODE_DATA_DIR));
     } finally {
       if (!started) {
         closers.close();
@@ -180,7 +138,7 @@ public final class KvNode implements AutoCloseable {
     maps = loadMap();
     AddressCheck.run(config, files, directory, logs.root(), maps);
     resources = closers.add("engine resources", resources(files, firstIo, nanoTime));
-    calibrate(files, resources, nanoTime);
+    volumes.calibrate(resources);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
     NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, tls, nanoTime));
     closers.add("fence", Fence.start(config, directory, maps, channels, faults));
@@ -190,7 +148,7 @@ public final class KvNode implements AutoCloseable {
     NodeListener listener =
         new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {});
     EngineSettings engine = new EngineSettings(config.engineOptions());
-    NodeDisks disks = volumes.spread(resources, io, watch(files, faults, nanoTime));
+    NodeDisks disks = volumes.start(resources, io, faults);
     server = closers.add("Raft server", startRaft(engine, channels, listener, disks, nanoTime));
     resources.countTraffic(
         oneVolume ? server::loggedBytes : () -> 0, () -> server.replication().appendBytesSent());
@@ -226,7 +184,7 @@ public final class KvNode implements AutoCloseable {
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
     follow(maps, listener);
     logStart(self);
-    watchReadiness(maps, catchUp);
+    readiness = closers.add("readiness watch", new Readiness(peerId, maps, catchUp, state));
   }
 
   private NodeServices.Identity identity(IoCounters io, EventLog events, EngineSettings engine) {
@@ -327,42 +285,6 @@ public final class KvNode implements AutoCloseable {
     new PlacementMeters(placer).bindTo(metrics.registry());
     tlsWatch.bindTo(metrics.registry());
     return metrics;
-  }
-
-  private NodeDisks watch(FileSystem files, FaultHandler faults, LongSupplier nanoTime)
-      throws IOException {
-    DiskWatch data = watch(files, directory.root(), faults, nanoTime);
-    return new NodeDisks(
-        data,
-        logs.root().equals(directory.root())
-            ? data
-            : watch(
-                new LocalFileSystem(new IoCounters(), Options.directIo(config)),
-                logs.root(),
-                faults,
-                nanoTime));
-  }
-
-  private DiskWatch watch(FileSystem files, Path root, FaultHandler faults, LongSupplier nanoTime)
-      throws IOException {
-    DiskWatch watch =
-        new DiskWatch(
-            files,
-            root,
-            config.get(Setting.NODE_DISK_RESERVE_BYTES),
-            config.get(Setting.NODE_DISK_SLOW_MILLIS),
-            faults,
-            nanoTime);
-    closers.add("disk watch", watch).start();
-    return watch;
-  }
-
-  private void calibrate(FileSystem files, EngineResources resources, LongSupplier nanoTime)
-      throws IOException {
-    VolumeProbe probe =
-        new VolumeProbe(files, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
-    new Volume(directory, probe, InstantSource.system())
-        .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), resources::calibrate);
   }
 
   /** Placement, watches, and the services that move whole files. */
@@ -561,32 +483,6 @@ public final class KvNode implements AutoCloseable {
     }
   }
 
-  private void watchReadiness(ShardMapHolder maps, CatchUp catchUp) {
-    ScheduledExecutorService poll =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "silkkv-ready");
-              thread.setDaemon(true);
-              return thread;
-            });
-    closers.add("readiness watch", poll::shutdownNow);
-    var unused =
-        poll.scheduleWithFixedDelay(
-            () -> {
-              // Goes on for replicas that come later.
-              catchUp.look();
-              if (!ready.isDone() && state.ready() && ready.complete(null)) {
-                LOG.info("ready");
-              }
-              if (maps.map().hasForgotten(directory.identity().peerId())) {
-                forgotten.complete(null);
-              }
-            },
-            0,
-            READY_POLL_MILLIS,
-            TimeUnit.MILLISECONDS);
-  }
-
   /** Its name and addresses, also where its settings left them open. */
   public NodeConfig.Member self() {
     return config.self();
@@ -594,7 +490,7 @@ public final class KvNode implements AutoCloseable {
 
   /** Completes when the node has caught up since its start. */
   public CompletableFuture<Void> ready() {
-    return ready;
+    return readiness.ready();
   }
 
   /** The feature level of the cluster, as far as this node knows. */
@@ -604,7 +500,7 @@ public final class KvNode implements AutoCloseable {
 
   /** Completes when the node learns that it was taken out of its cluster: it will not be ready. */
   CompletableFuture<Void> forgotten() {
-    return forgotten;
+    return readiness.forgotten();
   }
 
   /** Stops cleanly: within {@code node.shutdown-millis} plus what closing takes. Idempotent. */

@@ -261,6 +261,10 @@ final class Meters {
 
   static void add(NodeMetrics metrics, ReplicaServer server) {
     metrics.counter(
+        "silkkv.expired.keys",
+        "Expired keys that this node deleted as leader",
+        server::expiredKeys);
+    metrics.counter(
         "silkkv.replication.log.bytes",
         "Bytes of entries written to the logs of this node",
         server::loggedBytes);

@@ -3,6 +3,7 @@ package io.silkkv.node;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.SeveralVolumes;
 import io.silkkv.engine.VolumeProbe;
+import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
@@ -12,6 +13,7 @@ import io.silkkv.engine.volume.TableVolume;
 import io.silkkv.engine.volume.Volumes;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
+import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.DataVolumes;
 import io.silkkv.node.storage.DiskFigures;
@@ -31,15 +33,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts the further volumes of a node to work: each gets a watch, a scheduler and a measured T. */
+/** Puts the volumes of a node to work: each gets a watch, a scheduler and a measured T. */
 final class NodeVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
 
   private final NodeConfig config;
+  private final FileSystem files;
+  private final DataDirectory data;
+  private final LogVolume logs;
   private final DataVolumes directories;
   private final Closers closers;
   private final LongSupplier nanoTime;
@@ -61,6 +67,9 @@ final class NodeVolumes {
       LongSupplier nanoTime)
       throws IOException {
     this.config = config;
+    this.files = files;
+    this.data = data;
+    this.logs = logs;
     this.closers = closers;
     this.nanoTime = nanoTime;
     List<Path> all = config.dataDirectories();
@@ -69,13 +78,46 @@ final class NodeVolumes {
             "volumes", DataVolumes.open(files, data, all.subList(1, all.size()), logs.root()));
   }
 
+  /** Tells the scheduler of the first volume its T. */
+  void calibrate(EngineResources resources) throws IOException {
+    calibrate(data, files, resources::calibrate);
+  }
+
   /**
-   * Spreads the tables, if there are several volumes. No engine may be open yet.
+   * Watches all volumes, and spreads the tables if there are several. No engine may be open yet.
    *
    * @param io counts for all volumes together
-   * @return the same disks with those volumes
    */
-  NodeDisks spread(EngineResources resources, IoCounters io, NodeDisks disks) throws IOException {
+  NodeDisks start(EngineResources resources, IoCounters io, FaultHandler faults)
+      throws IOException {
+    DiskWatch first = watchVital(files, data.root(), faults);
+    DiskWatch logged =
+        logs.root().equals(data.root())
+            ? first
+            : watchVital(
+                new LocalFileSystem(new IoCounters(), Options.directIo(config)),
+                logs.root(),
+                faults);
+    return spread(resources, io, new NodeDisks(first, logged));
+  }
+
+  /** For a directory whose failure ends the node. */
+  private DiskWatch watchVital(FileSystem system, Path root, FaultHandler faults)
+      throws IOException {
+    DiskWatch watch =
+        new DiskWatch(
+            system,
+            root,
+            config.get(Setting.NODE_DISK_RESERVE_BYTES),
+            config.get(Setting.NODE_DISK_SLOW_MILLIS),
+            faults,
+            nanoTime);
+    closers.add("disk watch", watch).start();
+    return watch;
+  }
+
+  private NodeDisks spread(EngineResources resources, IoCounters io, NodeDisks disks)
+      throws IOException {
     if (directories.others().isEmpty()) {
       return disks;
     }
@@ -109,12 +151,12 @@ final class NodeVolumes {
 
   private Further watch(MeasuredDirectory directory, IoCounters counters) throws IOException {
     Path path = directory.root();
-    FileSystem files = new LocalFileSystem(counters, Options.directIo(config));
+    FileSystem system = new LocalFileSystem(counters, Options.directIo(config));
     CompletableFuture<Void> death = new CompletableFuture<>();
     // In the pool: that is gone when the volume is unmounted, while its mount point takes writes.
     DiskWatch watch =
         new DiskWatch(
-            files,
+            system,
             Pool.of(path).directory(),
             config.get(Setting.NODE_DISK_RESERVE_BYTES),
             config.get(Setting.NODE_DISK_SLOW_MILLIS),
@@ -129,7 +171,7 @@ final class NodeVolumes {
     closers.add("disk watch", watch).start();
     boolean draining = config.get(Setting.NODE_DRAIN_DIRS).contains(path);
     TableVolume.Role role = draining ? TableVolume.Role.DRAINING : TableVolume.Role.TABLES;
-    var disk = new SeveralVolumes.Disk(path, role, files, counters, () -> space(watch));
+    var disk = new SeveralVolumes.Disk(path, role, system, counters, () -> space(watch));
     return new Further(directory, disk, watch, death);
   }
 
@@ -139,14 +181,19 @@ final class NodeVolumes {
   }
 
   private void calibrate(Further other, TableVolume volume) {
-    var random = new SplittableRandom(nanoTime.getAsLong());
-    VolumeProbe probe = new VolumeProbe(other.disk().files(), nanoTime, random);
     try {
-      new Volume(other.directory(), probe, InstantSource.system())
-          .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), volume::calibrate);
+      calibrate(other.directory(), other.disk().files(), volume::calibrate);
     } catch (IOException e) {
       LOG.warn("cannot measure {}; nothing is held up there", other.directory().root(), e);
     }
+  }
+
+  private void calibrate(
+      MeasuredDirectory directory, FileSystem system, Consumer<DeviceBudget> scheduler)
+      throws IOException {
+    var probe = new VolumeProbe(system, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
+    new Volume(directory, probe, InstantSource.system())
+        .calibrate(config.ioPolicy(), config.get(Setting.IO_PROBE_MILLIS), scheduler);
   }
 
   private void warnOfSharedDevices() throws IOException {

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -43,9 +44,11 @@ final class Expirer {
 
   private final Executor thread;
   private final LongSupplier nanoTime;
+  private final LongAdder expiredKeys;
   private final Map<ShardReplica, Duty> duties = new ConcurrentHashMap<>();
 
-  Expirer(Executor thread, LongSupplier nanoTime) {
+  Expirer(Executor thread, LongAdder expiredKeys, LongSupplier nanoTime) {
+    this.expiredKeys = expiredKeys;
     this.thread = thread;
     this.nanoTime = nanoTime;
   }
@@ -139,7 +142,9 @@ final class Expirer {
 
     /** A few keys wait for the next tick, so that they share an entry. */
     private void goOn(List<Update> deletes, boolean applied) {
-      if (!applied) {
+      if (applied) {
+        expiredKeys.add(deletes.size());
+      } else {
         sweep.retry(deletes);
       }
       if (applied && isCurrent() && sweep.isBehind()) {

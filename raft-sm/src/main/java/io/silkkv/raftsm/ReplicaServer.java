@@ -75,6 +75,8 @@ public final class ReplicaServer implements AutoCloseable {
   /** Not a sum over the machines: a counter must not go back when one leaves. */
   private final LongAdder loggedBytes = new LongAdder();
 
+  private final LongAdder expiredKeys = new LongAdder();
+
   /** Set right after construction, before this object is handed out. */
   private @Nullable RaftHost host;
 
@@ -202,7 +204,7 @@ public final class ReplicaServer implements AutoCloseable {
     started.everyTick(checkpoints::tick);
     started.everyTick(() -> machines.values().forEach(KvStateMachine::tick));
     started.everyTick(open::tick);
-    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), nanoTime);
+    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, nanoTime);
     started.everyTick(() -> expirer.tick(open.shards()));
     started.everyTick(
         new StagedSweeper(staged(), this::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))
@@ -472,6 +474,11 @@ public final class ReplicaServer implements AutoCloseable {
    */
   public long loggedBytes() {
     return loggedBytes.sum();
+  }
+
+  /** Deletes of expired keys that this node has committed as a leader. */
+  public long expiredKeys() {
+    return expiredKeys.sum();
   }
 
   /** Bytes moved by replication since the start. */

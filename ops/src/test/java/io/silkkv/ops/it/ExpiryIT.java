@@ -1,6 +1,7 @@
 package io.silkkv.ops.it;
 
 import static io.silkkv.ops.it.Invocation.silkkv;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,9 +13,11 @@ import io.silkkv.client.KvException;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.router.Feature;
+import io.silkkv.v1.LevelStatus;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -40,6 +43,12 @@ class ExpiryIT {
 
   private static Duration left(KvClient client, String key) {
     return client.get(key).orElseThrow().timeLeft().orElseThrow();
+  }
+
+  private static long tableBytes(TestCluster cluster, long shard) {
+    return cluster.replica("n1", shard).getLevelsList().stream()
+        .mapToLong(LevelStatus::getBytes)
+        .sum();
   }
 
   @Test
@@ -68,6 +77,30 @@ class ExpiryIT {
                 HOUR.minusNanos(System.nanoTime() - start).minusMillis(5), HOUR.minusSeconds(2));
       }
       assertThat(client.get("short")).isEmpty();
+    }
+  }
+
+  @Test
+  void expiredKeysGiveTheirSpaceBackWithoutAnyCall() throws Exception {
+    try (TestCluster cluster = cluster(1, 1)) {
+      KvClient client = cluster.client();
+      Random random = new Random(30);
+      byte[] value = new byte[32 << 10];
+      for (int i = 0; i < 500; i++) {
+        random.nextBytes(value);
+        client.put(("key" + i).getBytes(UTF_8), value, HOUR);
+      }
+      cluster.admin().flush(cluster.local().spec().address("n1"));
+      long shard = shard(cluster, "key");
+      assertThat(tableBytes(cluster, shard)).isGreaterThan(500L * value.length);
+
+      for (int i = 1; i < 500; i++) {
+        assertThat(client.touch("key" + i, Duration.ofMillis(1))).isTrue();
+      }
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(() -> tableBytes(cluster, shard) < 50L * value.length);
+      assertThat(client.count(ScanOptions.all())).isEqualTo(1);
+      assertThat(cluster.metrics("n1")).contains("silkkv_expired_keys_total 499.0");
     }
   }
 

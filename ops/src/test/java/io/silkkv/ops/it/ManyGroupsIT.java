@@ -5,10 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.router.KeyOrder;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,10 +52,9 @@ class ManyGroupsIT {
   /** From a whole scrape, which must fit the heap too. */
   private static List<Double> metric(TestCluster cluster, String node, String name)
       throws Exception {
-    URI uri = URI.create("http://" + cluster.local().spec().httpAddress(node) + "/metrics");
-    return HttpClient.newHttpClient()
-        .send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofLines())
-        .body()
+    return cluster
+        .metrics(node)
+        .lines()
         .filter(line -> line.startsWith(name))
         .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1)))
         .toList();

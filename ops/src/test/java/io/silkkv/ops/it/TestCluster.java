@@ -19,7 +19,10 @@ import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.ReplicaStatus;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,6 +173,14 @@ final class TestCluster implements AutoCloseable {
 
   NodeStatus status(String id) {
     return admin.status(cluster.spec().address(id));
+  }
+
+  /** The page that Prometheus scrapes. */
+  String metrics(String id) throws IOException {
+    URI page = URI.create("http://" + local().spec().httpAddress(id) + "/metrics");
+    try (InputStream in = page.toURL().openStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
   }
 
   ReplicaStatus replica(String id, long shard) {

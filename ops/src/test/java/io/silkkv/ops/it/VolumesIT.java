@@ -48,6 +48,7 @@ class VolumesIT {
           .hasSize(3)
           .anyMatch(each -> each.getPath().equals(b.toString()) && each.getWrittenBytes() > 0);
       silkkv("status", cluster).ends(0, c.toString());
+      assertMetricsShow(b);
       silkkv("backup", dir.resolve("backups"), cluster).ends(0, "");
       cluster.client().deletePrefix(new byte[0]);
       silkkv("restore", dir.resolve("backups"), cluster).ends(0, "restored " + keys + " keys");
@@ -74,6 +75,17 @@ class VolumesIT {
       assertThat(data.resolve("shards/tables")).doesNotExist();
       assertThat(cluster.digest()).extracting(RecordDigest::hex).isEqualTo(expected.hex());
     }
+  }
+
+  private void assertMetricsShow(Path volume) throws IOException {
+    String label = "volume=\"" + volume + "\"} ";
+    List<String> lines =
+        cluster.metrics("n1").lines().filter(line -> line.contains(label)).toList();
+    assertThat(lines.stream().map(line -> line.substring(0, line.indexOf('{'))))
+        .containsAll(Files.readAllLines(Checkout.file("ops/api/volume-metrics.txt")));
+    assertThat(lines)
+        .contains("silkkv_volume_state{state=\"ok\"," + label + "1.0")
+        .doesNotContain("silkkv_volume_written_bytes_total{" + label + "0.0");
   }
 
   private void restart(String... settings) throws Exception {

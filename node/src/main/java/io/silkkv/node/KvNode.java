@@ -512,7 +512,12 @@ public final class KvNode implements AutoCloseable {
     members.close();
     services.beginShutdown();
     resources.freeFlushes();
-    departure.run(config.get(Setting.NODE_SHUTDOWN_MILLIS));
+    try {
+      departure.run(config.get(Setting.NODE_SHUTDOWN_MILLIS));
+    } catch (RuntimeException e) {
+      // After a fault, groups close by themselves meanwhile.
+      LOG.info("handing over failed; the stop goes on: {}", e.toString());
+    }
     // Before the connections: whoever still waits is told why.
     services.close();
     closers.close();

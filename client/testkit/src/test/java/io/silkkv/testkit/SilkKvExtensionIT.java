@@ -119,6 +119,8 @@ class SilkKvExtensionIT {
       // Each write is due for a flush, and the first flush fails.
       KvClient client = node.client().withDeadline(Duration.ofSeconds(1));
       await()
+          // Threads of a failing node may end with exceptions.
+          .dontCatchUncaughtExceptions()
           .atMost(PATIENT)
           .untilAsserted(
               () -> {

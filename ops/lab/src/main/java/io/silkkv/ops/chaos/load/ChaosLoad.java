@@ -171,6 +171,7 @@ public final class ChaosLoad implements AutoCloseable {
     for (Thread thread : threads) {
       thread.join(STOP_LIMIT.toMillis());
     }
+    pulse.end();
     judge.take(current, now());
     judge.finish();
   }

@@ -36,6 +36,10 @@ public final class Pulse {
   @GuardedBy("this")
   private long lastSuccess;
 
+  /** Since the start; the time in which the run is judged is no gap. */
+  @GuardedBy("this")
+  private long loadEnded = Long.MAX_VALUE;
+
   /**
    * One second of the run.
    *
@@ -95,6 +99,11 @@ public final class Pulse {
     }
   }
 
+  /** No operation follows. */
+  synchronized void end() {
+    loadEnded = nanoClock.getAsLong() - origin;
+  }
+
   /** Closes the seconds that are over. */
   @GuardedBy("this")
   private void advance(long at) {
@@ -122,7 +131,7 @@ public final class Pulse {
   /** All times of a quarter of a second and more without a success. */
   public synchronized List<Gap> gaps() {
     List<Gap> all = new ArrayList<>(gaps);
-    long at = nanoClock.getAsLong() - origin;
+    long at = Math.min(loadEnded, nanoClock.getAsLong() - origin);
     if (at - lastSuccess >= SHORTEST_GAP) {
       all.add(new Gap(lastSuccess, at));
     }

@@ -95,15 +95,17 @@ final class AdminFaults {
     scene.note(decided + " changes of replicas");
     // Other faults count on a majority that survives them.
     long limit = scene.now() + RESTORE_LIMIT.toNanos();
-    while (!restored(scene) && scene.now() - limit < 0) {
+    // One look decides: the planner may begin its next move at once.
+    while (!restored(scene)) {
+      if (scene.now() - limit > 0) {
+        scene
+            .crew()
+            .finding(
+                "replicas that were to come back did not within " + RESTORE_LIMIT.toSeconds() + " s");
+        return;
+      }
       boolean unused = step(scene, true);
       Scene.sleep(TimeUnit.MILLISECONDS.toNanos(200));
-    }
-    if (!restored(scene)) {
-      scene
-          .crew()
-          .finding(
-              "replicas that were to come back did not within " + RESTORE_LIMIT.toSeconds() + " s");
     }
   }
 

@@ -1,5 +1,7 @@
 package io.silkkv.ops.chaos.run;
 
+import java.util.HashSet;
+import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.check.Finding;
@@ -50,9 +52,12 @@ public final class ChaosRun {
   @GuardedBy("this")
   private final List<Strike> strikes = new ArrayList<>();
 
+  @GuardedBy("this")
+  private final Set<String> told = new HashSet<>();
+
   /**
    * @param cluster a new cluster that was not started
-   * @param progress one line for each strike, from any thread
+   * @param progress one line for each strike and each finding so far, from any thread
    */
   public ChaosRun(
       ChaosPlan plan, ChaosCluster cluster, LongSupplier nanoClock, Consumer<String> progress) {
@@ -206,9 +211,21 @@ public final class ChaosRun {
     return sorted;
   }
 
-  private synchronized void struck(Strike strike) {
+  private synchronized void struck(Strike strike, List<Finding> findings) {
     strikes.add(strike);
     progress.accept(strike.nemesis() + ": " + strike.text());
+    findings.stream()
+        .map(finding -> "finding of " + finding.check() + ": " + finding.text())
+        .filter(told::add)
+        .forEach(progress);
+  }
+
+  private List<Finding> findings(Crew crew, ChaosLoad load, FeedCheck feed) {
+    return Stream.concat(
+            Stream.concat(crew.incidents().stream(), sideIncidents(feed).stream())
+                .map(Incident::finding),
+            load.judge().judged().stream().flatMap(judged -> judged.findings().stream()))
+        .toList();
   }
 
   private void strike(Crew crew, ChaosLoad load, FeedCheck feed) throws InterruptedException {
@@ -220,7 +237,7 @@ public final class ChaosRun {
             nanoClock,
             plan.pace(),
             () -> enough.getCount() == 0 || isOver(crew, load, feed),
-            this::struck);
+            strike -> struck(strike, findings(crew, load, feed)));
     if (plan.kinds().isEmpty() || enough.getCount() == 0) {
       pause(plan.length());
     } else if (plan.order() == ChaosPlan.Order.RANDOM) {

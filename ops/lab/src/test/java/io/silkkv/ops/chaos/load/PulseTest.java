@@ -35,4 +35,13 @@ class PulseTest {
         .satisfiesExactly(
             first -> assertThat(first).isEqualTo(2.5), last -> assertThat(last).isEqualTo(1.36));
   }
+
+  @Test
+  void theTimeAfterTheLoadIsNoGap() {
+    pulse.done(millis(90), millis(100));
+    now = millis(200);
+    pulse.end();
+    now = millis(60_000);
+    assertThat(pulse.gaps()).isEmpty();
+  }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.engine;
 
+import io.silkkv.engine.scheduler.Lane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -122,6 +123,35 @@ class EngineRangeDeleteTest {
       assertThat(fixture.engine.stats().compactedBytes() - before).isLessThan(60_000);
       assertThat(count(fixture)).isZero();
     }
+  }
+
+  @Test
+  void coveredTablesGoWhileDeeperJobsPauseButNotBeforeTheViewsThatSeeThem() {
+    try (EngineFixture filled = open(BackgroundJobs.inline())) {
+      fill(filled, 3000);
+    }
+    BackgroundJobs jobs = BackgroundJobs.manual();
+    try (EngineFixture fixture = open(jobs)) {
+      long before = bytes(fixture);
+      try (ReadView view = fixture.engine.view()) {
+        fixture.write(new WriteBatch().deleteRange(key(1000), Slice.utf8("z")));
+        flushWithoutDeeperJobs(fixture, jobs);
+        assertThat(bytes(fixture)).isGreaterThan(before * 9 / 10);
+        assertThat(view.get(key(2000))).isNotNull();
+      }
+      fixture.write(new WriteBatch().put(key(2500), key(1)));
+      flushWithoutDeeperJobs(fixture, jobs);
+      assertThat(bytes(fixture)).isLessThan(before * 4 / 10);
+      assertThat(count(fixture)).isEqualTo(1001);
+    }
+  }
+
+  private static void flushWithoutDeeperJobs(EngineFixture fixture, BackgroundJobs jobs) {
+    var flushed = fixture.rotate("");
+    while (jobs.runOne(Lane.FLUSH) || jobs.runOne(Lane.L0)) {
+      // Each job may ask for another.
+    }
+    assertThat(flushed).isCompleted();
   }
 
   /** cockroachdb/cockroach#24029: thousands of range deletions made reads and compactions crawl. */

@@ -40,7 +40,9 @@ public record Compaction(
     /** Nothing is written, and the levels above the deepest one hold too much of the data. */
     SPACE,
     /** Tables of a run have nothing right below them, and make room for the next run. */
-    SINK
+    SINK,
+    /** Range tombstones have deleted all keys of the tables, so they go without a successor. */
+    COVERED
   }
 
   public Compaction {

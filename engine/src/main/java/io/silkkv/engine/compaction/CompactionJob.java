@@ -170,9 +170,10 @@ final class CompactionJob {
     return table;
   }
 
-  /** Whether the tables just change their level: nothing is read or written. */
+  /** Whether the tables just change their level, or go: nothing is read or written. */
   boolean isMove() {
-    if (compaction.reason() == Compaction.Reason.SINK) {
+    if (compaction.reason() == Compaction.Reason.SINK
+|| compaction.reason() == Compaction.Reason.COVERED) {
       return true;
     }
     // A table that should be compressed otherwise where it goes is rewritten there.
@@ -217,12 +218,13 @@ final class CompactionJob {
     return borders;
   }
 
-  /** Moves the tables to their new level. */
+  /** Moves the tables to their new level, unless they are all deleted. */
   void move(Consumer<Version> install) {
     place.versions.apply(
         VersionEdit.replace(
             removed(),
             compaction.inputs().stream()
+                .filter(table -> compaction.reason() != Compaction.Reason.COVERED)
                 .map(table -> new VersionEdit.Added(compaction.outputLevel(), table))
                 .toList()),
         List.of(),

@@ -180,6 +180,7 @@ public final class CompactionScheduler {
       Situation now = situation(levels, callbacks.live().get());
       CompactionOptions use = options.get();
       return running.isEmpty()
+          && CoveredTables.pick(now, version.ranges()).isEmpty()
           && new LevelZeroPicker(use).pick(now, waitsForOverlap(version)).job().isEmpty()
           && new DeepPicker(use).pick(now, false).isEmpty();
     }
@@ -441,6 +442,11 @@ public final class CompactionScheduler {
       LiveSequences live = callbacks.live().get();
       Situation now = situation(version.levels(), live);
       CompactionOptions use = options.get();
+      // On this lane, because the deeper one pauses in a peak.
+      Compaction covered = CoveredTables.pick(now, version.ranges()).orElse(null);
+      if (covered != null) {
+        return start(version, covered, use, live, true);
+      }
       LevelZeroPicker.Choice choice = new LevelZeroPicker(use).pick(now, waitsForOverlap(version));
       boolean waited = levelZeroWaits;
       levelZeroWaits = makeWay(choice.inTheWay());

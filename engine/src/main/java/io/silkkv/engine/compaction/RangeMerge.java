@@ -255,17 +255,8 @@ final class RangeMerge {
     return tables.stream()
         .filter(table -> from == null || !table.endsBefore(from))
         .filter(table -> to == null || table.smallest().compareTo(to) < 0)
-        .filter(table -> !isAllDeleted(table))
+        .filter(table -> !CoveredTables.isCovered(table, job.allRanges(), live))
         .toList();
-  }
-
-  private boolean isAllDeleted(TableMetadata table) {
-    RangeDeletions all = job.allRanges();
-    long deleted =
-        all.isEmpty()
-            ? 0
-            : all.allDeletedAt(table.smallest(), table.largest(), table.largestSequence());
-    return deleted > 0 && live.hides(deleted, table.smallestSequence());
   }
 
   private InternalIterator sorted(List<TableMetadata> tables) {

@@ -231,6 +231,8 @@ final class BandwidthController {
     double writeFloor = Math.min(flush + l0 / 2, MAX_FLOORS * writes.most());
     double left = Math.min(all.left(), brake.limit());
     boolean leavesNothing = left < floor || reads.left() < readFloor || writes.left() < writeFloor;
+    // A volume that is trusted with little leaves nothing, even when nobody else wants it.
+    boolean idle = floor <= 2 * least && all.clientRate() < options.epsilonBytesPerSecond();
     Allotment.Rates rates =
         new Allotment.Rates(
             rate(left, floor), rate(reads.left(), readFloor), rate(writes.left(), writeFloor));
@@ -243,7 +245,7 @@ final class BandwidthController {
         (long) flush,
         (long) l0,
         (long) Math.min(pace(needs.due(), floor), allowed),
-        pauses && leavesNothing,
+        pauses && leavesNothing && !idle,
         cores,
         strain(needs, rate(left, floor)));
   }

@@ -293,6 +293,19 @@ class BandwidthControllerTest {
   }
 
   @Test
+  void deeperWorkGoesOnWhileNobodyWantsAVolumeThatIsTrustedWithLittle() {
+    controller =
+        new BandwidthController(
+            new SilkOptions(
+                DeviceBudget.shared(T), 60 * MB, 10 * MB, 5 * MB, 10, 1, 5, true, SilkOptions.Parts.ALL),
+            2);
+    Allotment idle = runOn(T * 28 / 100, 22, 0);
+    assertThat(idle.internal().total()).as("the floor").isEqualTo(60 * MB);
+    assertThat(idle.deepPaused()).isFalse();
+    assertThat(run(1, 20 * MB).deepPaused()).isTrue();
+  }
+
+  @Test
   void collisionsAreRare() {
     runOn(T / 2, 100, 40 * MB);
     int before = controller.collisions();

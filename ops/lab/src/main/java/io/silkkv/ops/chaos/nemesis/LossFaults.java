@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.nemesis;
 
+import java.time.Duration;
 import io.silkkv.ops.base.LiveFiles;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.local.LocalCluster;
@@ -23,6 +24,8 @@ final class LossFaults {
       List.of(List.of("raft"), List.of("shards"), List.of("raft", "shards"));
 
   private static final int MOST_SINGLE_PARTS = 3;
+  private static final Duration MOVES_LIMIT = Duration.ofSeconds(20);
+  private static final Duration POLL = Duration.ofMillis(200);
 
   private LossFaults() {}
 
@@ -105,7 +108,7 @@ final class LossFaults {
             .filter(node -> !node.equals(victim))
             .limit(scene.minority())
             .toList();
-    if (!isRedundant(scene)) {
+    if (!becomesRedundant(scene)) {
       scene.note("passed over: a shard may have fewer than three voters");
       return;
     }
@@ -132,6 +135,18 @@ final class LossFaults {
     } finally {
       scene.revive(scene.nodes());
     }
+  }
+
+  /** Under the planner, some move is under way most of the time. */
+  private static boolean becomesRedundant(Scene scene) throws InterruptedException {
+    long end = scene.now() + MOVES_LIMIT.toNanos();
+    while (!isRedundant(scene)) {
+      if (scene.now() - end > 0) {
+        return false;
+      }
+      Scene.sleep(POLL.toNanos());
+    }
+    return true;
   }
 
   /** With fewer voters the others elect nobody, and a person has to decide. */

@@ -6,6 +6,7 @@ import io.silkkv.router.LeaderBalance.Move;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,7 +64,9 @@ final class Leaders {
       return;
     }
     Map<Long, String> leaders = leaders();
-    Set<String> able = round.nodes.saying(node -> !node.recovering());
+    Set<String> able = new HashSet<>(round.nodes.saying(node -> !node.recovering()));
+    // A node that receives a copy has a busy disk, and often a cold JVM.
+    able.removeIf(node -> round.layout.copiesTo(node) > 0);
     List<Long> moved = new ArrayList<>();
     while (moved.size() < Math.max(1, able.size() / NODES_PER_MOVE)) {
       Move move = LeaderBalance.next(round.map(), leaders, able, slow);

@@ -300,4 +300,18 @@ class PlacementTest {
     cluster.round();
     assertThat(cluster.leaders).doesNotContainValue("n1");
   }
+
+  @Test
+  void aNewNodeLeadsOnlyOnceItIsFilled() {
+    SimulatedCluster cluster = founded(3, 32, 300 * MIB, 1);
+    cluster.join("n4", "");
+    for (int round = 0; round < 120; round++) {
+      cluster.round();
+      if (cluster.map.groups().stream().anyMatch(group -> !group.learners().isEmpty())) {
+        assertThat(cluster.plan.steps())
+            .noneMatch(step -> step instanceof Step.Lead lead && lead.to().equals("n4"));
+      }
+    }
+    assertThat(cluster.leaders).containsValue("n4");
+  }
 }

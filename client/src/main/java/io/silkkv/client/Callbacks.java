@@ -23,6 +23,7 @@ final class Callbacks implements Executor {
   private static final int IDLE_SECONDS = 5;
 
   private final Executor soon;
+  private final Runnable wake;
   private final Executor nextPeriod;
 
   /** Bounded by {@link #running}. It has no thread while idle, so nothing needs closing. */
@@ -48,11 +49,16 @@ final class Callbacks implements Executor {
   @GuardedBy("this")
   private boolean watching;
 
+  @GuardedBy("this")
+  private boolean wakeOwed;
+
   /**
    * @param soon runs a task once the caller has queued all that it has, so that one wakeup serves
    *     all replies of a message
+   * @param wake does what {@link #wakesLater} promises
    */
-  Callbacks(Executor soon) {
+  Callbacks(Executor soon, Runnable wake) {
+    this.wake = wake;
     this.soon = soon;
     this.nextPeriod =
         CompletableFuture.delayedExecutor(PERIOD_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
@@ -75,6 +81,16 @@ final class Callbacks implements Executor {
   /** Whether the remaining threads are needed to end the waits of the others. */
   synchronized boolean isCrowded() {
     return running > MAX_THREADS / 2;
+  }
+
+  /**
+   * Whether more tasks wait. If so, it wakes the I/O thread when they have run, or within a period:
+   * the calls that they start then travel in one message.
+   */
+  synchronized boolean wakesLater() {
+    boolean later = watching && !queue.isEmpty();
+    wakeOwed |= later;
+    return later;
   }
 
   /** Waits until the tasks so far have run, or for a time. */
@@ -111,6 +127,17 @@ final class Callbacks implements Executor {
       // An interrupt that was meant for one task must not fail the next.
       boolean unused = Thread.interrupted();
     }
+    wakeIfOwed();
+  }
+
+  private void wakeIfOwed() {
+    synchronized (this) {
+      if (!wakeOwed) {
+        return;
+      }
+      wakeOwed = false;
+    }
+    wake.run();
   }
 
   private synchronized @Nullable Runnable next() {
@@ -136,13 +163,13 @@ final class Callbacks implements Executor {
     int more;
     synchronized (this) {
       watching = false;
-      if (queue.isEmpty()) {
-        return;
-      }
       more = taken >= due ? 0 : Math.min(Math.min(running, queue.size()), MAX_THREADS - running);
       running += more;
-      watch();
+      if (!queue.isEmpty()) {
+        watch();
+      }
     }
+    wakeIfOwed();
     for (int i = 0; i < more; i++) {
       threads.execute(this::drain);
     }

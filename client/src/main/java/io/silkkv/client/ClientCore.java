@@ -22,7 +22,7 @@ final class ClientCore {
   private final SystemSources sources;
   private final InFlightLimit limit;
   private final ClientLoop loop = new ClientLoop();
-  private final Callbacks callbacks = new Callbacks(loop::whenIdle);
+  private final Callbacks callbacks = new Callbacks(loop::whenIdle, loop::wake);
   private final Dispatcher dispatcher;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -205,7 +205,15 @@ final class ClientCore {
   private void start(Operation<?> operation) {
     try {
       if (!closed.get()) {
-        loop.execute(() -> dispatcher.start(operation));
+        Runnable start = () -> dispatcher.start(operation);
+        if (CallFuture.inCallback() && !operation.isAwaited()) {
+          loop.executeWhenAwake(start);
+          if (!callbacks.wakesLater()) {
+            loop.wake();
+          }
+        } else {
+          loop.execute(start);
+        }
         return;
       }
     } catch (RejectedExecutionException ended) {

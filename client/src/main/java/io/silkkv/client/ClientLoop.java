@@ -4,9 +4,9 @@ import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.SingleThreadEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.silkkv.router.Limits;
@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +45,7 @@ final class ClientLoop implements Executor {
   private static final int LOOK_UP_IDLE_SECONDS = 5;
 
   private final EventLoopGroup group;
-  private final EventLoop loop;
+  private final SingleThreadEventLoop loop;
 
   /** Looks up the names of nodes, which may block. */
   private final ThreadPoolExecutor lookUps;
@@ -58,7 +59,7 @@ final class ClientLoop implements Executor {
     group =
         new MultiThreadIoEventLoopGroup(
             1, (ThreadFactory) task -> thread(task, "silkkv-client"), NioIoHandler.newFactory());
-    loop = group.next();
+    loop = (SingleThreadEventLoop) group.next();
     lookUps =
         new ThreadPoolExecutor(
             1,
@@ -80,6 +81,19 @@ final class ClientLoop implements Executor {
   @Override
   public void execute(Runnable task) {
     loop.execute(task);
+  }
+
+  /** Like {@link #execute}, but a sleeping thread sleeps on until it has other work. */
+  void executeWhenAwake(Runnable task) {
+    loop.lazyExecute(task);
+  }
+
+  void wake() {
+    try {
+      loop.execute(() -> {});
+    } catch (RejectedExecutionException ended) {
+      // It ran all its tasks before it ended.
+    }
   }
 
   /** Runs a task now, or from the thread itself after its present task. */

@@ -173,7 +173,7 @@ final class CompactionJob {
   /** Whether the tables just change their level, or go: nothing is read or written. */
   boolean isMove() {
     if (compaction.reason() == Compaction.Reason.SINK
-|| compaction.reason() == Compaction.Reason.COVERED) {
+        || compaction.reason() == Compaction.Reason.COVERED) {
       return true;
     }
     // A table that should be compressed otherwise where it goes is rewritten there.

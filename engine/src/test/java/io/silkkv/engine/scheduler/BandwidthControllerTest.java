@@ -297,7 +297,15 @@ class BandwidthControllerTest {
     controller =
         new BandwidthController(
             new SilkOptions(
-                DeviceBudget.shared(T), 60 * MB, 10 * MB, 5 * MB, 10, 1, 5, true, SilkOptions.Parts.ALL),
+                DeviceBudget.shared(T),
+                60 * MB,
+                10 * MB,
+                5 * MB,
+                10,
+                1,
+                5,
+                true,
+                SilkOptions.Parts.ALL),
             2);
     Allotment idle = runOn(T * 28 / 100, 22, 0);
     assertThat(idle.internal().total()).as("the floor").isEqualTo(60 * MB);

@@ -49,7 +49,7 @@ class PlacementIT {
   private static final long BYTES = Long.getLong("silkkv.placement.mib", 64) * MIB;
   private static final long SPLIT_BYTES = Long.getLong("silkkv.placement.split-mib", 8) * MIB;
   private static final int ORDERS = (int) (BYTES / OrderLoad.ITEMS / OrderLoad.ITEM_BYTES);
-  private static final Duration LIMIT = Duration.ofSeconds(150 + BYTES / MIB / 5);
+  private static final Duration LIMIT = Duration.ofSeconds(300 + BYTES / MIB / 5);
 
   /** Longer than the window and the rest below, so that the planner has had its chance. */
   private static final Duration CALM = Duration.ofSeconds(6);

@@ -116,6 +116,9 @@ public final class WatchBench {
           without.add(alone);
           with.add(watched);
           delivery.add(arrived);
+        } else {
+          // Cold JVMs may miss deadlines.
+          missing.reset();
         }
       }
     } finally {

@@ -101,7 +101,9 @@ final class AdminFaults {
         scene
             .crew()
             .finding(
-                "replicas that were to come back did not within " + RESTORE_LIMIT.toSeconds() + " s");
+                "replicas that were to come back did not within "
+                    + RESTORE_LIMIT.toSeconds()
+                    + " s");
         return;
       }
       boolean unused = step(scene, true);

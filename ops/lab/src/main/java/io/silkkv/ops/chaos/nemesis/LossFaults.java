@@ -1,6 +1,5 @@
 package io.silkkv.ops.chaos.nemesis;
 
-import java.time.Duration;
 import io.silkkv.ops.base.LiveFiles;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.local.LocalCluster;
@@ -9,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.silkkv.ops.chaos.run;
 
-import java.util.HashSet;
-import java.util.Set;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.check.Finding;
@@ -17,11 +15,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -214,10 +214,12 @@ public final class ChaosRun {
   private synchronized void struck(Strike strike, List<Finding> findings) {
     strikes.add(strike);
     progress.accept(strike.nemesis() + ": " + strike.text());
-    findings.stream()
-        .map(finding -> "finding of " + finding.check() + ": " + finding.text())
-        .filter(told::add)
-        .forEach(progress);
+    for (Finding finding : findings) {
+      String line = "finding of " + finding.check() + ": " + finding.text();
+      if (told.add(line)) {
+        progress.accept(line);
+      }
+    }
   }
 
   private List<Finding> findings(Crew crew, ChaosLoad load, FeedCheck feed) {

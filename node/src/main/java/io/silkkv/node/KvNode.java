@@ -1,5 +1,6 @@
 package io.silkkv.node;
 
+import java.security.SecureRandom;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
@@ -256,7 +257,8 @@ public final class KvNode implements AutoCloseable {
             config.get(Setting.ENGINE_BLOCK_CACHE_BYTES),
             config.ioPolicy()),
         nanoTime,
-        nanoTime.getAsLong());
+        // Names of tables come from it, and a clock that starts at boot can repeat.
+        new SecureRandom().nextLong());
   }
 
   private void logStart(NodeConfig.Member self) {

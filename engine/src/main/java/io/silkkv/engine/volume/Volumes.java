@@ -59,7 +59,8 @@ public final class Volumes implements AutoCloseable {
    * Finds the tables and deletes those that nothing refers to. So all volumes must be there.
    *
    * @param volumes the first holds all engine directories; each has a pool
-   * @param random gives the names of tables
+   * @param random gives the names of tables, and never those of an earlier start: a power cut can
+   *     bring back a deleted table, which would pass for a copy of its namesake
    */
   public Volumes(
       List<TableVolume> volumes, Options options, LongSupplier nanoTime, RandomGenerator random)

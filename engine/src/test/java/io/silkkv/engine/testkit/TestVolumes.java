@@ -24,6 +24,8 @@ public final class TestVolumes {
   public static final Space ROOMY = new Space(1 << 30, 1 << 29, 1 << 20, false);
   public static final Space FULL = new Space(1 << 30, 0, 1 << 20, false);
 
+  private static final Path STARTS = Path.of("/starts");
+
   private final List<Space> spaces = new CopyOnWriteArrayList<>();
   private final List<Path> drained = new ArrayList<>();
   private final AtomicLong nanoTime;
@@ -63,10 +65,18 @@ public final class TestVolumes {
         all.add(new TableVolume(path(i), role, scheduler, () -> spaces.get(number), nanoTime::get));
       }
       var options = new Volumes.Options(layout.placement(), true, drained::add);
-      volumes = new Volumes(all, options, nanoTime::get, new SplittableRandom(seed));
+      volumes = new Volumes(all, options, nanoTime::get, names(files, seed));
     } catch (IOException e) {
       throw new EngineIoException("open the volumes", e);
     }
+  }
+
+  /** Other names at each start on the same files, as on a node, though a test has one seed. */
+  private static RandomGenerator names(FileSystem files, long seed) throws IOException {
+    files.createDirectories(STARTS);
+    int start = files.list(STARTS).size();
+    files.createDirectories(STARTS.resolve(Integer.toString(start)));
+    return new SplittableRandom(seed + start);
   }
 
   public static Path path(int volume) {

@@ -242,15 +242,22 @@ public final class SabotageAgent {
   public static final class NeverOverdue {
     private NeverOverdue() {}
 
+    // What is assigned becomes the method's result.
+    @SuppressWarnings("UnusedVariable")
     @Advice.OnMethodExit
-    static void exit(@Advice.Return List<?> stores) {
-      overlook(stores);
+    static void exit(@Advice.Return(readOnly = false) List<?> stores) {
+      stores = withoutOverlooked(stores);
     }
   }
 
-  /** Advice is inlined, so it cannot hold a lambda. */
-  public static void overlook(List<?> stores) {
-    stores.removeIf(store -> ((ReplicaStore) store).shardId() == OVERLOOKED_SHARD);
+  /**
+   * Advice is inlined, so it cannot hold a lambda. Nor may its signature name the store's class,
+   * which would then be loaded before it can be changed.
+   */
+  public static List<?> withoutOverlooked(List<?> stores) {
+    return stores.stream()
+        .filter(store -> ((ReplicaStore) store).shardId() != OVERLOOKED_SHARD)
+        .toList();
   }
 
   /** Notes how far an engine is. */

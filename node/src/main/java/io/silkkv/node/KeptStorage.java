@@ -49,6 +49,11 @@ record KeptStorage(ReplicaServer server, DataDirectory directory) implements Rep
   }
 
   @Override
+  public Set<Long> withFiles() {
+    return server.groupsWithFiles();
+  }
+
+  @Override
   public void remove(UUID groupId) {
     server.removeGroup(groupId);
   }

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -409,6 +410,26 @@ public final class ReplicaServer implements AutoCloseable {
       return new StartingGroups(files, options).onDisk();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot list " + options.raftDirectory(), e);
+    }
+  }
+
+  /**
+   * The numbers of the groups that have files beside the shards, with or without a log. An older
+   * copy of that directory brings back those of groups that were removed.
+   *
+   * @throws UncheckedIOException when the disk does not answer
+   */
+  public Set<Long> groupsWithFiles() {
+    try {
+      Set<Long> groups = new TreeSet<>();
+      for (long number : stores.directories()) {
+        if (ReplicaFiles.areIn(files, options.shardDirectory(number))) {
+          groups.add(number);
+        }
+      }
+      return groups;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot list " + options.shardsDirectory(), e);
     }
   }
 

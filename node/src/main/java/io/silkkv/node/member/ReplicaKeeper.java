@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +64,9 @@ public final class ReplicaKeeper {
     /** The groups on the disk, open or not. */
     Set<UUID> running();
 
+    /** The groups of which anything is in the shards' directory, even without a log. */
+    Set<Long> withFiles();
+
     /** Deletes a group's log, but not its shards. */
     void remove(UUID groupId);
 
@@ -84,6 +88,9 @@ public final class ReplicaKeeper {
 
   /** Groups that may have run here before the start, and are not open yet. */
   private final Set<Long> mayHaveRun = new HashSet<>();
+
+  /** Groups that had files at the start, and were not removed since. */
+  private final Set<UUID> found = new HashSet<>();
 
   private long storedVersion;
   private long rounds;
@@ -115,6 +122,7 @@ public final class ReplicaKeeper {
     ShardMap map = maps.map();
     introduceNodes();
     mayHaveRun.addAll(started);
+    storage.withFiles().forEach(number -> found.add(ShardMap.groupId(map.clusterId(), number)));
     List<Group> groups = map.groups();
     if (maps.confirmed()) {
       storedVersion = map.version();
@@ -146,7 +154,11 @@ public final class ReplicaKeeper {
     if (!mayRemove) {
       return;
     }
-    List<UUID> gone = storage.running().stream().filter(id -> hasLeft(map, id)).toList();
+    List<UUID> gone =
+        Stream.concat(storage.running().stream(), found.stream())
+            .distinct()
+            .filter(id -> hasLeft(map, id))
+            .toList();
     if (map.version() != storedVersion && (complete || !gone.isEmpty())) {
       storedVersion = map.version();
       storage.store(map);
@@ -154,7 +166,9 @@ public final class ReplicaKeeper {
     for (UUID groupId : gone) {
       long number = groupId.getLeastSignificantBits();
       LOG.info("group {} has no replica on this node any more: removing it", number);
-      attempt("remove group " + number, () -> storage.remove(groupId));
+      if (attempt("remove group " + number, () -> storage.remove(groupId))) {
+        found.remove(groupId);
+      }
     }
     if (complete && (rounds++ % ROUNDS_PER_SWEEP == 0 || !gone.isEmpty())) {
       storage.sweep(shardId -> map.keeps(peerId, shardId));
@@ -187,7 +201,6 @@ public final class ReplicaKeeper {
       boolean learner = own.role() == ReplicaRef.Role.LEARNER;
       if (open.group(group.number()) == null) {
         if (learner) {
-
           missing.add(spec(map, group.number(), List.of()));
         } else {
           prepareVoter(map, group, missing);

@@ -36,6 +36,7 @@ class ReplicaKeeperTest {
   private final Set<Long> withData = new HashSet<>();
 
   private final Set<Long> running = new HashSet<>();
+  private final Set<Long> withFiles = new HashSet<>();
   private List<Long> kept = List.of();
   private List<String> introduced = List.of();
 
@@ -99,6 +100,11 @@ class ReplicaKeeperTest {
           }
 
           @Override
+          public Set<Long> withFiles() {
+            return withFiles;
+          }
+
+          @Override
           public void sweep(LongPredicate wanted) {
             kept = LongStream.rangeClosed(1, 7).filter(wanted).boxed().toList();
           }
@@ -135,6 +141,22 @@ class ReplicaKeeperTest {
     keeper("n4", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
     keeper("n1", new ShardMapHolder(adding, true), new FakeReplicas()).follow();
     assertThat(done).containsExactly("open 2 []", "open 1 [n1, n2, n3]", "open 2 [n1, n2, n3]");
+  }
+
+  @Test
+  void filesOfAGroupThatHasLeftAreRemovedOnceEvenWithoutItsLog() {
+    ShardMapHolder maps = new ShardMapHolder(shared(), true);
+    withFiles.addAll(Set.of(2L, 3L));
+    ReplicaKeeper keeper = keeper("n1", maps, new FakeReplicas());
+    keeper.start(Set.of());
+    done.clear();
+    keeper.follow();
+    assertThat(done).isEmpty();
+
+    maps.update(shared());
+    keeper.follow();
+    keeper.follow();
+    assertThat(done).containsExactly("remove 3");
   }
 
   @Test

@@ -91,6 +91,10 @@ class SharedGroupsIT {
 
   private static void restartAll(TestCluster cluster) throws Exception {
     cluster.embedded().close();
+    // As an older copy of the directory brings back a group that has ended, without its log.
+    Path ended = cluster.local().directory().dataDirectory("n1").resolve("shards/3");
+    Files.createFile(Files.createDirectories(ended.resolve("votes")).resolve("1-n1"));
+    Files.createFile(ended.resolve("roster"));
     cluster.embedded().start(cluster.local().spec().nodeIds());
   }
 

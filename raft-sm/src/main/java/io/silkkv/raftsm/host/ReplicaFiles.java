@@ -38,6 +38,16 @@ public record ReplicaFiles(
         new RosterFiles(files, number, List.of(directory, witness)));
   }
 
+  /** Whether a directory, which may be a shard's too, has any of a group's. */
+  public static boolean areIn(FileSystem files, Path directory) throws IOException {
+    for (String name : List.of("roster", "votes", "vote-ban", "damaged-log", "purged-log")) {
+      if (files.exists(directory.resolve(name))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Where purged segments wait to be freed. */
   public Path purgedLog() {
     return besideLog.resolve("purged-log");

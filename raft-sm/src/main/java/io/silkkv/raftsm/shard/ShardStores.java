@@ -168,8 +168,8 @@ public final class ShardStores implements AutoCloseable {
     return known == null ? null : known.store();
   }
 
-  /** The numbers of the directories and stores that no group needs. */
-  public Set<Long> unclaimed() throws IOException {
+  /** The numbers that have a directory, as a shard or as a group. */
+  public Set<Long> directories() throws IOException {
     Set<Long> found = new HashSet<>();
     for (String name : setup.files().list(setup.shardsDirectory())) {
       // Others, such as lost+found, are not ours.
@@ -177,6 +177,12 @@ public final class ShardStores implements AutoCloseable {
         found.add(Long.parseLong(name));
       }
     }
+    return found;
+  }
+
+  /** The numbers of the directories and stores that no group needs. */
+  public Set<Long> unclaimed() throws IOException {
+    Set<Long> found = directories();
     stores.forEach(
         (shardId, known) -> {
           if (known.claims() > 0) {

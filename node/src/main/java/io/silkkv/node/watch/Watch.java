@@ -50,6 +50,9 @@ final class Watch {
 
     void send(WatchUpdate update);
 
+    /** A watch wants a {@link Watch#tick} for as long as it {@link Watch#isWaiting}. */
+    void waits(Watch watch);
+
     void ended(Watch watch);
   }
 
@@ -95,6 +98,7 @@ final class Watch {
             at.getSequence());
       }
       goals.addAll(marks);
+      client.waits(this);
     }
     WatchCursor.Builder opened =
         asked.toBuilder()
@@ -129,6 +133,7 @@ final class Watch {
     if (credit <= 0 || !client.hasRoom()) {
       part.halt();
       parked = true;
+      client.waits(this);
       return;
     }
     WatchUpdate update = update().addAllChanges(changes).addPositions(part.tell(upTo)).build();

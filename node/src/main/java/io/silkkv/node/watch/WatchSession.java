@@ -9,9 +9,13 @@ import io.silkkv.v1.WatchCursor;
 import io.silkkv.v1.WatchRequest;
 import io.silkkv.v1.WatchResponse;
 import io.silkkv.v1.WatchUpdate;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The watches of one stream. Their updates of one tick share a message. Watch thread only. */
@@ -21,9 +25,19 @@ final class WatchSession implements Watch.Client {
 
   private static final int PART_BYTES = 256;
 
+  /** The work of each second takes about so many ticks. As one burst, writers would notice it. */
+  private static final int VISIT_TICKS = 50;
+
+  private static final int LEAST_VISITS = 8;
+
   private final Watches all;
   private final Call call;
   private final Map<Long, Held> watches = new LinkedHashMap<>();
+  private final Set<Watch> waiting = new LinkedHashSet<>();
+
+  /** Those that have yet to get this second's {@link Watch#everySecond}. */
+  private final Deque<Watch> unvisited = new ArrayDeque<>();
+
   private WatchResponse.Builder pending = WatchResponse.newBuilder();
   private long pendingBytes;
 
@@ -120,6 +134,11 @@ final class WatchSession implements Watch.Client {
   }
 
   @Override
+  public void waits(Watch watch) {
+    waiting.add(watch);
+  }
+
+  @Override
   public void ended(Watch watch) {
     Held held = watches.remove(watch.id());
     if (held != null) {
@@ -133,19 +152,24 @@ final class WatchSession implements Watch.Client {
    */
   void tick(boolean heartbeat) {
     if (heartbeat) {
-      watches().forEach(Watch::everySecond);
+      visit(unvisited.size());
+      unvisited.addAll(watches());
     }
-    for (Held held : watches.values()) {
-      if (held.watch().isWaiting()) {
-        held.watch().tick();
-      }
-    }
+    visit(Math.max(LEAST_VISITS, watches.size() / VISIT_TICKS));
+    waiting.forEach(Watch::tick);
+    waiting.removeIf(watch -> !watch.isWaiting());
     if (handled > 0 && call.isReady()) {
       call.request(handled);
       handled = 0;
     }
     if (pending.getUpdatesCount() > 0 || (heartbeat && call.isReady())) {
       flush();
+    }
+  }
+
+  private void visit(int most) {
+    for (int i = 0; i < most && !unvisited.isEmpty(); i++) {
+      unvisited.remove().everySecond();
     }
   }
 

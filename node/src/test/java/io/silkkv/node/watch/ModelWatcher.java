@@ -24,6 +24,9 @@ final class ModelWatcher {
   boolean reads = true;
   boolean caughtUp;
 
+  /** How often its rights were looked at. */
+  int checks;
+
   /** The number of batches before it was first open; -1 until then. */
   int openedAt = -1;
 
@@ -45,6 +48,17 @@ final class ModelWatcher {
     session = new WatchSession(cluster.watches(to), new Call());
     cluster.watches(to).add(session);
     session.handle(WatchRequest.newBuilder().setOpen(cursor).setCreditBytes(credit).build());
+  }
+
+  /** More watches of the same keys on its stream. */
+  void openMore(int count) {
+    for (int id = 1; session != null && id <= count; id++) {
+      session.handle(
+          WatchRequest.newBuilder()
+              .setWatchId(id)
+              .setOpen(cursor.toBuilder().clearPositions().clearClusterId())
+              .build());
+    }
   }
 
   void grant(int credit) {
@@ -98,6 +112,7 @@ final class ModelWatcher {
 
     @Override
     public @Nullable ErrorDetail refusal(StreamCall read) {
+      checks++;
       return denial;
     }
 

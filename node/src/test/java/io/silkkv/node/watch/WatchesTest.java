@@ -183,6 +183,26 @@ class WatchesTest {
   }
 
   @Test
+  void manyWatchesOfAStreamAreCheckedEachSecondAndNotAllAtOnce() {
+    ModelWatcher watcher = open("n0", PLENTY);
+    watcher.openMore(49);
+    for (int i = 0; i < 600; i++) {
+      cluster.tick(5);
+    }
+
+    List<Integer> checksPerTick = new ArrayList<>();
+    for (int i = 0; i < 200; i++) {
+      watcher.checks = 0;
+      cluster.tick(5);
+      checksPerTick.add(watcher.checks);
+    }
+
+    assertThat(watcher.error).isNull();
+    assertThat(checksPerTick.stream().mapToInt(Integer::intValue).sum()).isEqualTo(50);
+    assertThat(checksPerTick).allMatch(checks -> checks <= 10);
+  }
+
+  @Test
   void cursorsThatDoNotFitAreRefused() {
     WatchCursor good = open("n0", 0).cursor;
     WatchPosition.Builder position = good.getPositions(0).toBuilder();

@@ -33,7 +33,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   private static final Logger LOG = LoggerFactory.getLogger(WatchService.class);
 
   /** What a change waits at most. Shorter ticks make smaller messages, which cost writers more. */
-  private static final long TICK_MILLIS = 5;
+  private static final long TICK_MILLIS = 10;
 
   private static final long WRITE_MILLIS = 100;
   private static final Duration LONGEST_RENEWAL = Duration.ofSeconds(10);

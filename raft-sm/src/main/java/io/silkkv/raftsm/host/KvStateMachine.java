@@ -18,6 +18,7 @@ import io.silkkv.raftsm.log.LogWatch;
 import io.silkkv.raftsm.log.Segment;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.shard.ShardStores;
+import io.silkkv.raftsm.transport.CacheEviction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -84,8 +85,9 @@ public final class KvStateMachine extends BaseStateMachine {
   private volatile @Nullable LogWatch watch;
   private volatile @Nullable HostedGroup hosted;
 
-  /** Set once the log is open. */
+  // Set once the log is open.
   private volatile @Nullable LogPurger purger;
+  private volatile @Nullable RaftLog openLog;
 
   /**
    * @param member this replica in its Raft group
@@ -246,6 +248,11 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public void close() {
     getLifeCycle().checkStateAndClose(this::beginClose);
+    // Ratis closes the log next, however the group ends.
+    RaftLog log = openLog;
+    if (log != null) {
+      CacheEviction.stop(log);
+    }
     try {
       own.witness().close();
     } catch (IOException e) {
@@ -263,6 +270,7 @@ public final class KvStateMachine extends BaseStateMachine {
   /** From now on the log is purged up to the snapshot, but for what other members lack. */
   public void logIsOpen(RaftServer.Division division, LogBudget budget) {
     RaftLog log = division.getRaftLog();
+    openLog = log;
     TermIndex first = log.getTermIndex(log.getStartIndex());
     Position position = reported();
     if (first != null && first.getIndex() == position.index() + 1 && !group().state().isCurrent()) {

@@ -27,7 +27,8 @@ final class ChangeProgress {
           "not done: the change was cancelled, or another one came first; "
               + ShardText.describe(map, shard));
     }
-    return removed == null && (to == null || isVoter(added)) ? "" : ShardText.describe(map, shard);
+    // Also for a step of the planner beside it, or that would refuse a script's next command.
+    return shard.changing() ? ShardText.describe(map, shard) : "";
   }
 
   static String ofCancel(ShardMap map, Shard before) {

@@ -1,14 +1,17 @@
 package io.silkkv.ops;
 
+import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.KvErrors;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -16,6 +19,7 @@ import picocli.CommandLine.Option;
 final class MemberOptions {
   private static final int DEADLINE_SECONDS = 5;
   private static final long POLL_MILLIS = 300;
+  private static final long USUAL_WAIT_SECONDS = 600;
 
   @Mixin private Cluster cluster = new Cluster();
 
@@ -25,10 +29,48 @@ final class MemberOptions {
       description =
           "How long to wait until the data has moved (default: 600); 0 returns as soon as the change"
               + " is decided.")
-  private long waitSeconds = 600;
+  private long waitSeconds = USUAL_WAIT_SECONDS;
 
   AdminClient connect() {
     return cluster.admin(DEADLINE_SECONDS);
+  }
+
+  /** Asks for a change, and again for as long as a step of the cluster's own is in its way. */
+  <T> T decide(Console console, Supplier<T> change) {
+    // Even who does not wait for the result waits for the decision.
+    long seconds = waitSeconds == 0 ? USUAL_WAIT_SECONDS : waitSeconds;
+    long deadline = console.nanoClock().getAsLong() + Duration.ofSeconds(seconds).toNanos();
+    String shown = "";
+    while (true) {
+      try {
+        return change.get();
+      } catch (OpsException e) {
+        if (!(e.getCause() instanceof StatusRuntimeException refusal)
+            || !AdminClient.asksForRetry(KvErrors.fromStatus(refusal))) {
+          throw e;
+        }
+        String obstacle = String.valueOf(e.getMessage());
+        if (console.nanoClock().getAsLong() > deadline) {
+          throw new OpsException(
+              ExitCode.UNAVAILABLE, "not begun after " + seconds + " s: " + obstacle, e);
+        }
+        if (!obstacle.equals(shown)) {
+          console.err().println("waiting: " + obstacle);
+          shown = obstacle;
+        }
+      }
+    }
+  }
+
+  /** As {@link #decide(Console, Supplier)}, for a change without an answer. */
+  void decide(Console console, Runnable change) {
+    boolean unused =
+        decide(
+            console,
+            () -> {
+              change.run();
+              return true;
+            });
   }
 
   /**

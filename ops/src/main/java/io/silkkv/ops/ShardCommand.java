@@ -112,7 +112,7 @@ final class ShardCommand implements Runnable {
     @Override
     public final Integer call() {
       try (AdminClient admin = options.connect()) {
-        admin.changeReplicas(shard, to(), from());
+        options.decide(console, () -> admin.changeReplicas(shard, to(), from()));
         return options.await(
             console, admin, map -> ChangeProgress.ofReplicas(map.shards(), shard, to(), from()));
       }
@@ -248,7 +248,7 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       try (AdminClient admin = options.connect()) {
-        long child = admin.splitShard(shard, at());
+        long child = options.decide(console, () -> admin.splitShard(shard, at()));
         console.err().println("the new shard is " + child);
         return options.await(
             console, admin, map -> ChangeProgress.ofSplit(map.shards(), shard, child));
@@ -286,7 +286,7 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       try (AdminClient admin = options.connect()) {
-        long merged = admin.mergeShards(left, right);
+        long merged = options.decide(console, () -> admin.mergeShards(left, right));
         console.err().println("the new shard is " + merged);
         return options.await(
             console, admin, map -> ChangeProgress.ofMerge(map.shards(), left, right));
@@ -321,7 +321,7 @@ final class ShardCommand implements Runnable {
     public Integer call() {
       long wanted = wanted();
       try (AdminClient admin = options.connect()) {
-        long target = admin.handOver(shard, wanted);
+        long target = options.decide(console, () -> admin.handOver(shard, wanted));
         if (wanted == AdminClient.NEW_GROUP) {
           console.err().println("the new group is " + target);
         }
@@ -365,7 +365,7 @@ final class ShardCommand implements Runnable {
     @Override
     public Integer call() {
       try (AdminClient admin = options.connect()) {
-        admin.moveLeader(shard, node);
+        options.decide(console, () -> admin.moveLeader(shard, node));
         console.out().println("shard " + shard + " is led by " + node);
         return ExitCode.OK;
       }

@@ -20,7 +20,7 @@ public final class Handovers {
    * An operator wants a shard in a group. That pins it: {@link Regrouping} leaves it there.
    *
    * @param to a group's number, or {@link #NEW_GROUP}
-   * @return the same map when the shard is there, or an operator has sent it there already
+   * @return the same map when the shard is pinned there, or on its way there
    * @throws IllegalArgumentException with what is wrong and what would be right
    */
   public static ShardMap plan(ShardMap map, long shardId, long to) {
@@ -31,12 +31,13 @@ public final class Handovers {
     next.pinned.add(shardId);
     if (running != null) {
       if (to == NEW_GROUP ? !map.shardsOf(running.to()).isEmpty() : to != running.to()) {
-        throw Require.waitFor("shard " + shardId + " is being handed to group " + running.to());
+        throw Require.waitFor(
+            !map.pinned(shardId), "shard " + shardId + " is being handed to group " + running.to());
       }
       return map.pinned(shardId) ? map : next.finish();
     }
     if (to == shard.groupNumber()) {
-      return map;
+      return map.pinned(shardId) ? map : next.finish();
     }
     if (to == NEW_GROUP) {
       Require.roomForGroup(map);
@@ -55,7 +56,9 @@ public final class Handovers {
           "group " + to + " carries only the meta shard; name another group");
     }
     if (target.changing()) {
-      throw Require.waitFor("the replicas of group " + to + " are changing");
+      throw Require.waitFor(
+          map.shardsOf(to).stream().allMatch(each -> PlannedChanges.isChanging(map, each)),
+          "the replicas of group " + to + " are changing");
     }
     Require.sameNodes(shard, "group " + to, target);
   }

@@ -35,6 +35,26 @@ public record Holds(Set<Long> replicas, Set<Long> cuts) {
     return new Holds(replicas, cuts);
   }
 
+  /** Holds the replicas of a shard, as they are or are about to be. */
+  static ShardMap keepReplicas(ShardMap map, long shardId) {
+    if (map.held(shardId) || !map.allows(Feature.PLACEMENT)) {
+      return map;
+    }
+    Draft next = new Draft(map);
+    next.held.add(shardId);
+    return next.finish();
+  }
+
+  /** Holds the cut at the start of a shard, which a pending split may yet have to make. */
+  static ShardMap keepCut(ShardMap map, long shardId) {
+    if (map.keepsCut(shardId) || !map.allows(Feature.PLACEMENT)) {
+      return map;
+    }
+    Draft next = new Draft(map);
+    next.keptCuts.add(shardId);
+    return next.finish();
+  }
+
   /**
    * Leaves a shard's replicas, its group and the cut at its start to automatic placement.
    *

@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  * shares its group, it is first handed to a new one; until then a withdrawal takes effect at once.
  * Drains and lost disks change whole groups, and so does withdrawing or redirecting such a change.
  *
+ * <p>The planner may be quicker than an operator. So a request for what is so already, or under
+ * way, only holds the replicas.
+ *
  * <p>One change of a shard at a time. All functions throw {@link IllegalArgumentException} with
  * what is wrong and what would be right.
  */
@@ -118,8 +121,11 @@ public final class Membership {
     return group.withReplicas(replicas);
   }
 
-  /** Adds a replica on a node that has none. */
+  /** Adds a replica on a node. */
   public static ShardMap add(ShardMap map, long shardId, String nodeId) {
+    if (endsWith(Require.shard(map, shardId), nodeId) && !map.node(nodeId).draining()) {
+      return Holds.keepReplicas(map, shardId);
+    }
     checkCanTake(map, Require.shardAtRest(map, shardId), nodeId);
     return begin(map, new ReplicaChange(shardId, nodeId, ""));
   }
@@ -136,17 +142,22 @@ public final class Membership {
       return withReplicas(
           map, group, withdrawn(group, r -> r.nodeId().equals(nodeId) || r.role() == Role.LEAVING));
     }
+    if (endsWithout(map, shard, nodeId)) {
+      return Holds.keepReplicas(map, shardId);
+    }
     if (Require.shardAtRest(map, shardId).replicas().size() == 1) {
       throw new IllegalArgumentException(
           "node " + nodeId + " would take the only replica of shard " + shardId + " with it");
     }
-    checkHolds(shard, nodeId);
     return begin(map, new ReplicaChange(shardId, "", nodeId));
   }
 
   /** Moves a replica from one node to another that has none, even while it is being added. */
   public static ShardMap replace(ShardMap map, long shardId, String from, String to) {
     Shard shard = Require.shard(map, shardId);
+    if (endsWithout(map, shard, from) && endsWith(shard, to) && !map.node(to).draining()) {
+      return Holds.keepReplicas(map, shardId);
+    }
     ReplicaChange waiting = waiting(map, shardId);
     if (waiting != null && isLearner(shard, from) && waiting.add().equals(from)) {
       checkCanTake(map, shard, to);
@@ -162,6 +173,18 @@ public final class Membership {
     checkHolds(Require.shardAtRest(map, shardId), from);
     checkCanTake(map, shard, to);
     return begin(map, new ReplicaChange(shardId, to, from));
+  }
+
+  /** Whether a shard has a replica on a node once its change has ended. */
+  private static boolean endsWith(Shard shard, String nodeId) {
+    ReplicaRef replica = shard.replicaOn(nodeId);
+    return replica != null && replica.role() != Role.LEAVING && !replica.withdrawn();
+  }
+
+  /** Not the opposite of {@link #endsWith}: it is open how a withdrawal ends. */
+  private static boolean endsWithout(ShardMap map, Shard shard, String nodeId) {
+    ReplicaRef replica = shard.replicaOn(map.node(nodeId).nodeId());
+    return replica == null || (replica.role() == Role.LEAVING && !replica.withdrawn());
   }
 
   /** Moves a replica of the whole group of a shard at rest. */
@@ -331,12 +354,16 @@ public final class Membership {
 
   private static void checkCanTake(ShardMap map, Shard shard, String nodeId) {
     NodeInfo node = map.node(nodeId);
-    if (shard.replicaOn(nodeId) != null) {
-      throw new IllegalArgumentException(
-          "node " + nodeId + " has a replica of shard " + shard.shardId() + " already");
-    }
     if (node.draining()) {
       throw new IllegalArgumentException("node " + nodeId + " is being drained");
+    }
+    if (shard.replicaOn(nodeId) != null) {
+      throw new IllegalArgumentException(
+          "node "
+              + nodeId
+              + " has a replica of shard "
+              + shard.shardId()
+              + " already; name another node, or remove a replica (silkkv shard remove-replica)");
     }
   }
 
@@ -357,7 +384,7 @@ public final class Membership {
       return map;
     }
     if (map.isTied(group.number())) {
-      throw Require.waitFor("group " + group.number() + " has a handover or merge under way");
+      throw Require.waitFor(true, "group " + group.number() + " has a handover or merge under way");
     }
     Draft next = new Draft(map);
     next.put(group.withReplicas(replicas));

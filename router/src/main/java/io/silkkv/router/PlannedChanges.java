@@ -55,6 +55,14 @@ public final class PlannedChanges {
         || waiting(map).stream().anyMatch(shard -> shard.groupNumber() == group.number());
   }
 
+  /** Whether the replicas of a shard are changing though no operator has asked for it. */
+  public static boolean isChanging(ShardMap map, Shard shard) {
+    return shard.changing()
+        && map.allows(Feature.PLACEMENT)
+        && !map.held(shard.shardId())
+        && shard.replicas().stream().noneMatch(replica -> map.node(replica.nodeId()).draining());
+  }
+
   /** The shards that show a change of their replicas which their group has not begun. */
   public static List<Shard> waiting(ShardMap map) {
     return map.grouping().replicaChanges().stream()

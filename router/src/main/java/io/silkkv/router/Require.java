@@ -29,7 +29,8 @@ final class Require {
   static Shard shardAtRest(ShardMap map, long shardId) {
     Shard shard = shard(map, shardId);
     if (shard.changing()) {
-      throw new IllegalArgumentException(
+      throw refusal(
+          PlannedChanges.isChanging(map, shard),
           "the replicas of shard "
               + shardId
               + " are changing already: "
@@ -39,11 +40,15 @@ final class Require {
               + ")");
     }
     if (shard.split() != null) {
-      throw waitFor("shard " + shardId + " is being split at " + KeyText.show(shard.split().at()));
+      throw waitFor(
+          map.allows(Feature.PLACEMENT) && !map.keepsCut(shard.split().newShardId()),
+          "shard " + shardId + " is being split at " + KeyText.show(shard.split().at()));
     }
     Merge merge = map.merge(shardId);
     if (merge != null) {
-      throw waitFor("shards " + merge.left() + " and " + merge.right() + " are being merged");
+      // Waiting would not help: the shard ends with the merge.
+      throw waitFor(
+          false, "shards " + merge.left() + " and " + merge.right() + " are being merged");
     }
     return shard;
   }
@@ -117,8 +122,15 @@ final class Require {
     return map;
   }
 
-  static IllegalArgumentException waitFor(String what) {
-    return new IllegalArgumentException(what + "; wait until that is done (silkkv shard list)");
+  /**
+   * @param automatic whether the cluster began by itself what is in the way
+   */
+  static IllegalArgumentException waitFor(boolean automatic, String what) {
+    return refusal(automatic, what + "; wait until that is done (silkkv shard list)");
+  }
+
+  private static IllegalArgumentException refusal(boolean automatic, String message) {
+    return automatic ? new BusyException(message) : new IllegalArgumentException(message);
   }
 
   static List<String> describe(Replicated replicated) {

@@ -26,13 +26,16 @@ public final class Splitting {
    * An operator wants a shard split. The cut is kept; see {@link Holds}.
    *
    * @param at first key of the new shard
-   * @return the same map when exactly that is under way
+   * @return the same map when an operator has that cut made already, or under way
    * @throws IllegalArgumentException with what is wrong and what would be right
    */
   public static ShardMap plan(ShardMap map, long shardId, ByteString at) {
     Shard known = map.byId(shardId);
     if (known != null && known.split() != null && known.split().at().equals(at)) {
-      return map;
+      return Holds.keepCut(map, known.split().newShardId());
+    }
+    if (known != null && at.equals(known.end()) && map.merge(shardId) == null) {
+      return Holds.keepCut(map, map.find(at).shardId());
     }
     Shard shard = Require.dataShardAtRest(map, shardId, "split");
     if (!shard.contains(at) || at.equals(shard.start())) {

@@ -68,17 +68,20 @@ class MembershipTest {
     ShardMap moved = Membership.settled(moving, DATA, Set.of("n1", "n3", "n4-a"));
     assertThat(replicas(moved, DATA))
         .containsExactly("n1 n1 VOTER", "n3 n3 VOTER", "n4 n4-a VOTER");
-    assertThatThrownBy(() -> Membership.add(moving, DATA, "n4"))
+    assertThatThrownBy(() -> Membership.add(moving, DATA, "n2"))
         .hasMessageContaining("are changing already");
   }
 
   @Test
   void whatMakesNoSenseIsRefusedWithTheReason() {
     ShardMap map = map();
-    assertThatThrownBy(() -> Membership.add(map, DATA, "n1")).hasMessageContaining("already");
+    assertThatThrownBy(() -> Membership.replace(map, DATA, "n2", "n1"))
+        .hasMessageContaining("already");
     assertThatThrownBy(() -> Membership.add(map, 9, "n4")).hasMessageContaining("no shard 9");
     assertThatThrownBy(() -> Membership.add(map, DATA, "n9")).hasMessageContaining("no node 'n9'");
-    assertThatThrownBy(() -> Membership.remove(map, DATA, "n4"))
+    assertThatThrownBy(() -> Membership.remove(map, DATA, "n9"))
+        .hasMessageContaining("no node 'n9'");
+    assertThatThrownBy(() -> Membership.replace(map, DATA, "n4", "n4"))
         .hasMessageContaining("no replica on node 'n4'; it has on [n1, n2, n3]");
     assertThatThrownBy(() -> Membership.forget(map, "n1")).hasMessageContaining("drain it first");
     ShardMap alone =

@@ -18,6 +18,7 @@ import io.silkkv.router.Handovers;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
 import io.silkkv.router.Merging;
+import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -187,10 +188,12 @@ final class AdminService extends AdminGrpc.AdminImplBase {
         membership.changeShard(shardId, map -> Splitting.plan(map, shardId, request.getAt())),
         out,
         map -> {
-          Shard.Split split = Objects.requireNonNull(map.byId(shardId)).split();
+          Shard holder = map.find(request.getAt());
+          boolean made = holder.start().equals(request.getAt());
           return SplitShardResponse.newBuilder()
               .setShardMapVersion(map.version())
-              .setNewShardId(Objects.requireNonNull(split).newShardId())
+              .setNewShardId(
+                  made ? holder.shardId() : Objects.requireNonNull(holder.split()).newShardId())
               .build();
         });
   }
@@ -331,10 +334,26 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     answerWhenDone(
         target.nodeId().equals(nodeId)
             ? replica.group().readBarrier()
-            : transfer(replica, target, TARGET_LOOKS),
+            : transfer(replica, target, TARGET_LOOKS)
+                .exceptionallyCompose(
+                    failure -> CompletableFuture.failedFuture(laterIfBusy(shard, failure))),
         out,
         TransferLeadershipResponse.getDefaultInstance(),
         "moving the leadership of shard " + shard.shardId());
+  }
+
+  /** Raft keeps the lead where it is while the voters change. */
+  private Throwable laterIfBusy(Shard asked, Throwable failure) {
+    ShardMap map = maps.map();
+    Shard now = Objects.requireNonNullElse(map.byId(asked.shardId()), asked);
+    if (!PlannedChanges.isChanging(map, asked) && !PlannedChanges.isChanging(map, now)) {
+      return failure;
+    }
+    return KvErrors.toStatus(
+        KvErrors.retryLater(
+            Reason.UNAVAILABLE,
+            MembershipCalls.BUSY_RETRY_MILLIS,
+            "the replicas of shard " + asked.shardId() + " are changing"));
   }
 
   /** Only to a voter that answers: Raft refuses writes for as long as it waits for the target. */

@@ -8,6 +8,7 @@ import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.BusyException;
 import io.silkkv.router.FeatureLevels;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * up. Thread-safe.
  */
 final class MembershipCalls {
+  /** For callers that wait for a step of the planner, which takes two looks a second. */
+  static final int BUSY_RETRY_MILLIS = 500;
+
   private static final Logger LOG = LoggerFactory.getLogger(MembershipCalls.class);
 
   private final MapWriter writer;
@@ -79,11 +83,13 @@ final class MembershipCalls {
         ShardMap::nodes,
         (map, census) -> {
           ShardMap next = change.apply(map);
-          if (!next.equals(map)) {
-            check(
-                Objects.requireNonNull(map.byId(shardId)),
-                Objects.requireNonNull(next.byId(shardId)),
-                census);
+          Shard before = Objects.requireNonNull(map.byId(shardId));
+          Shard after = Objects.requireNonNull(next.byId(shardId));
+          // A new hold or pin alone needs no node.
+          if (!after.equals(before)
+              || !next.merges().equals(map.merges())
+              || !next.handovers().equals(map.handovers())) {
+            check(before, after, census);
           }
           return next;
         });
@@ -178,6 +184,10 @@ final class MembershipCalls {
   }
 
   private ErrorDetail explain(Throwable failure) {
+    if (failure instanceof BusyException busy) {
+      return KvErrors.retryLater(
+          Reason.INVALID_ARGUMENT, BUSY_RETRY_MILLIS, String.valueOf(busy.getMessage()));
+    }
     if (failure instanceof IllegalArgumentException wrong) {
       return KvErrors.refused(Reason.INVALID_ARGUMENT, String.valueOf(wrong.getMessage()));
     }

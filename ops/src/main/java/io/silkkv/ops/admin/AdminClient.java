@@ -484,7 +484,7 @@ public final class AdminClient implements AutoCloseable {
             reason == Reason.NOT_LEADER
                 || reason == Reason.NO_LEADER
                 || reason == Reason.SHARD_NOT_FOUND
-                || (detail.getApplied() == Applied.NEVER && detail.getRetryAfterMillis() > 0)
+                || asksForRetry(detail)
                 || e.getCause() instanceof ConnectException;
         if (!passing || last) {
           throw explain(e);
@@ -496,6 +496,11 @@ public final class AdminClient implements AutoCloseable {
         ExitCode.UNAVAILABLE,
         (shardId == ShardMap.META_SHARD_ID ? "the meta shard" : "shard " + shardId)
             + " has no leader now, so nothing is changed; see 'silkkv status'");
+  }
+
+  /** Whether a node did nothing, and expects that to be different soon. */
+  public static boolean asksForRetry(ErrorDetail detail) {
+    return detail.getApplied() == Applied.NEVER && detail.getRetryAfterMillis() > 0;
   }
 
   /** How a command ends after a failed call. */

@@ -182,8 +182,8 @@ class MembershipIT {
       within(LIMIT).untilAsserted(() -> assertThat(files).doesNotExist());
       assertThat(cluster.status(from).getReplicasList())
           .noneMatch(replica -> replica.getShardId() == MOVED);
-      assertThatThrownBy(() -> cluster.admin().changeReplicas(MOVED, to, null))
-          .hasMessageContaining("has a replica of shard 3 already");
+      cluster.admin().changeReplicas(MOVED, to, null);
+      assertThat(map().byId(MOVED).changing()).as("after a request for what is so").isFalse();
       Map<String, String> acknowledged = load.stop();
       assertThat(load.failures()).isEmpty();
       assertHolds(acknowledged);

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -79,7 +80,8 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
-      description = "A node setting for this run, see docs/configuration.md; may be repeated.")
+      description =
+          "A setting for all nodes in this run, see docs/configuration.md; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
   /** Set by the shutdown hook: from then on a node that ends is no news. */
@@ -113,7 +115,7 @@ final class UpCommand implements Callable<Integer> {
                   cluster.spec().shards() == 1 ? "shard" : "shards",
                   cluster.spec().tls() ? ", TLS and access control" : ""));
       try {
-        cluster.start(settings, START_LIMIT);
+        cluster.start(settings, START_LIMIT, node -> printWait(cluster, node));
       } catch (OpsException e) {
         awaitHookIfStopping();
         Runtime.getRuntime().removeShutdownHook(hook);
@@ -127,6 +129,19 @@ final class UpCommand implements Callable<Integer> {
       console.err().println("silkkv: no node runs any more; start the cluster again with 'up'");
       return ExitCode.FAULT;
     }
+  }
+
+  private void printWait(LocalCluster cluster, NodeProcess node) {
+    String step = cluster.founded() ? "replay its log" : "measure its disk";
+    console
+        .err()
+        .println(
+            "  waiting for "
+                + node.id()
+                + " to "
+                + step
+                + " and find a leader; log: "
+                + node.logFile());
   }
 
   private void printReady(LocalCluster cluster, long started) throws IOException {
@@ -177,7 +192,7 @@ final class UpCommand implements Callable<Integer> {
   }
 
   private static String shellWord(String text) {
-    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    return text.matches("[\\w./:=-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   /** The launcher as a user in this directory would type it. */
@@ -212,14 +227,17 @@ final class UpCommand implements Callable<Integer> {
             String.format(
                 Locale.ROOT,
                 "silkkv: node %s %s; %d of %d nodes run. Its log: %s%n"
-                    + "  Start it again from another terminal: %s node --config %s%n",
+                    + "  Start it again from another terminal: %s node --config %s%s%n",
                 node.id(),
                 NodeProcess.describe(exitCode),
                 alive,
                 cluster.nodes().size(),
                 node.logFile(),
                 shownLauncher(),
-                cluster.directory().configFile(node.id())));
+                cluster.directory().configFile(node.id()),
+                settings.stream()
+                    .map(each -> " --set " + shellWord(each))
+                    .collect(Collectors.joining())));
   }
 
   /** When the process is being stopped, the hook has the last word: it ends the process. */

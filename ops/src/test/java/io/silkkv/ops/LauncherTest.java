@@ -392,6 +392,27 @@ class LauncherTest {
     }
 
     @Test
+    void aBuildNamesEachOfItsSteps() throws Exception {
+      tool(
+          "mvn",
+          """
+          echo '[INFO] Building SilkKV engine 0.1.0      [2/8]'
+          echo '[INFO] Downloading from central: a.jar'
+          echo '[INFO] Downloading from central: b.jar'
+          echo '[INFO] Building jar: engine.jar'
+          echo '[INFO] Building SilkKV ops 0.1.0         [7/8]'
+          mkdir ops/target/dist/lib; touch ops/target/dist/lib/silkkv-ops-1.jar
+          """);
+      save("two");
+      assertThat(notes().lines().skip(1).limit(4).map(String::strip))
+          .satisfiesExactly(
+              line -> assertThat(line).isEqualTo("[2/8] SilkKV engine"),
+              line -> assertThat(line).isEqualTo("downloading libraries"),
+              line -> assertThat(line).isEqualTo("[7/8] SilkKV ops"),
+              line -> assertThat(line).contains("recording the classes"));
+    }
+
+    @Test
     void aTouchOrATestIsNoChangeButANewSourceIs() throws Exception {
       assertThat(notes()).isEmpty();
       save("one");

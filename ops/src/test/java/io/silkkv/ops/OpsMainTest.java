@@ -73,7 +73,7 @@ class OpsMainTest {
       value = {
         "up --nodes none|'none' is not an int",
         "up --set engine.memtable-bytes|--set engine.memtable-bytes is not KEY=VALUE",
-        "up --set cluster.shards=4|is decided by --nodes, --shards",
+        "up --set cluster.shards=4|is decided by --shards",
         "kv get|Missing required parameter: 'KEY'",
         "shard|name a command: list, add-replica, remove-replica, replace-replica, cancel, split, transfer-leader",
         "shard add-replica 2|Missing required parameter: 'NODE'",

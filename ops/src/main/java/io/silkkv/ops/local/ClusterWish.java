@@ -5,6 +5,7 @@ import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,18 @@ public record ClusterWish(
 
   /** First port of a new cluster. */
   public static final int DEFAULT_BASE_PORT = 7400;
+
+  /** The settings that make nodes one local cluster, each with the options that choose it. */
+  private static final Map<String, String> DECIDED_BY =
+      Map.of(
+          "cluster.id", "--dir",
+          "cluster.bootstrap", "--dir: a new directory founds a cluster",
+          "cluster.shards", "--shards",
+          "cluster.groups", "--groups",
+          "cluster.split-at", "--split-at",
+          "cluster.nodes", "--nodes and --base-port",
+          "node.id", "--nodes",
+          "node.data-dir", "--dir");
 
   /** Does not ask for TLS. */
   public ClusterWish(
@@ -115,21 +128,17 @@ public record ClusterWish(
         tls);
   }
 
-  /** What belongs to the cluster and not to one run has options of its own. */
+  /** Refuses the settings that have options of their own. The nodes check all others. */
   public static void checkSettings(List<String> settings) {
     for (String setting : settings) {
       if (!setting.contains("=")) {
         throw new OpsException(ExitCode.BAD_INPUT, "--set " + setting + " is not KEY=VALUE");
       }
-      if ((setting.startsWith("cluster.") && !setting.startsWith("cluster.join="))
-          || setting.startsWith("node.id=")
-          || setting.startsWith("node.data-dir=")) {
+      String decider = DECIDED_BY.get(setting.substring(0, setting.indexOf('=')).strip());
+      if (decider != null) {
         throw new OpsException(
             ExitCode.BAD_INPUT,
-            "--set "
-                + setting
-                + " cannot be given here: it is decided by --nodes, --shards, --groups, --split-at,"
-                + " --dir and --base-port");
+            "--set " + setting + " cannot be given here: it is decided by " + decider);
       }
     }
   }

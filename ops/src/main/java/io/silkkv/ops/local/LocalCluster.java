@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -123,9 +124,16 @@ public final class LocalCluster implements AutoCloseable {
    */
   public void start(List<String> settings, Duration timeout)
       throws IOException, InterruptedException {
+    start(settings, timeout, node -> {});
+  }
+
+  /** As {@link #start(List, Duration)}, and tells of each node before it waits for it. */
+  public void start(List<String> settings, Duration timeout, Consumer<NodeProcess> awaited)
+      throws IOException, InterruptedException {
     long deadline = nanoClock.getAsLong() + timeout.toNanos();
     launch(settings);
     for (NodeProcess node : nodes.values()) {
+      awaited.accept(node);
       node.awaitReady(Duration.ofNanos(Math.max(0, deadline - nanoClock.getAsLong())));
     }
     if (!founded) {

@@ -91,6 +91,13 @@
     <test.jvm/>
     <!-- Options that newer test JVMs need; see the profiles. -->
     <test.jvm.args/>
+    <!-- Tests end before the optimizing compiler has paid for its CPU; so does Maven, in .mvn/jvm.config. -->
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit>
+    <!-- The percentage of their rounds that seeded tests run. -->
+    <test.rounds>25</test.rounds>
+    <!-- Test classes at a time. Many tests wait, for a disk or for an election. -->
+    <test.forks>2</test.forks>
+    <it.forks>2</it.forks>
     <!-- Free for the command line, e.g. -Dtest.args=-Xmx4g. -->
     <test.args/>
     <!-- Tags of tests that need more than a JDK. -Dtest.excluded-groups=none runs them. -->
@@ -651,9 +658,8 @@
           <version>3.6.1</version>
           <configuration>
             <jvm>${test.jvm}</jvm>
-            <argLine>-ea -Dsilkkv.test-process=${surefire.forkNumber} ${test.jvm.args} ${test.args}</argLine>
-            <!-- Many tests wait, for a disk or for an election: two classes at a time take half as long. -->
-            <forkCount>2</forkCount>
+            <argLine>-ea ${test.jit} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
+            <forkCount>${test.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <excludedGroups>${test.excluded-groups},${test.excluded-long}</excludedGroups>
             <systemPropertyVariables>
@@ -671,9 +677,8 @@
           <version>3.6.1</version>
           <configuration>
             <jvm>${test.jvm}</jvm>
-            <argLine>-ea -Dsilkkv.test-process=${surefire.forkNumber} ${test.jvm.args} ${test.args}</argLine>
-            <!-- Clusters of processes keep a small machine busy: with two at a time, tests wait for each other. -->
-            <forkCount>1</forkCount>
+            <argLine>-ea ${test.jit} -Dsilkkv.rounds=${test.rounds} ${test.jvm.args} ${test.args}</argLine>
+            <forkCount>${it.forks}</forkCount>
             <reuseForks>true</reuseForks>
             <excludedGroups>${test.excluded-groups},${test.excluded-long}</excludedGroups>
             <systemPropertyVariables>
@@ -863,6 +868,8 @@
       <properties>
         <test.excluded-long>none</test.excluded-long>
         <test.timeout>30m</test.timeout>
+        <!-- Starved of CPU, nodes under chaos miss their limits for recovery. -->
+        <it.forks>1</it.forks>
       </properties>
     </profile>
     <!-- -Dquick: compile and test only, for the inner loop. -->

@@ -14,6 +14,11 @@
   <name>SilkKV raft-sm</name>
   <description>The replicated state machine of one shard</description>
 
+  <properties>
+    <!-- Raft clusters wait most of the time. -->
+    <test.forks>4</test.forks>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.silkkv</groupId>

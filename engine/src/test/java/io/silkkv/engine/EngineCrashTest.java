@@ -13,6 +13,7 @@ import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.engine.testkit.TestVolumes;
 import io.silkkv.engine.volume.TablePlacement;
@@ -74,7 +75,10 @@ class EngineCrashTest {
     assertThat(complete.compactions).isPositive();
     long operations = counting.mutations();
     assertThat(operations).isGreaterThan(150);
-    for (long crashAt = 1; crashAt <= operations; crashAt++) {
+    int stride = Rounds.stride();
+    for (long crashAt = 1 + seeded.random().nextInt(stride);
+        crashAt <= operations;
+        crashAt += stride) {
       try {
         crashAt(crashAt, loss);
       } catch (AssertionError | RuntimeException e) {

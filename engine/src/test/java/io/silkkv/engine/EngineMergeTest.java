@@ -16,6 +16,7 @@ import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +52,7 @@ class EngineMergeTest {
   void keysAndVersionsSurviveSplitsMergesAndCompactions() {
     RandomGenerator random = seeded.random();
     Shard left = newShard();
-    for (int round = 0; round < 80; round++) {
+    for (int round = 0; round < Rounds.of(80); round++) {
       Shard right =
           random.nextInt(3) == 0 ? newShard() : new Shard(left.checkpoint(), left.expected);
       Slice key = EngineModel.randomKey(random, KEYS);

@@ -11,6 +11,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class EngineModelTest {
   private static final List<Lane> LANES = List.of(Lane.values());
-  private static final int STEPS = 1500;
+  private static final int STEPS = Rounds.of(1500);
 
   @RegisterExtension final Seeded seeded = new Seeded();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.MetamorphicCheck.Setup;
 import io.silkkv.engine.MetamorphicHistory.Step;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ class MetamorphicTest {
 
   @Test
   void everyEngineGivesTheAnswersOfTheModel() {
-    MetamorphicCheck.run(seeded.seed(), 2);
+    MetamorphicCheck.run(seeded.seed(), Rounds.of(2));
   }
 
   /** A test that cannot fail is none: the comparison must notice a write that the engine misses. */

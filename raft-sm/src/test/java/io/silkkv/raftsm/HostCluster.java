@@ -3,8 +3,10 @@ package io.silkkv.raftsm;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
 import io.silkkv.raftsm.host.RaftHost;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.raftsm.transport.CacheEviction;
 import io.silkkv.raftsm.transport.ReadGate;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -113,8 +115,16 @@ public final class HostCluster implements AutoCloseable {
   void stop(String name) {
     RaftHost host = hosts.remove(name);
     if (host != null) {
-      host.close();
+      close(host);
     }
+  }
+
+  private void close(RaftHost host) {
+    RaftServer.Division division = host.transport().division(group());
+    if (division != null) {
+      CacheEviction.stop(division.getRaftLog());
+    }
+    host.close();
   }
 
   public RaftHost host(String name) {
@@ -186,9 +196,13 @@ public final class HostCluster implements AutoCloseable {
                 5_000));
   }
 
+  void stopAll() {
+    Together.forEach(hosts.values(), this::close);
+    hosts.clear();
+  }
+
   @Override
   public void close() {
-    hosts.values().forEach(RaftHost::close);
-    hosts.clear();
+    stopAll();
   }
 }

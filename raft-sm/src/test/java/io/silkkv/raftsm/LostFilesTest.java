@@ -94,7 +94,7 @@ class LostFilesTest {
   @Test
   void oneOfThreeNoticesALossWithoutTheOthers() throws Exception {
     live("n1", "n2", "n3");
-    cluster.names().forEach(cluster::stop);
+    cluster.stopAll();
     for (String row :
         List.of(
             "recent OPEN",

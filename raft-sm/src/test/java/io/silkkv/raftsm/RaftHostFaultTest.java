@@ -59,7 +59,7 @@ class RaftHostFaultTest {
       for (String name : cluster.names()) {
         awaitApplied(cluster, name, 20);
       }
-      cluster.names().forEach(cluster::stop);
+      cluster.stopAll();
       tear(directory.resolve("n2/raft/" + cluster.spec().groupId() + "/current"));
       cluster.startAll();
       String next = cluster.awaitLeader();
@@ -146,7 +146,7 @@ class RaftHostFaultTest {
         awaitApplied(cluster, name, 1);
       }
       long term = cluster.division(leader).getInfo().getCurrentTerm();
-      cluster.names().forEach(cluster::stop);
+      cluster.stopAll();
       for (String name : cluster.names()) {
         // What the library does when it cannot write: it closes the new file all the same.
         Path group = directory.resolve(name + "/raft/" + cluster.spec().groupId());

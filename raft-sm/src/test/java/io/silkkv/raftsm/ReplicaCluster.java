@@ -16,6 +16,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.transfer.TransferOptions;
@@ -101,7 +102,13 @@ final class ReplicaCluster implements AutoCloseable {
   }
 
   /** One node: its resources, its replicas and the gRPC server that gives out checkpoints. */
-  private record Node(EngineResources resources, ReplicaServer server, Server grpc) {}
+  private record Node(EngineResources resources, ReplicaServer server, Server grpc) {
+    void close() {
+      server.close();
+      grpc.shutdownNow();
+      resources.close();
+    }
+  }
 
   ReplicaCluster(Path directory, RaftSettings settings, EngineOptions engine, List<Long> shards)
       throws IOException {
@@ -234,9 +241,7 @@ final class ReplicaCluster implements AutoCloseable {
   void stop(String name) {
     Node node = nodes.remove(name);
     if (node != null) {
-      node.server.close();
-      node.grpc.shutdownNow();
-      node.resources.close();
+      node.close();
     }
   }
 
@@ -354,9 +359,14 @@ final class ReplicaCluster implements AutoCloseable {
     return found == null ? null : found.value().toByteArray();
   }
 
+  void stopAll() {
+    Together.forEach(nodes.values(), Node::close);
+    nodes.clear();
+  }
+
   @Override
   public void close() {
-    List.copyOf(nodes.keySet()).forEach(this::stop);
+    stopAll();
     channels.values().forEach(ManagedChannel::shutdownNow);
   }
 }

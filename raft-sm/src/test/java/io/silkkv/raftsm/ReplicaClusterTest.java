@@ -60,7 +60,7 @@ class ReplicaClusterTest {
       assertThat(cluster.awaitLeader(2)).isEqualTo(next);
       assertThat(cluster.get(next, 2, "k49")).isEqualTo(value(49, 100));
 
-      cluster.names().forEach(cluster::stop);
+      cluster.stopAll();
       cluster.startAll();
       for (long shard : new long[] {1, 2}) {
         String now = cluster.awaitLeader(shard);

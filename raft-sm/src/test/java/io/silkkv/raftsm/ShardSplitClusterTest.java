@@ -88,7 +88,7 @@ class ShardSplitClusterTest {
       awaitEqual(cluster, NEW, 100);
       assertThat(cluster.replica(late, NEW).state().installedCheckpoints()).isEqualTo(1);
 
-      cluster.names().forEach(cluster::stop);
+      cluster.stopAll();
       cluster.startAll();
       cluster.names().forEach(name -> cluster.open(name, NEW, cluster.names()));
       put(cluster, NEW, "k99");

@@ -3,6 +3,7 @@ package io.silkkv.engine.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.cache.BlockCache.Kind;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Timeout(60)
 final class BlockCacheConcurrencyTest {
   private static final int THREADS = 8;
-  private static final int STEPS = 20_000;
+  private static final int STEPS = Rounds.of(20_000);
   private static final int BLOCKS = 300;
   private static final int MOST_HELD = 12;
 

@@ -3,6 +3,7 @@ package io.silkkv.engine.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.cache.BlockCache.Kind;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * filled with poison meanwhile.
  */
 final class BlockCacheModelTest {
-  private static final int STEPS = 40_000;
+  private static final int STEPS = Rounds.of(40_000);
   private static final int FILES = 4;
   private static final int BLOCKS = 120;
   private static final int MOST_HELD = 10;

@@ -19,6 +19,7 @@ import io.silkkv.engine.cache.BlockCache.Kind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.sstable.Tables.Entry;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -177,7 +178,7 @@ final class SSTableCorruptionTest {
     List<BlockHandle> blocks = handles(good);
     RandomGenerator random = seeded.random();
     int found = 0;
-    for (int i = 0; i < 4_000; i++) {
+    for (int i = 0; i < Rounds.of(4_000); i++) {
       byte[] bad = good.clone();
       BlockHandle block = blocks.get(random.nextInt(blocks.size()));
       int changes = 1 + random.nextInt(3);
@@ -191,7 +192,7 @@ final class SSTableCorruptionTest {
         found++;
       }
     }
-    assertThat(found).isGreaterThan(2_000);
+    assertThat(found).isGreaterThan(Rounds.of(2_000));
   }
 
   @Test
@@ -199,7 +200,7 @@ final class SSTableCorruptionTest {
     byte[] good = Tables.bytes(OPTIONS, entries);
     RandomGenerator random = seeded.random();
     int footerAt = good.length - SSTableFormat.FOOTER_BYTES;
-    for (int i = 0; i < 1_000; i++) {
+    for (int i = 0; i < Rounds.of(1_000); i++) {
       byte[] bad = good.clone();
       bad[footerAt + random.nextInt(52)] = interesting(random);
       LittleEndian.putInt(bad, footerAt + 52, Crc32c.of(bad, footerAt, 52));

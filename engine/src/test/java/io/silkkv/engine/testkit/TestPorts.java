@@ -8,18 +8,17 @@ import java.net.ServerSocket;
 /**
  * Ports that a server of a test can bind, now and again after a restart. They lie below those that
  * outgoing connections get: one that the system chooses may belong to a connection by the time the
- * server starts. Test processes that run side by side have ranges of their own, and none gives out
- * a port twice before it has been through its range.
+ * server starts. A test process claims a range by listening on its first port until it ends, and
+ * gives out no port twice before it has been through its range.
  */
 public final class TestPorts {
-  private static final int PER_PROCESS = 4_000;
+  private static final int LOWEST = 24_000;
+  private static final int RANGES = 8;
+  private static final int PER_PROCESS = 1_000;
 
-  /** What the build numbers its test processes with, from 1; an IDE does not. */
-  private static final int LOWEST =
-      24_000 + (Integer.getInteger("silkkv.test-process", 1) - 1) % 2 * PER_PROCESS;
-
-  /** Guarded by the class. */
-  private static int next = LOWEST;
+  // Both guarded by the class.
+  private static ServerSocket claim;
+  private static int next;
 
   private TestPorts() {}
 
@@ -29,11 +28,15 @@ public final class TestPorts {
 
   /** The first of {@code count} free ports that follow each other. */
   public static synchronized int inARow(int count) throws IOException {
+    if (claim == null) {
+      claim = claimRange();
+      next = claim.getLocalPort() + 1;
+    }
     int first = next;
     int found = 0;
     while (found < count) {
-      if (first + found == LOWEST + PER_PROCESS) {
-        first = LOWEST;
+      if (first + found == claim.getLocalPort() + PER_PROCESS) {
+        first = claim.getLocalPort() + 1;
         found = 0;
       } else if (isFree(first + found)) {
         found++;
@@ -46,11 +49,27 @@ public final class TestPorts {
     return first;
   }
 
+  private static ServerSocket claimRange() throws IOException {
+    for (int range = 0; ; range++) {
+      try {
+        return listen(LOWEST + range * PER_PROCESS);
+      } catch (BindException taken) {
+        if (range == RANGES - 1) {
+          throw new IOException(RANGES + " test processes run already; wait for one", taken);
+        }
+      }
+    }
+  }
+
   private static boolean isFree(int port) throws IOException {
-    try (ServerSocket free = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+    try (ServerSocket free = listen(port)) {
       return free.isBound();
     } catch (BindException taken) {
       return false;
     }
+  }
+
+  private static ServerSocket listen(int port) throws IOException {
+    return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
   }
 }

@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.KvNode;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfigLoader;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.awaitility.Awaitility;
@@ -158,10 +158,7 @@ final class SecureNodes implements AutoCloseable {
   void stop() {
     channels.values().forEach(ManagedChannel::shutdownNow);
     channels.clear();
-    running.stream()
-        .map(node -> CompletableFuture.runAsync(node::close, task -> new Thread(task).start()))
-        .toList()
-        .forEach(CompletableFuture::join);
+    Together.forEach(running, KvNode::close);
     running.clear();
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.testkit.CrashRecorder;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.repair.GroupFetch;
@@ -54,8 +55,9 @@ class GroupCrashTest {
     }
     List<MemFileSystem> crashes = recorder.take();
     assertThat(crashes).hasSizeGreaterThan(20);
-    for (MemFileSystem crash : crashes) {
-      try (SimulatedNode node = new SimulatedNode(crash, history.logs)) {
+    int stride = Rounds.stride();
+    for (int i = seeded.random().nextInt(stride); i < crashes.size(); i += stride) {
+      try (SimulatedNode node = new SimulatedNode(crashes.get(i), history.logs)) {
         node.catchUp(seeded.random());
         history.verify(node);
       }

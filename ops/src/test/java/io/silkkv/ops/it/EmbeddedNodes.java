@@ -2,15 +2,17 @@ package io.silkkv.ops.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.KvNode;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.ops.local.LocalCluster;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -36,11 +38,35 @@ final class EmbeddedNodes implements AutoCloseable {
     List<String> all = Stream.concat(settings.stream(), moreSettings.stream()).toList();
     for (String id : ids) {
       cluster.directory().writeNodeConfig(cluster.spec(), id, !cluster.founded());
-      Path file = cluster.directory().configFile(id);
-      NodeConfig config = NodeConfigLoader.load(file, Map.of(), all, 640 << 20);
-      FaultHandler faults = new FaultHandler(code -> exitCodes.put(id, code));
-      running.put(id, KvNode.start(config, faults, System::nanoTime));
+      launch(id, cluster.directory().configFile(id), all);
     }
+    awaitReady(ids);
+  }
+
+  /** Adds nodes that the directory does not list, and returns when they are ready. */
+  void join(List<String> ids) throws Exception {
+    for (String id : ids) {
+      String yaml =
+          "{cluster: {seeds: ['%s']}, node: {id: %s, address: '127.0.0.1:%s', data-dir: '%s'}}"
+              .formatted(
+                  cluster.spec().address("n1"),
+                  id,
+                  TestPorts.inARow(3),
+                  cluster.directory().dataDirectory(id));
+      launch(
+          id, Files.writeString(cluster.directory().root().resolve(id + ".yaml"), yaml), settings);
+    }
+    awaitReady(ids);
+  }
+
+  private void launch(String id, Path file, List<String> overrides) throws Exception {
+    NodeConfig config =
+        NodeConfigLoader.load(file, SecondVolume.environment(cluster, id), overrides, 640 << 20);
+    FaultHandler faults = new FaultHandler(code -> exitCodes.put(id, code));
+    running.put(id, KvNode.start(config, faults, System::nanoTime));
+  }
+
+  private void awaitReady(List<String> ids) throws Exception {
     for (String id : ids) {
       running.get(id).ready().get(TestCluster.START_LIMIT.toSeconds(), TimeUnit.SECONDS);
     }
@@ -57,14 +83,7 @@ final class EmbeddedNodes implements AutoCloseable {
   @Override
   public void close() {
     // Together: one after the other, each would wait to hand its leaders to the rest.
-    CompletableFuture.allOf(
-            running.keySet().stream()
-                .map(
-                    id ->
-                        CompletableFuture.runAsync(
-                            () -> stop(id), task -> new Thread(task).start()))
-                .toArray(CompletableFuture<?>[]::new))
-        .join();
+    Together.forEach(List.copyOf(running.keySet()), this::stop);
     assertThat(exitCodes).as("nodes that would have ended their process").isEmpty();
   }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.KvNode;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
@@ -53,7 +54,7 @@ class OperatorMistakesIT {
 
   @AfterEach
   void stopAll() {
-    running.values().forEach(KvNode::close);
+    Together.forEach(running.values(), KvNode::close);
     running.clear();
     assertThat(exits).isEmpty();
   }

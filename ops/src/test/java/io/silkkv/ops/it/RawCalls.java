@@ -46,16 +46,7 @@ final class RawCalls {
   static WriteRequest put(
       UUID client, long sequence, Condition condition, String key, String value) {
     return WriteRequest.newBuilder()
-        .setSession(
-            Session.newBuilder()
-                .setClientId(
-                    ByteString.copyFrom(
-                        ByteBuffer.allocate(16)
-                            .putLong(client.getMostSignificantBits())
-                            .putLong(client.getLeastSignificantBits())
-                            .flip()))
-                .setSequence(sequence)
-                .setAcknowledgedBelow(1))
+        .setSession(session(client, sequence))
         .addConditions(condition)
         .addMutations(
             Mutation.newBuilder()
@@ -63,6 +54,19 @@ final class RawCalls {
                     Mutation.Put.newBuilder()
                         .setKey(ByteString.copyFromUtf8(key))
                         .setValue(ByteString.copyFromUtf8(value))))
+        .build();
+  }
+
+  static Session session(UUID client, long sequence) {
+    return Session.newBuilder()
+        .setClientId(
+            ByteString.copyFrom(
+                ByteBuffer.allocate(16)
+                    .putLong(client.getMostSignificantBits())
+                    .putLong(client.getLeastSignificantBits())
+                    .flip()))
+        .setSequence(sequence)
+        .setAcknowledgedBelow(1)
         .build();
   }
 

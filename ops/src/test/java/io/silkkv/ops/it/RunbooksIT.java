@@ -9,6 +9,7 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
 import io.silkkv.node.KvNode;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
@@ -33,7 +34,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
@@ -66,20 +66,13 @@ class RunbooksIT {
 
   @AfterEach
   void stopAll() {
-    running.keySet().stream()
-        .map(node -> CompletableFuture.runAsync(() -> stop(node), task -> new Thread(task).start()))
-        .toList()
-        .forEach(CompletableFuture::join);
+    Together.forEach(List.copyOf(running.keySet()), this::stop);
     assertThat(exited).isEmpty();
   }
 
   @Test
   void oneKilledNodeOfAnOlderBuildHasAllThatWasInItsLog() throws Exception {
-    Programs.output(
-        dir,
-        "tar",
-        "-xzf",
-        Checkout.file("ops/src/test/data/cluster-" + Baseline.COMMIT + ".tar.gz").toString());
+    Release.E2A20C6.unpackCluster(dir);
     try (ClusterDirectory stored = new ClusterDirectory(dir)) {
       clusterId = stored.read().orElseThrow().spec().clusterId();
     }

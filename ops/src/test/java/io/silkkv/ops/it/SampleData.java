@@ -31,12 +31,19 @@ final class SampleData {
 
   private SampleData() {}
 
-  /** {@code LAUNCHER DIR}: leaves in DIR what a killed cluster of that build leaves. */
+  /** {@code RELEASE DIR}: leaves in DIR what a killed cluster of that {@link Release} leaves. */
   public static void main(String[] args) throws Exception {
-    Launcher build = new Launcher(Path.of(args[0]), Path.of(System.getProperty("java.home")));
-    try (TestCluster cluster =
-        TestCluster.start(Path.of(args[1]), STORED_CLUSTER, build, List.of())) {
-      write(cluster);
+    Release release = Release.valueOf(args[0]);
+    Launcher build = release.launcher();
+    Path dir = Path.of(args[1]);
+    if (release == Release.E2A20C6) {
+      try (TestCluster cluster = TestCluster.start(dir, STORED_CLUSTER, build, List.of())) {
+        write(cluster);
+      }
+    } else {
+      try (TestCluster cluster = SampleFeatures.start(dir, STORED_CLUSTER, build)) {
+        new SampleFeatures(cluster).write(build);
+      }
     }
   }
 

@@ -1,25 +1,67 @@
 package io.silkkv.ops.it;
 
+import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.local.ClusterWish;
 import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Data directories that older builds wrote with {@link SampleData#main} open whole. */
+/** Data directories that releases wrote with {@link SampleData#main} open whole. */
 class StoredDataIT {
-  @ParameterizedTest
-  @ValueSource(strings = Baseline.COMMIT)
-  void aKilledClusterOfAnOlderBuildGoesOn(String commit, @TempDir Path dir) throws Exception {
-    Path stored = Checkout.file("ops/src/test/data/cluster-" + commit + ".tar.gz");
-    Programs.output(dir, "tar", "-xzf", stored.toString());
+  @TempDir private Path dir;
+
+  @Test
+  void aKilledClusterOfTheFirstReleaseGoesOn() throws Exception {
+    Release.E2A20C6.unpackCluster(dir);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER)) {
       assertThat(cluster.admin().map().shards().shards()).hasSize(2);
-      assertThat(cluster.replica("n1", TestCluster.DATA_SHARD).getReplayedEntries()).isPositive();
+      assertReplayed(cluster);
       SampleData.assertWhole(cluster);
-      long version = cluster.client().get("sample/z-logged").orElseThrow().version();
-      assertThat(cluster.client().put("sample/z-logged", "newer")).isGreaterThan(version);
+      assertVersionsGoOn(cluster);
     }
+  }
+
+  @Test
+  void aKilledClusterWithAllFeaturesGoesOnAndItsBackupRestores() throws Exception {
+    Release.A75FBF78.unpackCluster(dir);
+    ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
+        TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
+      SampleFeatures features = new SampleFeatures(cluster);
+      assertReplayed(cluster);
+      features.assertWhole();
+      features.assertRestoresInto(empty);
+      assertVersionsGoOn(cluster);
+      silkkv("backup", features.backups(), cluster).ends(0, "");
+      silkkv("backup", "prune", features.backups(), "--keep=1").ends(0, "");
+      silkkv("backup", "verify", features.backups()).ends(0, "");
+    }
+  }
+
+  @Test
+  void aStoredUsersTokenHasItsRightsAndNoMore() throws Exception {
+    Release.A75FBF78.unpackCluster(dir);
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER.withTls())) {
+      Map<String, String> trust = Map.of("SILKKV_CACERT", cluster.credentials().ca().toString());
+      String token = "--token-file=" + new SampleFeatures(cluster).userToken();
+      Invocation.run(trust, "kv", "get", "count/visits", token, "--deadline=60", cluster)
+          .ends(0, "42");
+      Invocation.run(trust, "kv", "get", "bulk/1", token, "--deadline=60", cluster)
+          .ends(ExitCode.DENIED, "shop");
+    }
+  }
+
+  private static void assertReplayed(TestCluster cluster) {
+    assertThat(cluster.replica("n1", TestCluster.DATA_SHARD).getReplayedEntries()).isPositive();
+  }
+
+  private static void assertVersionsGoOn(TestCluster cluster) {
+    long version = cluster.client().get("sample/z-logged").orElseThrow().version();
+    assertThat(cluster.client().put("sample/z-logged", "newer")).isGreaterThan(version);
   }
 }

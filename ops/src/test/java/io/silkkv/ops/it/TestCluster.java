@@ -1,5 +1,8 @@
 package io.silkkv.ops.it;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
@@ -22,6 +25,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +77,10 @@ final class TestCluster implements AutoCloseable {
   static synchronized Launcher launcher() {
     Path dist = Checkout.file("ops/target/dist");
     File archive = dist.resolve("classes-" + Runtime.version().feature() + ".archive").toFile();
-    try (Stream<Path> jars = Files.list(dist.resolve("lib"))) {
+    // The other test process may be making it.
+    try (FileChannel turn = FileChannel.open(dist.resolveSibling("archive.lock"), CREATE, WRITE);
+        Stream<Path> jars = Files.list(dist.resolve("lib"))) {
+      turn.lock();
       if (jars.anyMatch(jar -> jar.toFile().lastModified() > archive.lastModified())) {
         Programs.output(LAUNCHER.command(List.of("archive")));
       }
@@ -101,6 +108,9 @@ final class TestCluster implements AutoCloseable {
     LocalCluster cluster = LocalCluster.open(dir, wish, build, System::nanoTime);
     TestCluster started = new TestCluster(cluster, settings);
     try {
+      cluster
+          .nodes()
+          .forEach(node -> node.setEnvironment(SecondVolume.environment(cluster, node.id())));
       cluster.start(settings, START_LIMIT);
       started.awaitLeaders();
       return started;

@@ -26,8 +26,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nodes and clients of the {@link Baseline} beside those of this build. */
+/** Nodes and clients of each {@link Release} beside those of this build. */
 @Tag("long")
 class UpgradeIT {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
@@ -38,9 +40,8 @@ class UpgradeIT {
   @Test
   void aClusterIsUpgradedNodeByNodeUnderLoadAndOldClientsGoOn() throws Exception {
     Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(3, List.of());
-        BaselineLoad load =
-            new BaselineLoad(cluster.local().spec().endpoints(), dir.resolve("load.log"))) {
+    try (TestCluster cluster = oldCluster(Release.E2A20C6, 3, List.of());
+        ReleaseLoad load = load(Release.E2A20C6, cluster)) {
       load.assertGoesOn();
       SampleData.write(cluster);
       install(current);
@@ -61,7 +62,7 @@ class UpgradeIT {
       load.assertGoesOn();
       splitMergeAndHandOver(cluster, load);
       Map<String, String> acknowledged = load.stop();
-      assertOldClientWorks(cluster);
+      assertOldClientWorks(Release.E2A20C6, cluster);
       TestCluster.within(SETTLE_LIMIT).untilAsserted(() -> assertNoOrphans(cluster));
 
       cluster.killAll();
@@ -74,25 +75,69 @@ class UpgradeIT {
   }
 
   @Test
-  void checkpointsPassBetweenAnOldAndANewNode() throws Exception {
+  void aClusterWithAllFeaturesIsUpgradedNodeByNodeAndItsSdkGoesOn() throws Exception {
+    Release release = Release.A75FBF78;
     Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(1, List.of("raft.keep-log-entries=1"))) {
+    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    try (TestCluster cluster =
+        SampleFeatures.start(dir.resolve("cluster"), wish, install(release.launcher()))) {
+      SampleFeatures features = new SampleFeatures(cluster);
+      features.write(release.launcher());
+      Map<String, String> acknowledged;
+      try (ReleaseLoad load = load(release, cluster)) {
+        load.assertGoesOn();
+        install(current);
+        for (String node : cluster.local().spec().nodeIds()) {
+          stop(cluster, node);
+          cluster.restart(node);
+          leadAndServeAShortLivedClient(cluster, node);
+          features.assertWhole();
+          load.assertGoesOn();
+        }
+        acknowledged = load.stop();
+      }
+      String endpoints = String.join(",", cluster.local().spec().endpoints());
+      String token = Files.readString(features.watchToken()).strip();
+      assertThat(Programs.output(release.application(SdkApplication.class, endpoints, token)))
+          .isEqualTo(SdkApplication.PRINTS);
+      assertOldClientWorks(release, cluster);
+
+      cluster.killAll();
+      cluster.restartAll();
+      features.assertWhole();
+      for (String node : cluster.local().spec().nodeIds()) {
+        assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void checkpointsPassBetweenAnOldAndANewNode(Release release) throws Exception {
+    Launcher current = TestCluster.launcher();
+    List<String> settings = List.of("raft.keep-log-entries=1");
+    try (TestCluster cluster = oldCluster(release, 1, settings)) {
       // The only other node that runs must be the source.
       String digest = leaveBehind(cluster, "n1", "n2");
       stop(cluster, "n3");
       install(current);
       assertReturnsThroughACheckpoint(cluster, "n1", digest);
 
-      install(Baseline.launcher());
+      install(release.launcher());
       digest = leaveBehind(cluster, "n3", "n1");
       stop(cluster, "n2");
       assertReturnsThroughACheckpoint(cluster, "n3", digest);
     }
   }
 
-  private TestCluster oldCluster(int shards, List<String> settings) throws Exception {
+  private TestCluster oldCluster(Release release, int shards, List<String> settings)
+      throws Exception {
     ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), shards);
-    return TestCluster.start(dir.resolve("cluster"), wish, install(Baseline.launcher()), settings);
+    return TestCluster.start(dir.resolve("cluster"), wish, install(release.launcher()), settings);
+  }
+
+  private ReleaseLoad load(Release release, TestCluster cluster) throws Exception {
+    return new ReleaseLoad(release, cluster.local().spec().endpoints(), dir.resolve("load.log"));
   }
 
   private static ShardMap map(TestCluster cluster) {
@@ -130,7 +175,7 @@ class UpgradeIT {
     assertThat(cluster.digest().hex()).isEqualTo(digest);
   }
 
-  private static void splitMergeAndHandOver(TestCluster cluster, BaselineLoad load)
+  private static void splitMergeAndHandOver(TestCluster cluster, ReleaseLoad load)
       throws IOException {
     ByteString at = ByteString.copyFromUtf8("6");
     cluster.admin().splitShard(DATA_SHARD, at);
@@ -148,7 +193,7 @@ class UpgradeIT {
     assertThat(map(cluster).byId(merged).groupNumber()).isEqualTo(group);
   }
 
-  private static void awaitRest(TestCluster cluster, long shard, BaselineLoad load)
+  private static void awaitRest(TestCluster cluster, long shard, ReleaseLoad load)
       throws IOException {
     TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).atRest(shard));
     load.assertGoesOn();
@@ -207,21 +252,23 @@ class UpgradeIT {
     }
   }
 
-  private void assertOldClientWorks(TestCluster cluster) throws Exception {
+  private void assertOldClientWorks(Release release, TestCluster cluster) throws Exception {
     Path file = Files.writeString(dir.resolve("old.tsv"), "old/a\t1\nold/b\t2\n");
-    oldClient(cluster, "load", file.toString());
-    oldClient(cluster, "kv", "put", "old/c", "3");
-    oldClient(cluster, "kv", "del", "old/a");
-    assertThat(oldClient(cluster, "kv", "get", "old/b")).isEqualTo("2\n");
-    assertThat(oldClient(cluster, "kv", "scan", "--prefix=old/")).isEqualTo("old/b\t2\nold/c\t3\n");
-    assertThat(oldClient(cluster, "digest")).contains(cluster.digest().hex());
-    assertThat(oldClient(cluster, "status")).contains("n1", "n2", "n3");
+    oldClient(release, cluster, "load", file.toString());
+    oldClient(release, cluster, "kv", "put", "old/c", "3");
+    oldClient(release, cluster, "kv", "del", "old/a");
+    assertThat(oldClient(release, cluster, "kv", "get", "old/b")).isEqualTo("2\n");
+    assertThat(oldClient(release, cluster, "kv", "scan", "--prefix=old/"))
+        .isEqualTo("old/b\t2\nold/c\t3\n");
+    assertThat(oldClient(release, cluster, "digest")).contains(cluster.digest().hex());
+    assertThat(oldClient(release, cluster, "status")).contains("n1", "n2", "n3");
   }
 
-  private static String oldClient(TestCluster cluster, String... arguments) throws Exception {
+  private static String oldClient(Release release, TestCluster cluster, String... arguments)
+      throws Exception {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.add("--endpoint=" + cluster.local().spec().address("n1"));
     all.add("--deadline=" + DEADLINE.toSeconds());
-    return Programs.output(Baseline.launcher().command(all));
+    return Programs.output(release.launcher().command(all));
   }
 }

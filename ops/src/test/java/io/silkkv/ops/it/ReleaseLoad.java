@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -15,25 +14,18 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** A {@link SteadyLoad} from one client of the {@link Baseline}, in a process of its own. */
-final class BaselineLoad implements AutoCloseable {
+/** A {@link SteadyLoad} from the client of a {@link Release}, in a process of its own. */
+final class ReleaseLoad implements AutoCloseable {
   private final Process process;
   private final BufferedReader answers;
   private final Path log;
 
-  BaselineLoad(List<String> endpoints, Path log) throws IOException, InterruptedException {
-    Path jars = Baseline.launcher().script().resolveSibling("../target/dist/lib");
+  ReleaseLoad(Release release, List<String> endpoints, Path log)
+      throws IOException, InterruptedException {
     this.log = log;
     this.process =
-        new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:TieredStopAtLevel=1",
-                "-Dlogback.configurationFile=silkkv-command-logback.xml",
-                "-cp",
-                jars + "/*" + File.pathSeparator + Checkout.file("ops/target/test-classes"),
-                Program.class.getName(),
-                String.join(",", endpoints))
+        release
+            .application(Program.class, String.join(",", endpoints))
             .redirectError(log.toFile())
             .start();
     this.answers = process.inputReader(UTF_8);

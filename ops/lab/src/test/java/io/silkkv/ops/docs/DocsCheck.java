@@ -81,9 +81,9 @@ final class DocsCheck {
     for (String link : page.relativeLinks()) {
       link(file, file.getParent(), link);
     }
-    for (String line : page.shellLines()) {
-      commands(file, line, /* complete= */ true);
-      names(file, line);
+    for (Page.Example example : page.examples()) {
+      commands(file, example.line(), /* complete= */ true);
+      names(file, example.line());
     }
     for (String span : page.codeSpans()) {
       commands(file, span, /* complete= */ false);

@@ -3,6 +3,7 @@ package io.silkkv.ops.docs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -40,9 +41,11 @@ record Page(Path file, Node document) {
   Set<String> anchors() {
     Set<String> anchors = new HashSet<>();
     for (Heading heading : all(Heading.class).toList()) {
-      String title = tree(heading).map(Page::text).collect(Collectors.joining());
       String slug =
-          title.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
+          title(heading)
+              .toLowerCase(Locale.ROOT)
+              .replaceAll("[^\\p{L}\\p{N} _-]", "")
+              .replace(' ', '-');
       String anchor = slug;
       for (int repeat = 1; !anchors.add(anchor); repeat++) {
         anchor = slug + "-" + repeat;
@@ -55,18 +58,52 @@ record Page(Path file, Node document) {
     return all(Code.class).map(Code::getLiteral).toList();
   }
 
-  /** What a reader would type of the code blocks. Diagrams are marked as {@code text}. */
-  List<String> shellLines() {
-    return all(FencedCodeBlock.class).flatMap(Page::typed).toList();
+  /**
+   * A line that a reader would type.
+   *
+   * @param output what the page shows as its answer; may be empty
+   */
+  record Example(String page, String heading, String language, String line, String output) {
+    String section() {
+      return page + "#" + heading;
+    }
   }
 
-  private static Stream<String> typed(FencedCodeBlock block) {
-    Stream<String> lines = block.getLiteral().replace("\\\n", " ").lines();
+  /** Those of the code blocks. Diagrams are marked as {@code text}. */
+  List<Example> examples() {
+    List<Example> examples = new ArrayList<>();
+    String heading = "";
+    for (Node node : tree(document).toList()) {
+      if (node instanceof Heading) {
+        heading = title(node);
+      } else if (node instanceof FencedCodeBlock block) {
+        for (String typed : typed(block)) {
+          String[] parts = (typed + "\n").split("\n", 2);
+          examples.add(
+              new Example(
+                  file.getFileName().toString(),
+                  heading,
+                  block.getInfo(),
+                  parts[0],
+                  parts[1].strip()));
+        }
+      }
+    }
+    return examples;
+  }
+
+  /** Each line, followed by the lines of its answer. */
+  private static List<String> typed(FencedCodeBlock block) {
+    String text = block.getLiteral().replace("\\\n", " ");
     return switch (block.getInfo()) {
-      case "text", "java", "xml", "yaml" -> Stream.empty();
-      case "console" -> lines.filter(line -> line.startsWith("$ "));
-      default -> lines;
+      case "text", "java", "xml", "yaml" -> List.of();
+      case "console" -> Stream.of(text.split("(?m)^\\$ ", -1)).skip(1).toList();
+      default -> text.lines().toList();
     };
+  }
+
+  private static String title(Node heading) {
+    return tree(heading).map(Page::text).collect(Collectors.joining());
   }
 
   private static String text(Node node) {

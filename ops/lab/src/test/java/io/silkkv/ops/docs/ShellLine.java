@@ -13,7 +13,7 @@ final class ShellLine {
 
   /** What may stand before a program. Elsewhere "silkkv" is a user, a unit or a namespace. */
   private static final Pattern BEFORE_PROGRAM =
-      Pattern.compile("(\\$ )?(\\w+=\\S* )*(sudo (-u \\S+ )?|docker .*exec \\S+ |kubectl .* -- )?");
+      Pattern.compile("(\\w+=\\S* )*(sudo (-u \\S+ )?|docker .*exec \\S+ |kubectl .* -- )?");
 
   private ShellLine() {}
 

@@ -17,14 +17,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * The suite proves itself: nodes with a known bug are found out, by a check that can tell. Ends at
  * the first finding of the judges; what they did not see shows when replicas are compared at the
- * end.
+ * end. Each bug has a test of its own, because Maven cannot select one parameter.
  */
 @Tag("long")
 class SabotageIT {
@@ -32,9 +31,59 @@ class SabotageIT {
   private static final Duration LONGEST_HOLD = Duration.ofSeconds(4);
   private static final Duration QUIET = Duration.ofMillis(500);
 
-  @ParameterizedTest
-  @EnumSource(Bug.class)
-  void aKnownBugIsFound(Bug bug, @TempDir Path dir) throws Exception {
+  @TempDir private Path dir;
+
+  @Test
+  void ackBeforeQuorum() throws Exception {
+    assertFound(Bug.ACK_BEFORE_QUORUM);
+  }
+
+  @Test
+  void readWithoutLease() throws Exception {
+    assertFound(Bug.READ_WITHOUT_LEASE);
+  }
+
+  @Test
+  void sessionsLost() throws Exception {
+    assertFound(Bug.SESSIONS_LOST);
+  }
+
+  @Test
+  void sessionsLostInASplit() throws Exception {
+    assertFound(Bug.SESSIONS_LOST_IN_A_SPLIT);
+  }
+
+  @Test
+  void flushedAhead() throws Exception {
+    assertFound(Bug.FLUSHED_AHEAD);
+  }
+
+  @Test
+  void neededLogPurged() throws Exception {
+    assertFound(Bug.NEEDED_LOG_PURGED);
+  }
+
+  @Test
+  void cutWithoutHold() throws Exception {
+    assertFound(Bug.CUT_WITHOUT_HOLD);
+  }
+
+  @Test
+  void lifetimesHalved() throws Exception {
+    assertFound(Bug.LIFETIMES_HALVED);
+  }
+
+  @Test
+  void changesDropped() throws Exception {
+    assertFound(Bug.CHANGES_DROPPED);
+  }
+
+  @Test
+  void tombstonesDropped() throws Exception {
+    assertFound(Bug.TOMBSTONES_DROPPED);
+  }
+
+  private void assertFound(Bug bug) throws Exception {
     long seed = Long.getLong("silkkv.seed", new Random().nextLong()) + bug.name().hashCode();
     System.out.println(bug + " seed " + seed);
     Launcher launcher = SabotagedLauncher.of(dir, SabotageAgent.class, bug.name());

@@ -1,0 +1,235 @@
+package io.silkkv.ops.docs;
+
+import static java.util.Map.entry;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.ops.docs.Page.Example;
+import io.silkkv.ops.docs.Terminal.Job;
+import io.silkkv.ops.it.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Types the commands of the user pages as they stand, against the cluster that the first of them
+ * starts. A new example is run without a change here. The tables name a section as {@code
+ * page#heading} and a command by its beginning.
+ */
+@Tag("root")
+@Timeout(1200)
+class ManualIT {
+  /** In this order; all other sections come at the star. */
+  private static final List<String> ORDER =
+      List.of(
+          "getting-started.md",
+          "README.md",
+          "placement.md",
+          "*",
+          "operations.md",
+          "command-line.md#shard",
+          "command-line.md#up",
+          "tls.md",
+          "access.md",
+          "console.md",
+          "command-line.md#engine",
+          "volumes.md");
+
+  /** What cannot run here, and who runs it or why nobody does. */
+  private static final Map<String, String> ELSEWHERE =
+      Map.ofEntries(
+          entry("benchmarks.md", "hours; the Bench tests run them in small"),
+          entry("testing.md", "for contributors; ChaosIT"),
+          entry("ingest.md#Measuring", "a benchmark"),
+          entry("containers.md", "ComposeIT; Kubernetes needs a cluster of its own"),
+          entry("runbooks.md", "RunbooksIT"),
+          entry("backup.md#S3", "needs a bucket; S3BackupIT"),
+          entry("tls.md#Use your own CA", "TlsIT"),
+          entry("tls.md#Clients", "TlsIT"),
+          entry("getting-started.md#The release archive", "ReleaseIT"),
+          entry("three-machines.md#Start", "needs systemd and three hosts"),
+          entry("sudo ", "changes the machine"),
+          entry("mvn ", "is what runs this test"),
+          entry("openssl pkcs12", "asks the terminal for a password"));
+
+  /** What the reader is taken to have, or to have done, before a command. */
+  private static final Map<String, String> GIVEN =
+      Map.ofEntries(
+          entry("silkkv kv put photo", "echo picture > photo.jpg"),
+          entry("silkkv kv get --hex", "silkkv kv put --hex 00ff 01"),
+          entry("silkkv kv get city/paris --read", "silkkv kv put city/paris 1; sleep 1"),
+          entry(
+              "silkkv load cities.csv.gz",
+              "printf 'name,position\\nbern,7\\n' | gzip > cities.csv.gz"),
+          entry(
+              "etcdctl ",
+              "etcdctl() { echo '{\"kvs\":[{\"key\":\"YQ==\",\"value\":\"Yg==\"}]}'; }"),
+          entry("silkkv load --ingest", "printf 'key,value\\ntea,3\\n' | gzip > products.csv.gz"),
+          entry("silkkv backup /mnt/backups", "silkkv kv put orders/1 open"),
+          entry("silkkv restore /mnt/backups  ", "silkkv kv del --prefix '' --yes"),
+          entry(
+              "silkkv node --config node.yaml",
+              """
+              mkdir -p ~/mnt/c/silkkv
+              sed "s|^  data-dir:|  data-dirs: [$HOME/mnt/c/silkkv]\\n&|" ~/.silkkv/n1/node.yaml > node.yaml
+              sed -i "s|^  data-dir:.*|  data-dir: $HOME/data|; s|bootstrap: false|join: true|" node.yaml
+              pid=$(cat ~/.silkkv/n1/node.pid); kill $pid; tail -s 0.1 --pid=$pid -f /dev/null
+              cp -a ~/.silkkv/n1/data ~/data
+              """),
+          entry("silkkv engine verify", "ln -s ~/data data"),
+          entry(
+              "silkkv engine dump-sst",
+              "cp \"$(ls ~/.silkkv/n2/data/shards/2/engine/*.sst | tail -1)\" 000012.sst"),
+          entry(
+              "silkkv engine dump-manifest", "cp data/shards/2/engine/MANIFEST-* MANIFEST-000003"),
+          entry(
+              "silkkv volume give-up data",
+              "mkdir ~/mnt/a; cp -a ~/data ~/mnt/a/silkkv; rm -r ~/mnt/c/silkkv"));
+
+  /** The others end with 0. */
+  private static final Map<String, Integer> EXIT_CODES =
+      Map.of(
+          // Right after a node was killed.
+          "getting-started.md#Kill a node: silkkv status", 3,
+          // The change before it is done.
+          "silkkv shard cancel", 2);
+
+  private final Set<String> usedRows = new HashSet<>();
+  private final List<Job> servers = new ArrayList<>();
+  private Terminal terminal;
+
+  @Test
+  void theCommandsOfTheUserPagesWorkAsWritten(@TempDir Path home) throws Exception {
+    Map<String, String> variables =
+        Map.of(
+            "SILKKV_REBUILD",
+            "no",
+            "SILKKV_JAVA_HOME",
+            System.getProperty("java.home"),
+            "SILKKV_JAVA_OPTS",
+            "-XX:TieredStopAtLevel=1 -Duser.home=" + home,
+            // On more CPUs, further groups would take numbers that the examples give to shards.
+            "SILKKV_CLUSTER_GROUPS",
+            "1");
+    try (Terminal opened = new Terminal(home, variables)) {
+      terminal = opened;
+      String page = "";
+      for (Example example : examples()) {
+        if (!example.page().equals(page)) {
+          page = example.page();
+          given(
+              "mkdir -p ~/"
+                  + page
+                  + " ~/mnt; cd ~/"
+                  + page
+                  + "; ln -sfn '"
+                  + Checkout.file("ops")
+                  + "' ops");
+        }
+        if (row(ELSEWHERE, example).isEmpty()) {
+          follow(example, example.line().replace(" /mnt/", " " + home + "/mnt/"));
+        }
+      }
+    }
+    assertThat(usedRows)
+        .as("rows for commands that the manual still has")
+        .containsAll(ELSEWHERE.keySet())
+        .containsAll(GIVEN.keySet())
+        .containsAll(EXIT_CODES.keySet());
+  }
+
+  private static List<Example> examples() throws IOException {
+    List<Example> all = new ArrayList<>(Page.read(Checkout.file("README.md")).examples());
+    try (Stream<Path> files = Files.list(Checkout.file("docs"))) {
+      for (Path file : files.filter(each -> each.toString().endsWith(".md")).sorted().toList()) {
+        all.addAll(Page.read(file).examples());
+      }
+    }
+    all.removeIf(example -> !example.language().matches("sh|console") || example.line().isBlank());
+    all.sort(Comparator.comparingInt(ManualIT::rank));
+    return all;
+  }
+
+  private static int rank(Example example) {
+    return ORDER.indexOf(
+        ORDER.stream().filter(example.section()::startsWith).findAny().orElse("*"));
+  }
+
+  private <T> Optional<T> row(Map<String, T> table, Example example) {
+    String whole = example.section() + ": " + example.line();
+    Optional<String> key =
+        table.keySet().stream()
+            .filter(each -> whole.startsWith(each) || example.line().startsWith(each))
+            .findAny();
+    key.ifPresent(usedRows::add);
+    return key.map(table::get);
+  }
+
+  private void follow(Example example, String line) throws IOException {
+    System.out.println(example.section() + ": " + line);
+    if (line.matches("silkkv (engine|volume) .*")) {
+      stopServers();
+    }
+    Optional<String> given = row(GIVEN, example);
+    if (given.isPresent()) {
+      given(given.get());
+    }
+    if (line.matches("\\S*silkkv (up|node)\\b.*")) {
+      serve(line);
+    } else if (line.matches("silkkv (kv watch|status --watch).*")) {
+      watch(line);
+    } else {
+      Job job = terminal.run(line);
+      assertThat(job.awaitExit())
+          .as(job.transcript())
+          .isEqualTo(row(EXIT_CODES, example).orElse(0));
+      assertThat(job.out()).as(job.transcript()).startsWith(example.output());
+    }
+  }
+
+  private void given(String script) throws IOException {
+    Job job = terminal.run(script);
+    assertThat(job.awaitExit()).as(job.transcript()).isZero();
+  }
+
+  /** Each {@code up} follows a Ctrl-C of what ran before. */
+  private void serve(String line) throws IOException {
+    if (line.matches("\\S*silkkv up\\b.*")) {
+      stopServers();
+    }
+    Job server = terminal.start(line);
+    servers.add(server);
+    server.await(() -> server.out().contains("ready ") || server.hasEnded());
+    assertThat(server.hasEnded()).as(server.transcript()).isFalse();
+    if (line.contains("keep-together=2:/")) {
+      server.await(() -> terminal.run("silkkv placement explain").out().contains("2:/"));
+    }
+  }
+
+  private void stopServers() throws IOException {
+    for (Job server : servers) {
+      assertThat(server.stop()).as(server.transcript()).isZero();
+    }
+    servers.clear();
+  }
+
+  private void watch(String line) throws IOException {
+    Job watcher = terminal.start(line);
+    while (watcher.out().isEmpty() && !watcher.hasEnded()) {
+      given("silkkv kv put city/paris 48.85,2.35");
+    }
+    assertThat(watcher.stop()).as(watcher.transcript()).isIn(0, 128 + 15);
+    assertThat(watcher.out()).as(watcher.transcript()).isNotEmpty();
+  }
+}

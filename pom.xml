@@ -80,9 +80,9 @@
     <google-java-format.version>1.28.0</google-java-format.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- javac's view of the main and the test sources; the profile "quick" replaces both. -->
+    <!-- javac's view of the main and the test sources; see the profiles. "-g" changes nothing, but an argument is needed. -->
     <errorprone.main>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:MissingSummary:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</errorprone.main>
-    <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-test-sources/.* -Xep:MissingSummary:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:OFF</errorprone.test>
+    <errorprone.test>-g</errorprone.test>
 
     <!-- A warning of javac ends the build, but not with "quick" or on a newer JDK, which warns of more. -->
     <compiler.warnings>-Werror</compiler.warnings>
@@ -102,8 +102,10 @@
     <test.args/>
     <!-- Tags of tests that need more than a JDK. -Dtest.excluded-groups=none runs them. -->
     <test.excluded-groups>browser,containers,prometheus,root,tools</test.excluded-groups>
-    <!-- The tag of tests that take minutes; the profile "long" runs them. -->
-    <test.excluded-long>long</test.excluded-long>
+    <!-- Tags of tests that take long; the profiles of these names run them. -->
+    <test.excluded-long>thorough,long</test.excluded-long>
+    <!-- Whether tests make the class archive, which pays only if they start many processes. -->
+    <test.class-archive>false</test.class-archive>
     <!-- For tests and their set-up without a limit of their own: it ends what hangs, not what is slow. -->
     <test.timeout>10m</test.timeout>
   </properties>
@@ -683,6 +685,7 @@
             <excludedGroups>${test.excluded-groups},${test.excluded-long}</excludedGroups>
             <systemPropertyVariables>
               <junit.jupiter.execution.timeout.default>${test.timeout}</junit.jupiter.execution.timeout.default>
+              <silkkv.class-archive>${test.class-archive}</silkkv.class-archive>
             </systemPropertyVariables>
             <!-- Testcontainers without images of its own, which a machine may not be able to pull. -->
             <environmentVariables>
@@ -862,11 +865,23 @@
         <module>ops/lab/ycsb</module>
       </modules>
     </profile>
-    <!-- -Plong: also sabotage, chaos, upgrades, and the benchmarks' own tests. -->
+    <!-- -Pthorough: what CI adds to "mvn verify" on every change. -->
+    <profile>
+      <id>thorough</id>
+      <properties>
+        <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-test-sources/.* -Xep:MissingSummary:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:OFF</errorprone.test>
+        <test.excluded-long>long</test.excluded-long>
+        <test.rounds>100</test.rounds>
+        <test.class-archive>true</test.class-archive>
+      </properties>
+    </profile>
+    <!-- -Plong: all those tests, and sabotage, chaos, upgrades, and the benchmarks' own tests. -->
     <profile>
       <id>long</id>
       <properties>
         <test.excluded-long>none</test.excluded-long>
+        <test.rounds>100</test.rounds>
+        <test.class-archive>true</test.class-archive>
         <test.timeout>30m</test.timeout>
         <!-- Starved of CPU, nodes under chaos miss their limits for recovery. -->
         <it.forks>1</it.forks>
@@ -886,7 +901,6 @@
         <forbiddenapis.skip>true</forbiddenapis.skip>
         <maven.javadoc.skip>true</maven.javadoc.skip>
         <spotless.check.skip>true</spotless.check.skip>
-        <!-- An argument is needed in the place of these; this one changes nothing. -->
         <compiler.warnings>-g</compiler.warnings>
         <errorprone.main>-g</errorprone.main>
         <errorprone.test>-g</errorprone.test>

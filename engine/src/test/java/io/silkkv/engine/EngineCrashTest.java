@@ -76,7 +76,7 @@ class EngineCrashTest {
     long operations = counting.mutations();
     assertThat(operations).isGreaterThan(150);
     int stride = Rounds.stride();
-    for (long crashAt = 1 + seeded.random().nextInt(stride);
+    for (long crashAt = 1L + seeded.random().nextInt(stride);
         crashAt <= operations;
         crashAt += stride) {
       try {

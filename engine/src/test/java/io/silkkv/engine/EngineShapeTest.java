@@ -76,6 +76,7 @@ class EngineShapeTest {
 
   /** facebook/rocksdb#9423: the estimate of the work exploded when level 0 became smaller. */
   @Test
+  @Tag("thorough")
   void debtFollowsWhatIsWrittenAndNeverJumpsUp() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.manual())) {
       long before = 0;
@@ -271,6 +272,7 @@ class EngineShapeTest {
 
   /** A small tree may keep much on its upper levels while it is written to, but not for ever. */
   @Test
+  @Tag("thorough")
   void treeThatIsNotWrittenToSettlesWithATenthAboveTheLastLevel() {
     for (long base : new long[] {4 << 10, 64 << 10, 1 << 20}) {
       EngineOptions options = TINY.toBuilder().levelBaseBytes(base).bloomBitsPerKey(0).build();
@@ -436,6 +438,7 @@ class EngineShapeTest {
 
   /** facebook/rocksdb#10536: a view that is open for long. */
   @Test
+  @Tag("thorough")
   void longViewHoldsOneMoreVersionOfEachKeyAndNoFileOfItsOwn() {
     try (EngineFixture fixture = open(TINY, BackgroundJobs.inline())) {
       for (int i = 0; i < 40; i++) {

@@ -21,10 +21,12 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Lifetimes, counters and counts on real nodes. */
+@Tag("thorough")
 class ExpiryIT {
   private static final Duration HOUR = Duration.ofHours(1);
 

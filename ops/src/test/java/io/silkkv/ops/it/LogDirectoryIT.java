@@ -8,10 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An only replica, which nobody can help: what it has acknowledged must be in its own log. */
+@Tag("thorough")
 class LogDirectoryIT {
   @TempDir Path dir;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Dashboards and alerts beside nodes that run. */
+@Tag("thorough")
 class MonitoringIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final int VALUE_BYTES = 32 << 10;

@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node that cannot start says why, and what to do, and its exit code tells the kind. */
+@Tag("thorough")
 class NodeRefusalIT {
   @TempDir private Path dir;
   private LocalCluster cluster;

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Commands against nodes in this JVM. Machine 5 + i has ports and a directory of its own, but the
  * node id of machine i.
  */
+@Tag("thorough")
 class OperatorMistakesIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 

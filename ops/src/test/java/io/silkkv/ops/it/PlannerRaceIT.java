@@ -12,10 +12,12 @@ import io.silkkv.router.Shard;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A script that places replicas by hand, beside a planner that is quicker. */
+@Tag("thorough")
 class PlannerRaceIT {
   @Test
   void aScriptGetsWhatItAsksForWhateverThePlannerHasBegun(@TempDir Path dir) throws Exception {

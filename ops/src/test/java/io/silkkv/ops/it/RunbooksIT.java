@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the runbooks for disasters and moves, with their own commands and nodes in this JVM. */
+@Tag("thorough")
 class RunbooksIT {
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final String JOIN = "cluster.join=true";

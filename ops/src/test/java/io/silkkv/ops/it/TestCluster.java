@@ -71,10 +71,11 @@ final class TestCluster implements AutoCloseable {
             .build();
   }
 
-  /**
-   * Tests start many nodes, so the first one makes the class archive from which they start sooner.
-   */
+  /** In a run that starts many nodes, the first test makes the archive that they start from. */
   static synchronized Launcher launcher() {
+    if (!Boolean.getBoolean("silkkv.class-archive")) {
+      return LAUNCHER;
+    }
     Path dist = Checkout.file("ops/target/dist");
     File archive = dist.resolve("classes-" + Runtime.version().feature() + ".archive").toFile();
     // The other test process may be making it.

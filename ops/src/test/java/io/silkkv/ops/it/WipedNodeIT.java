@@ -11,10 +11,12 @@ import io.silkkv.router.Shard;
 import io.silkkv.v1.Event;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node has no trace of its replicas left, and must not vote before it has caught up. */
+@Tag("thorough")
 class WipedNodeIT {
   @Test
   void theOtherNodesOrItsShardMapTellItWhatItHad(@TempDir Path dir) throws Exception {

@@ -66,4 +66,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties>
+        <!-- These simulations compute for minutes, so the optimizing compiler pays. -->
+        <test.jit/>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,5 +1,7 @@
 package io.silkkv.ops.docs;
 
+import java.time.ZoneOffset;
+import java.time.LocalTime;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -177,7 +179,7 @@ class ManualIT {
   }
 
   private void follow(Example example, String line) throws IOException {
-    System.out.println(example.section() + ": " + line);
+    System.out.println(LocalTime.now(ZoneOffset.UTC) + " " + example.section() + ": " + line);
     if (line.matches("silkkv (engine|volume) .*")) {
       stopServers();
     }

@@ -8,9 +8,11 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.reflection.v1.ServiceResponse;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.router.Feature;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.PlannedChanges;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
 import io.silkkv.v1.ChangeEngineOptionsResponse;
@@ -220,7 +222,20 @@ class AdminServiceTest {
         errorOf(() -> cluster.node(1).admin().transferLeadership(transfer(2, "n2")));
 
     assertThat(error.getMessage()).contains("n2 cannot lead shard 2");
+    assertThat(error.getRetryAfterMillis()).isZero();
     assertThat(cluster.shard(2).transfers).isEmpty();
+  }
+
+  @Test
+  void aTransferThatFailsBesideAStepOfThePlannerIsToBeTriedAgain() {
+    ShardMap map = cluster.map.withFeatureLevel(Feature.SUPPORTED_LEVEL);
+    cluster.node(1).maps.update(PlannedChanges.moveGroup(map, map.group(2), "n1", ""));
+
+    ErrorDetail error =
+        errorOf(() -> cluster.node(1).admin().transferLeadership(transfer(2, "n2")));
+
+    assertThat(error.getMessage()).contains("shard 2 are changing");
+    assertThat(error.getRetryAfterMillis()).isPositive();
   }
 
   @Test

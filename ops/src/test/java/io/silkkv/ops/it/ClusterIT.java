@@ -37,6 +37,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -113,6 +114,7 @@ class ClusterIT {
   @Test
   @Order(1)
   @EnabledOnOs(OS.LINUX)
+  @Tag("thorough")
   void aNodeRunsFromTheClassArchiveAndSaysNothingOfIt() throws IOException {
     // A JVM that refuses an archive closes it before the node starts.
     Path maps = Path.of("/proc", String.valueOf(cluster.node("n1").pid()), "maps");

@@ -140,6 +140,14 @@ final class ContainerCluster implements AutoCloseable {
     return result.getStdout().trim();
   }
 
+  /** What {@code silkkv kv} prints there. Cold JVMs on busy CPUs can miss its default deadline. */
+  String kv(String id, String... arguments) throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>(List.of("silkkv", "kv"));
+    command.addAll(List.of(arguments));
+    command.add("--deadline=60");
+    return run(id, command.toArray(String[]::new));
+  }
+
   String log(String id) {
     return node(id).getLogs();
   }

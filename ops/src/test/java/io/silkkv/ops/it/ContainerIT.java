@@ -40,8 +40,8 @@ class ContainerIT {
                 .build();
         AdminClient admin = new AdminClient(cluster.endpoints(), Duration.ofSeconds(5))) {
       client.put("from outside", "1");
-      assertThat(cluster.run("n2", "silkkv", "kv", "get", "from outside")).isEqualTo("1");
-      assertThat(cluster.run("n3", "silkkv", "kv", "put", "from inside", "2"))
+      assertThat(cluster.kv("n2", "get", "from outside")).isEqualTo("1");
+      assertThat(cluster.kv("n3", "put", "from inside", "2"))
           .startsWith("version ");
       assertThat(client.get("from inside").orElseThrow().valueText()).isEqualTo("2");
       assertThat(cluster.run("n1", "id", "-u")).isEqualTo("7400");
@@ -51,7 +51,7 @@ class ContainerIT {
       client.put("without " + victim, "3");
       cluster.startAgain(victim);
       fill(client);
-      assertThat(cluster.run(victim, "silkkv", "kv", "get", "without " + victim)).isEqualTo("3");
+      assertThat(cluster.kv(victim, "get", "without " + victim)).isEqualTo("3");
 
       for (String id : List.of("n1", "n2", "n3")) {
         assertThat(cluster.state(id).getOOMKilled()).as(cluster.log(id)).isFalse();

@@ -63,6 +63,12 @@
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>url-connection-client</artifactId>
     </dependency>
+    <!-- Web identity and assumed roles. Without it the SDK passes on to the machine's own role. -->
+    <dependency>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>sts</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- JSON lines of load files, JSON results. -->
     <dependency>
       <groupId>com.google.code.gson</groupId>

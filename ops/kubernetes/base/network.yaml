@@ -1,5 +1,6 @@
 # Without the overlay ../tls, this is all that protects the data: Raft among
-# the nodes only, clients from namespaces that carry the label silkkv.io/client=true, and scrapes.
+# the nodes only, clients from namespaces that carry the label silkkv.io/client=true, and scrapes
+# from those with silkkv.io/monitoring=true. The HTTP port shows the first bytes of keys.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -24,6 +25,9 @@ spec:
       ports:
         - {port: client}
     - from:
-        - namespaceSelector: {}
+        - podSelector: {}
+        - namespaceSelector:
+            matchLabels:
+              silkkv.io/monitoring: "true"
       ports:
         - {port: http}

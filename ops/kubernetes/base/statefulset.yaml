@@ -9,9 +9,10 @@ spec:
   # At least the three founders of config.yaml. Further pods join by themselves. An apply returns to
   # this number, so raise it here after a kubectl scale.
   replicas: 3
-  # All at once: the first node is not ready before a second one is there. Updates still take one
-  # after the other, and wait until it is ready again.
+  # All at once: the first node is not ready before a second one is there.
   podManagementPolicy: Parallel
+  # With Parallel, a rolling update stops a pod while another is down. ../roll does not.
+  updateStrategy: {type: OnDelete}
   minReadySeconds: 10
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
@@ -69,6 +70,10 @@ spec:
             # first-start says "true", which only the founders heed.
             - name: SILKKV_CLUSTER_BOOTSTRAP
               value: "false"
+            # Without a CPU limit the node would size threads and Raft groups for the whole host.
+            # Raise it with the request below.
+            - name: SILKKV_JAVA_OPTS
+              value: -XX:ActiveProcessorCount=2
           ports:
             - {name: client, containerPort: 7400}
             - {name: raft, containerPort: 7401}

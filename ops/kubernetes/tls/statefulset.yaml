@@ -20,9 +20,18 @@ spec:
             - {name: SILKKV_CACERT, value: /run/silkkv/node/ca.crt}
             - {name: SILKKV_CERT, value: /run/silkkv/root/tls.crt}
             - {name: SILKKV_KEY, value: /run/silkkv/root/tls.key}
-          startupProbe: {httpGet: {scheme: HTTPS}, timeoutSeconds: 2}
-          livenessProbe: {httpGet: {scheme: HTTPS}}
-          readinessProbe: {httpGet: {scheme: HTTPS}}
+          # From inside the pod: the HTTPS port looks up the name of every other caller, so a DNS
+          # outage would fail the kubelet's own probes on all pods at once.
+          startupProbe:
+            httpGet: null
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
+            timeoutSeconds: 2
+          livenessProbe:
+            httpGet: null
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /livez]}
+          readinessProbe:
+            httpGet: null
+            exec: {command: [/opt/silkkv/bin/silkkv-ready, "7402", /readyz]}
           # Whole directories: a subPath would never show a renewal.
           volumeMounts:
             - {name: node-tls, mountPath: /run/silkkv/node, readOnly: true}

@@ -17,6 +17,8 @@ import io.silkkv.engine.scheduler.EngineLoad;
 import io.silkkv.engine.scheduler.IoScheduler;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.scheduler.ProcessorTurns;
+import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.volume.TableRoom;
 import io.silkkv.engine.volume.Volumes;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
@@ -47,6 +49,7 @@ public final class EngineResources implements AutoCloseable {
   private final BlockCache cache;
   private final BackgroundJobs jobs;
   private final MemoryBudget budget;
+  private final TableRoom room;
   private final InstantSource wallClock;
   private final LongSupplier nanoTime;
   private final Heartbeat heartbeat = new Heartbeat();
@@ -135,6 +138,7 @@ public final class EngineResources implements AutoCloseable {
     this.wallClock = wallClock;
     this.nanoTime = nanoTime;
     this.budget = new MemoryBudget(slabs, nanoTime);
+    this.room = new TableRoom(slabs::usedBytes);
     slabs.onShortage(budget::check);
     io.watchMemory(() -> slabs.budgetBytes() - slabs.usedBytes());
     this.seeds = new SplittableRandom(seed);
@@ -288,6 +292,20 @@ public final class EngineResources implements AutoCloseable {
     return firstMemtableShare;
   }
 
+  /**
+   * From now on flushes and compactions write only what fits, and wait for room instead of failing.
+   *
+   * @param space of all volumes that take tables, as of the call; asked by background threads
+   */
+  public void keepWithin(Supplier<Space> space) {
+    room.watch(space);
+  }
+
+  /** Memory of all memtables: the disk needs about as much room for their flushes. */
+  public long unflushedBytes() {
+    return slabs.usedBytes();
+  }
+
   /** What the I/O scheduler does now. */
   public IoFigures io() {
     return io.figures();
@@ -318,6 +336,10 @@ public final class EngineResources implements AutoCloseable {
 
   EngineIo newEngineIo(Supplier<EngineLoad> load) {
     return io.forEngine(load);
+  }
+
+  TableRoom room() {
+    return room;
   }
 
   SlabPool slabs() {

@@ -37,6 +37,9 @@ final class FlushLane {
   private final AtomicLong count = new AtomicLong();
   private final AtomicLong bytes = new AtomicLong();
 
+  /** Written by the flush. */
+  private volatile boolean waitsForRoom;
+
   /** The newest rotation that the owner waits for. Written by the engine's writer. */
   private volatile Future<?> awaited = CompletableFuture.completedFuture(LogPosition.NONE);
 
@@ -80,6 +83,13 @@ final class FlushLane {
     slot.request();
   }
 
+  /** The same, if the disk had no room for the last attempt. */
+  void requestIfShort() {
+    if (waitsForRoom) {
+      slot.request();
+    }
+  }
+
   /** Until a rotation is durable, small flushes do not wait for those of other engines. */
   void hurry(Future<?> rotation) {
     awaited = rotation;
@@ -107,6 +117,7 @@ final class FlushLane {
     try {
       engine.flushing().accept(next.flushed().position());
       long written = flush(next);
+      waitsForRoom = written < 0;
       if (written < 0) {
         return;
       }
@@ -126,7 +137,8 @@ final class FlushLane {
   }
 
   private long flush(PendingFlush next) {
-    FlushJob job = new FlushJob(store, versions, resources.wallClock(), engine.stopped());
+    var job =
+        new FlushJob(store, versions, resources.room(), resources.wallClock(), engine.stopped());
     return io.run(
         new IoJob.Description(
             IoClass.FLUSH,

@@ -142,7 +142,12 @@ public final class LsmEngine implements StorageEngine {
             jobs,
             resources.wallClock(),
             new CompactionScheduler.Callbacks(
-                state::liveSequences, this::installCompacted, this::isStopped, this::fail, io));
+                state::liveSequences,
+                this::installCompacted,
+                this::isStopped,
+                this::fail,
+                io,
+                resources.room()));
     this.flushes =
         new FlushLane(
             flushQueue,
@@ -244,6 +249,12 @@ public final class LsmEngine implements StorageEngine {
     stalls.note(stallCause());
     compactions.noteWrites(writer.writtenBytes());
     store.findLoss(versions.durable().version(), damaged);
+    resumeAfterShortage();
+  }
+
+  private void resumeAfterShortage() {
+    flushes.requestIfShort();
+    compactions.requestIfShort();
   }
 
   private MemTable newMemTable() {
@@ -515,6 +526,7 @@ public final class LsmEngine implements StorageEngine {
     if (failure.get() == null) {
       // Else what is on disk is doubtful: the next start finds out which files are needed.
       upkeep.deleteObsolete();
+      compactions.requestIfShort();
     }
   }
 

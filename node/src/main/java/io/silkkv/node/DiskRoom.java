@@ -32,7 +32,7 @@ import java.util.function.Supplier;
  * <p>While the own disk is nearly full, what memory holds is flushed: deletes free nothing before
  * they are in files, which compaction looks at, and the log that they are in is kept until then.
  * Nothing else would flush them, because a memtable of deletes never fills. Only as long as there
- * is room for the files, though: a flush that finds none ends the node. Thread-safe.
+ * is room for the files, though: a flush that waits for room holds up all later ones. Thread-safe.
  */
 final class DiskRoom {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);

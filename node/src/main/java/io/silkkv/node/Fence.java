@@ -17,10 +17,12 @@ import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,7 +73,10 @@ final class Fence {
     Runnable look =
         () -> {
           try {
-            fence.newerMap().filter(map -> !timer.isShutdown()).ifPresent(fence::follow);
+            fence
+                .newest(fence.ask(maps.confirmed() ? maps.map() : null))
+                .filter(map -> !timer.isShutdown())
+                .ifPresent(fence::follow);
           } catch (DataDirectoryException fenced) {
             timer.shutdown();
             faults.fatal("this node is no member any more", fenced);
@@ -90,13 +95,33 @@ final class Fence {
       checkLeft(own.from());
     }
     maps.move(moves);
-    ShardMap newer = newerMap().orElse(null);
+    List<ShardMap> theirs = ask(null);
+    checkFounding(theirs);
+    ShardMap newer = newest(theirs).orElse(null);
     if (newer == null) {
       return;
     }
     follow(newer);
     if (own == null && maps.confirmed()) {
       checkNotLeftBehind(config, newer);
+    }
+  }
+
+  /** Group ids and founders' peer ids repeat, so Raft would overwrite one log with the other. */
+  private void checkFounding(List<ShardMap> theirs) {
+    UUID own = maps.map().foundingId();
+    // A node of an older release leaves the founding id out.
+    if (maps.confirmed()
+        && theirs.stream().noneMatch(map -> map.foundingId().equals(own))
+        && theirs.stream().anyMatch(map -> !map.foundingId().equals(map.clusterId()))) {
+      throw new StartException(
+          StartException.BAD_INPUT,
+          "the other nodes have founded cluster "
+              + maps.map().clusterId()
+              + " again, and "
+              + directory.root()
+              + " belongs to the cluster before. Start with an empty data directory and"
+              + " cluster.join=true; 'silkkv recover' can read this one");
     }
   }
 
@@ -161,30 +186,34 @@ final class Fence {
     }
   }
 
-  private Optional<ShardMap> newerMap() {
-    boolean confirmed = maps.confirmed();
+  private Optional<ShardMap> newest(List<ShardMap> theirs) {
     ShardMap own = maps.map();
     Comparator<ShardMap> age =
         Comparator.comparingInt(ShardMap::recoveries).thenComparingLong(ShardMap::version);
+    return theirs.stream().filter(map -> age.compare(map, own) > 0).max(age);
+  }
+
+  /**
+   * The maps of the other nodes of this cluster.
+   *
+   * @param known those that have no news beyond it may be left out; null to get all
+   */
+  private List<ShardMap> ask(@Nullable ShardMap known) {
+    ShardMap own = maps.map();
     var answers =
         own.nodes().stream()
             .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
-            .map(node -> ask(node, own, confirmed))
+            .map(node -> ask(node, known))
             .toList();
     return answers.stream()
         .flatMap(answer -> answer.join().stream())
-        .filter(map -> map.clusterId().equals(own.clusterId()) && age.compare(map, own) > 0)
-        .max(age);
+        .filter(map -> map.clusterId().equals(own.clusterId()))
+        .toList();
   }
 
   /** Empty when the node has no news, or gives no usable answer in time. */
-  private CompletableFuture<Optional<ShardMap>> ask(
-      NodeInfo node, ShardMap known, boolean confirmed) {
+  private CompletableFuture<Optional<ShardMap>> ask(NodeInfo node, @Nullable ShardMap known) {
     GetShardMapRequest.Builder request = MapChanges.request(known);
-    if (!confirmed) {
-      // The map of the configuration is no version of the cluster's, so no changes fit it.
-      request.clearChangesOf();
-    }
     return MapCall.ask(channels, node.nodeId(), request.build(), SECONDS)
         .thenApply(response -> Optional.ofNullable(MapChanges.read(known, response)))
         .exceptionally(failure -> Optional.empty());

@@ -148,17 +148,16 @@ public final class KvNode implements AutoCloseable {
     boolean oneVolume = logs.sharesDataVolume();
     NodeListener listener =
         new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {});
-    EngineSettings engine = new EngineSettings(config.engineOptions());
+    EngineSettings engine = new EngineSettings(SmallVolumes.of(config).engineOptions());
     NodeDisks disks = volumes.start(resources, io, faults);
     server = closers.add("Raft server", startRaft(engine, channels, listener, disks, nanoTime));
     resources.countTraffic(
         oneVolume ? server::loggedBytes : () -> 0, () -> server.replication().appendBytesSent());
     ReplicaDirectory replicas = new ServerReplicas(server, peerId, maps);
-    ReplicaKeeper keeper =
-        new ReplicaKeeper(
-            peerId, maps, replicas, new KeptStorage(server, directory), this::refreshMap);
-    listener.ask(keeper::mayEnd);
     Peers peers = new AdminPeers(channels);
+    var storage = new KeptStorage(server, directory);
+    var keeper = new ReplicaKeeper(peerId, maps, replicas, storage, peers, this::refreshMap);
+    listener.ask(keeper::mayEnd);
     keeper.start(StartedGroups.of(peerId, maps, peers));
     CatchUp catchUp = new CatchUp(peerId, maps, replicas, new PeerCommits(channels));
     DiskRoom room = new DiskRoom(self.id(), disks::figures, peers, maps, replicas, nanoTime);
@@ -183,7 +182,7 @@ public final class KvNode implements AutoCloseable {
     listen(threads, http, metrics, events, vitals, more);
     departure = new Departure(self.id(), replicas, maps, nanoTime);
     members = closers.add("members", members(keeper, maps, replicas, peers, room));
-    follow(maps, listener);
+    follow(maps, listener, disks);
     logStart(self);
     readiness = closers.add("readiness watch", new Readiness(peerId, maps, catchUp, state));
   }
@@ -430,7 +429,9 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
   }
 
-  private void follow(ShardMapHolder maps, NodeListener listener) {
+  private void follow(ShardMapHolder maps, NodeListener listener, NodeDisks disks) {
+    disks.whenChanged(members::wakeRoom);
+    server.receiveOnlyIf(disks.logs()::takesEntries);
     maps.onUpdate(map -> members.wake());
     listener.tellChanges(members::wake);
     members.start();

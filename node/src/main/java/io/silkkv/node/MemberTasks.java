@@ -7,6 +7,7 @@ import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
 import io.silkkv.node.member.SoloSplitter;
 import io.silkkv.node.member.TurnTaker;
+import io.silkkv.raftsm.PeriodicTask;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -14,8 +15,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * When the parts that look after nodes and replicas do so: twice a second, and at once when the
@@ -23,7 +22,6 @@ import org.slf4j.LoggerFactory;
  * because they fill fast. Opening a group may take a while, so each part has a thread of its own.
  */
 final class MemberTasks implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberTasks.class);
   private static final long PERIOD_MILLIS = 500;
   private static final long ROOM_MILLIS = 100;
 
@@ -56,7 +54,9 @@ final class MemberTasks implements AutoCloseable {
         new Task(
             "cluster",
             () -> {
-              joiner.tick();
+              if (keeper.hasAskedGroups()) {
+                joiner.tick();
+              }
               changer.tick();
               splitter.tick();
               // Until then the map may name another process as this node.
@@ -79,12 +79,17 @@ final class MemberTasks implements AutoCloseable {
   void start() {
     List.of(keep, look, roster).forEach(task -> task.every(PERIOD_MILLIS));
     room.every(ROOM_MILLIS);
-    var unused = look.thread.scheduleWithFixedDelay(hurry, 0, HURRY_MILLIS, TimeUnit.MILLISECONDS);
+    new PeriodicTask("hurrying operations", hurry).repeat(look.thread, 0, HURRY_MILLIS);
   }
 
   /** The shard map, a roster or a leader has changed. Returns at once. */
   void wake() {
     List.of(roster, keep, look).forEach(Task::now);
+  }
+
+  /** A disk of this node has become full, or has room again. Returns at once. */
+  void wakeRoom() {
+    room.now();
   }
 
   private void retryRosters() {
@@ -109,15 +114,13 @@ final class MemberTasks implements AutoCloseable {
    * Work on a thread of its own. Requests that wait are one run, and a failure ends no later run.
    */
   private static final class Task {
-    private final String name;
-    private final Runnable work;
+    private final PeriodicTask work;
     private final ScheduledThreadPoolExecutor thread;
     private final AtomicBoolean dueNow = new AtomicBoolean();
     private final AtomicBoolean dueSoon = new AtomicBoolean();
 
     Task(String name, Runnable work) {
-      this.name = name;
-      this.work = work;
+      this.work = new PeriodicTask("looking after the " + name, work);
       this.thread =
           new ScheduledThreadPoolExecutor(
               1,
@@ -131,7 +134,7 @@ final class MemberTasks implements AutoCloseable {
     }
 
     void every(long millis) {
-      var unused = thread.scheduleWithFixedDelay(this::run, 0, millis, TimeUnit.MILLISECONDS);
+      work.repeat(thread, 0, millis);
     }
 
     void now() {
@@ -147,17 +150,9 @@ final class MemberTasks implements AutoCloseable {
         Runnable run =
             () -> {
               due.set(false);
-              run();
+              work.run();
             };
         var unused = thread.schedule(run, millis, TimeUnit.MILLISECONDS);
-      }
-    }
-
-    private void run() {
-      try {
-        work.run();
-      } catch (RuntimeException e) {
-        LOG.error("looking after the {} failed", name, e);
       }
     }
   }

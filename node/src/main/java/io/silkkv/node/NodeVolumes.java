@@ -42,6 +42,9 @@ import org.slf4j.LoggerFactory;
 final class NodeVolumes {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVolumes.class);
 
+  /** Tables leave the first volume when less than twice this is free. */
+  private static final long LOG_BYTES = 256 << 20;
+
   private final NodeConfig config;
   private final FileSystem files;
   private final DataDirectory data;
@@ -98,7 +101,10 @@ final class NodeVolumes {
                 new LocalFileSystem(new IoCounters(), Options.directIo(config)),
                 logs.root(),
                 faults);
-    return spread(resources, io, new NodeDisks(first, logged));
+    NodeDisks disks = spread(resources, io, new NodeDisks(first, logged));
+    first.expect(() -> disks.leftForData(resources.unflushedBytes()));
+    resources.keepWithin(disks::tableSpace);
+    return disks;
   }
 
   /** For a directory whose failure ends the node. */
@@ -122,6 +128,7 @@ final class NodeVolumes {
       return disks;
     }
     warnOfSharedDevices();
+    boolean withLogs = logs.sharesDataVolume();
     List<Further> others = new ArrayList<>();
     for (MeasuredDirectory directory : directories.others()) {
       others.add(watch(directory, new IoCounters(io)));
@@ -130,7 +137,7 @@ final class NodeVolumes {
         SeveralVolumes.start(
                 resources,
                 directories.engines(),
-                () -> space(disks.data()),
+                () -> firstSpace(disks.data(), withLogs),
                 others.stream().map(Further::disk).toList(),
                 config.ioPolicy(),
                 new Volumes.Options(
@@ -173,6 +180,14 @@ final class NodeVolumes {
     TableVolume.Role role = draining ? TableVolume.Role.DRAINING : TableVolume.Role.TABLES;
     var disk = new SeveralVolumes.Disk(path, role, system, counters, () -> space(watch));
     return new Further(directory, disk, watch, death);
+  }
+
+  /** Logs cannot go to another volume, so tables leave room for them. */
+  private static Space firstSpace(DiskWatch watch, boolean withLogs) {
+    Space all = space(watch);
+    long forLogs = withLogs ? Math.min(all.totalBytes() / 8, LOG_BYTES) : 0;
+    return new Space(
+        all.totalBytes(), all.freeBytes(), Math.max(all.reserveBytes(), forLogs), all.slow());
   }
 
   private static Space space(DiskWatch watch) {

@@ -115,7 +115,7 @@ final class Options {
         Duration.ofNanos(1_000L * config.get(Setting.REQUESTS_SCAN_MICROS)));
   }
 
-  private static ReplicaOptions replicas(NodeConfig config) {
+  private static ReplicaOptions replicas(NodeConfig config, Path logRoot) {
     ProposalOptions defaults = ProposalOptions.DEFAULT;
     return new ReplicaOptions(
         SessionOptions.DEFAULT,
@@ -132,7 +132,7 @@ final class Options {
             config.get(Setting.RAFT_RETURN_WAIT_MICROS),
             defaults.retryMillis()),
         config.get(Setting.RAFT_SESSION_BYTES),
-        config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES),
+        SmallVolumes.of(config).unflushedLogBytes(logRoot),
         new HistoryOptions(
             Duration.ofMillis(config.get(Setting.WATCH_HISTORY_MILLIS)),
             config.get(Setting.WATCH_HISTORY_BYTES)));
@@ -180,7 +180,7 @@ final class Options {
             new KeptLog(
                 Duration.ofMillis(config.get(Setting.RAFT_KEEP_LOG_MILLIS)),
                 config.get(Setting.RAFT_KEEP_LOG_BYTES))),
-        replicas(config),
+        replicas(config, logRoot),
         TransferOptions.DEFAULT.withRates(
             config.get(Setting.RAFT_TRANSFER_RATE), config.get(Setting.RAFT_TRANSFER_URGENT_RATE)),
         initialMap(config).groups().size(),

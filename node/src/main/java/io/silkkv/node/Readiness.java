@@ -1,10 +1,10 @@
 package io.silkkv.node;
 
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.PeriodicTask;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,7 +37,7 @@ final class Readiness implements AutoCloseable {
             forgotten.complete(null);
           }
         };
-    var unused = poll.scheduleWithFixedDelay(look, 0, POLL_MILLIS, TimeUnit.MILLISECONDS);
+    new PeriodicTask("looking at readiness", look).repeat(poll, 0, POLL_MILLIS);
   }
 
   CompletableFuture<Void> ready() {

@@ -36,8 +36,11 @@ public final class StartException extends RuntimeException {
     if (failure instanceof StartException known) {
       return known;
     } else if (failure instanceof DataDirectoryException refused) {
-      return saying(
-          refused.kind() == DataDirectoryException.Kind.LOCKED ? IN_USE : BAD_INPUT, failure);
+      return switch (refused.kind()) {
+        // A supervisor should try again.
+        case LOCKED, UNMOUNTED -> saying(IN_USE, failure);
+        case FOREIGN, TOO_NEW, WIPED, CORRUPT -> saying(BAD_INPUT, failure);
+      };
     } else if (failure instanceof NativeLibraryException) {
       return saying(BAD_INPUT, failure);
     } else if (failure instanceof AccessDeniedException denied) {

@@ -53,14 +53,15 @@ final class CatalogCommands {
       try (Catalog catalog = destination.open(console)) {
         var unused = catalog.select(List.of());
         Catalog.Listing listing = catalog.list();
-        Table table = new Table("BACKUP", "TAKEN", "CLUSTER", "SHARDS", "SIZE");
+        Table table = new Table("BACKUP", "TAKEN", "CLUSTER", "SHARDS", "SIZE", "FOUNDING");
         for (Catalog.Summary backup : listing.backups()) {
           table.row(
               backup.id(),
               backup.taken().truncatedTo(ChronoUnit.SECONDS),
               backup.clusterId(),
               backup.shards(),
-              ByteSize.rounded(backup.bytes()));
+              ByteSize.rounded(backup.bytes()),
+              backup.foundingId().substring(0, Math.min(8, backup.foundingId().length())));
         }
         console.out().print(table);
         listing.unreadable().values().forEach(console::report);

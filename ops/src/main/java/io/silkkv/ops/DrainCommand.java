@@ -107,11 +107,14 @@ final class DrainCommand implements Callable<Integer> {
         + ShardText.ids(leads)
         + " and holds replicas of "
         + ShardText.ids(holds.stream().map(Shard::shardId).toList())
-        + (stuck ? "; no other node can take them: add one, or use --leaders-only" : "");
+        + (stuck
+            ? "; no other node can take them: add one, lower cluster.replicas, or use --leaders-only"
+            : "");
   }
 
   private static boolean canMove(ClusterMap map, Shard shard) {
     return shard.changing()
+        || shard.replicas().size() > map.shards().policy().replicas()
         || map.shards().nodes().stream()
             .anyMatch(other -> !other.draining() && shard.replicaOn(other.nodeId()) == null);
   }

@@ -18,6 +18,7 @@ import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.load.Progress;
 import io.silkkv.ops.restore.BackupReader;
 import io.silkkv.ops.restore.Restore;
+import io.silkkv.ops.restore.Shaping;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.Limits;
@@ -40,6 +41,10 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class RestoreCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 60;
+
+  /** So many deadlines long, a store may fail. */
+  private static final int STORE_DEADLINES = 5;
+
   private static final long MAX_BUMP = 1L << 48;
 
   private final Console console;
@@ -91,7 +96,9 @@ final class RestoreCommand implements Callable<Integer> {
       // Clients have also seen the versions of later backups.
       long seen =
           all.stream().mapToLong(Catalog.Summary::sequence).reduce(backup.sequence(), Math::max);
-      BackupReader reader = new BackupReader(catalog, backup, scratch);
+      BackupReader reader =
+          new BackupReader(
+              catalog, backup, scratch, admin.deadline().multipliedBy(STORE_DEADLINES));
       Restore restore =
           new Restore(
               backup,
@@ -106,7 +113,7 @@ final class RestoreCommand implements Callable<Integer> {
       console.err().println("backup " + backup.id() + " of cluster " + backup.clusterId());
       Ingester.Totals totals;
       if (prefix != null || overwrite) {
-        totals = intoLive(restore, reader, start);
+        totals = intoLive(restore, reader, start, backup, new AccessClient(admin));
       } else {
         catalog.checkComplete(backup);
         totals = intoEmpty(restore, reader, backup, admin);
@@ -142,11 +149,11 @@ final class RestoreCommand implements Callable<Integer> {
 
   private Backup choose(Catalog catalog, List<Catalog.Summary> all) {
     // The newest may be a scheduled backup of the new, empty cluster.
-    if (id == null && all.stream().map(Catalog.Summary::clusterId).distinct().count() > 1) {
+    if (id == null && all.stream().map(Catalog.Summary::foundingId).distinct().count() > 1) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
           catalog
-              + " has backups of several clusters; see 'silkkv backup list', and give --backup ID");
+              + " has backups of several clusters, or of one that was founded again; see 'silkkv backup list', and give --backup ID");
     }
     return catalog.read(Collections.max(catalog.select(id == null ? List.of() : List.of(id))));
   }
@@ -154,26 +161,37 @@ final class RestoreCommand implements Callable<Integer> {
   private Ingester.Totals intoEmpty(
       Restore restore, BackupReader reader, Backup backup, AdminClient admin)
       throws IOException, InterruptedException {
-    boolean empty;
+    Restore.Done done;
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      empty = checking(reader, () -> restore.checkUnused(client));
+      done = checking(reader, () -> restore.checkUnused(client));
     }
     // Before the keys, so that these are never open to everyone.
-    String access = new AccessClient(admin).restore(backup.access());
-    if (!access.isEmpty()) {
-      console.err().println(access);
+    tell(new AccessClient(admin).restore(backup.access()));
+    if (!done.isNothing()) {
+      tell("resuming behind " + done.totals().records() + " keys that are restored already");
     }
     return writing(
         restore,
         reader,
         backup.bytes(),
         () -> {
-          restore.split(console.nanoClock());
-          return empty ? restore.fill() : restore.replace(ByteString.EMPTY, ByteString.EMPTY);
+          Shaping shaping = new Shaping(admin, console.nanoClock(), this::tell);
+          if (done.isNothing()) {
+            shaping.spread(backup.shards());
+          }
+          shaping.split(backup.shards());
+          return done.isNothing() ? restore.fill() : restore.resume(done);
         });
   }
 
-  private Ingester.Totals intoLive(Restore restore, BackupReader reader, ByteString start)
+  private void tell(String text) {
+    if (!text.isEmpty()) {
+      console.err().println(text);
+    }
+  }
+
+  private Ingester.Totals intoLive(
+      Restore restore, BackupReader reader, ByteString start, Backup backup, AccessClient access)
       throws IOException, InterruptedException {
     ByteString end = Objects.requireNonNullElse(KeyOrder.endOfPrefix(start), ByteString.EMPTY);
     // Read twice, so that a damaged backup changes nothing.
@@ -182,7 +200,15 @@ final class RestoreCommand implements Callable<Integer> {
     console
         .err()
         .println("this deletes " + which + ", and puts the backup's " + keys + " in their place");
+    // Rules of the cluster's own are newer: a merge would bring revoked tokens back.
+    boolean withUsers = overwrite && access.export().isEmpty();
+    if (!withUsers) {
+      tell(access.compare(backup.access()));
+    }
     confirmation.ask(console, "Continue?");
+    if (withUsers) {
+      tell(access.restore(backup.access()));
+    }
     return writing(restore, reader, reader.fetched(), () -> restore.replace(start, end));
   }
 

@@ -132,6 +132,7 @@ class AccessCommandsTest {
               .toByteString();
       run(0, "user remove ann");
 
+      assertThat(access.compare(export)).contains("WARNING", "everyone can read");
       assertThat(access.restore(export)).contains("WARNING", "n1 accepts plaintext");
       assertThat(run(0, "user list")).containsPattern("ann +monitor");
     }

@@ -122,6 +122,8 @@ class LauncherTest {
         .startsWith("jdk=jdk99")
         .contains(
             "-XX:+UseCompactObjectHeaders",
+            "-XX:-AOTAdapterCaching",
+            "--enable-final-field-mutation=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "--enable-native-access=ALL-UNNAMED")
         .endsWith("io.silkkv.node.NodeMain", "--config", "my file.yaml");

@@ -7,6 +7,7 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.expiry.Sweep;
+import io.silkkv.raftsm.group.FairShare;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.util.Collection;
 import java.util.List;
@@ -42,6 +43,7 @@ final class Expirer {
 
   private static final long LONGEST_REST_NANOS = 100_000_000;
 
+  private final FairShare memory = new FairShare(MEMORY_BYTES);
   private final Executor thread;
   private final LongSupplier nanoTime;
   private final LongAdder expiredKeys;
@@ -61,6 +63,7 @@ final class Expirer {
         duty.store.sweepBy(null);
       }
     }
+    memory.update(duties.values().stream().mapToLong(duty -> duty.sweep.memoryBytes()));
     for (ShardReplica replica : replicas) {
       if (replica.store().clock().logged().inUse() && serves(replica)) {
         duties.computeIfAbsent(replica, Duty::new).tick();
@@ -88,7 +91,7 @@ final class Expirer {
       this.replica = replica;
       this.store = replica.store();
       this.clock = store.clock();
-      this.sweep = new Sweep(store.engine(), () -> MEMORY_BYTES / Math.max(1, duties.size()));
+      this.sweep = new Sweep(store.engine(), memory);
       store.sweepBy(sweep);
     }
 

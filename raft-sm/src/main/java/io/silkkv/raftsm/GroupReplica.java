@@ -129,7 +129,7 @@ public final class GroupReplica {
 
   /** Whether this replica has all data up to its applied index, and knows of no damage. */
   public boolean whole() {
-    return state.roster().index() >= 0 && state.isCurrent() && state.unsound().isEmpty();
+    return state.isWhole();
   }
 
   /** The shards that it has released and not dropped. */
@@ -398,11 +398,11 @@ public final class GroupReplica {
 
   /**
    * Asks another replica to lead. New commands are refused meanwhile. Fails with a {@link
-   * ProposalException} when it did not take over in some seconds; this replica then still leads, or
-   * somebody else does.
+   * ProposalException} when it is fetching shards, or did not take over in some seconds; this
+   * replica then still leads, or somebody else does.
    */
   public CompletableFuture<Void> transferLeadership(String peerId) {
-    return machine.member().transferLeadership(peerId);
+    return hosted().transferLeadership(peerId);
   }
 
   /** Peers that can take over the lead now, the best first; empty at a replica that follows. */
@@ -420,7 +420,7 @@ public final class GroupReplica {
    * io.silkkv.raftsm.group.GroupMember#changeMembers}.
    */
   public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
-    return machine.member().changeMembers(expected, voters);
+    return hosted().changeMembers(expected, voters);
   }
 
   /** The replica has applied all that a leader had committed after this process started. */

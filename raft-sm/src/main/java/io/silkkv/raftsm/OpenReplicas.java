@@ -46,10 +46,6 @@ final class OpenReplicas {
     return List.copyOf(shards.values());
   }
 
-  int shardCount() {
-    return shards.size();
-  }
-
   synchronized void add(GroupReplica group) {
     groups.put(group.number(), group);
     followRosters();

@@ -9,8 +9,8 @@ import io.silkkv.raftsm.history.HistoryOptions;
  * @param sessions bounds of the session table; the same on all nodes
  * @param proposals how commands share log entries
  * @param sessionBytes memory of the session tables of all replicas of a node. A leader gives its
- *     shard an equal share of its node's, on all replicas; so the bound holds where nodes have
- *     about equally many replicas
+ *     shard a share of its node's by need, on all replicas; so the bound holds where nodes have
+ *     about equally many sessions
  * @param unflushedLogBytes applied log after which a memtable is flushed however small it is: it
  *     bounds what a restart replays and what cannot be purged
  * @param history how many changes of watched shards a node keeps

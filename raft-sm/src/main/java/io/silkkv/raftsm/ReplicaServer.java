@@ -4,11 +4,12 @@ import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.group.FairShare;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.KvStateMachine;
+import io.silkkv.raftsm.host.LogLimits;
 import io.silkkv.raftsm.host.RaftHost;
 import io.silkkv.raftsm.host.RaftMember;
 import io.silkkv.raftsm.host.ReplicaFiles;
@@ -64,6 +65,8 @@ public final class ReplicaServer implements AutoCloseable {
   private final RaftTransport transport;
   private final ReplicaThreads threads;
   private final LogBudget logBudget;
+  private final LogLimits logLimits;
+  private final FairShare sessionBytes;
   private final NodeHistory history;
   private final ShardStores stores;
   private final CheckpointService checkpoints;
@@ -94,6 +97,8 @@ public final class ReplicaServer implements AutoCloseable {
     this.listener = listener;
     this.nanoTime = nanoTime;
     this.logBudget = options.raft().logBudget(logRoom, nanoTime);
+    this.logLimits = new LogLimits(Runtime.getRuntime().maxMemory(), logRoom);
+    this.sessionBytes = new FairShare(options.replicas().sessionBytes());
     this.transport = RaftHost.transport(options, files, listener, nanoTime);
     this.threads = new ReplicaThreads(options.peerId());
 
@@ -135,7 +140,7 @@ public final class ReplicaServer implements AutoCloseable {
                 transport.meter(),
                 nanoTime),
             this::checkpointSource,
-            this::offerRoster);
+            new Rosters(open));
   }
 
   /**
@@ -202,12 +207,15 @@ public final class ReplicaServer implements AutoCloseable {
     checkpoints.removeStale();
     history.load();
     RaftHost started = RaftHost.start(options, transport, this::newMachine, listener);
-    started.everyTick(checkpoints::tick);
-    started.everyTick(() -> machines.values().forEach(KvStateMachine::tick));
-    started.everyTick(open::tick);
-    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, nanoTime);
-    started.everyTick(() -> expirer.tick(open.shards()));
+    started.everyTick("expiring checkpoints", checkpoints::tick);
     started.everyTick(
+        "looking after the groups", () -> machines.values().forEach(KvStateMachine::tick));
+    started.everyTick("looking after the replicas", open::tick);
+    started.everyTick("sharing memory", this::shareMemory);
+    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, nanoTime);
+    started.everyTick("expiring keys", () -> expirer.tick(open.shards()));
+    started.everyTick(
+        "sweeping staged tables",
         new StagedSweeper(staged(), this::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))
             ::tick);
     host = started;
@@ -244,6 +252,7 @@ public final class ReplicaServer implements AutoCloseable {
                 listener,
                 new FetchedCopies(fetcher),
                 checkpoints::serves,
+                logLimits,
                 threads::of,
                 nanoTime,
                 loggedBytes));
@@ -265,12 +274,6 @@ public final class ReplicaServer implements AutoCloseable {
             () -> store.damage() != null,
             () -> replica != null && replica.group().missesVoters(),
             store::flush);
-  }
-
-  private byte @Nullable [] offerRoster(long number, long minIndex) {
-    GroupReplica group = open.group(number);
-    Roster roster = group == null ? null : group.hosted().state().offer(minIndex);
-    return roster == null ? null : roster.encode();
   }
 
   /**
@@ -304,7 +307,7 @@ public final class ReplicaServer implements AutoCloseable {
                   threads.of(ReplicaThreads.Work.PROPOSE),
                   threads::afterMicros,
                   nanoTime,
-                  this::sessionBytes));
+                  sessionBytes));
       open.add(group);
       return group;
     } catch (IOException e) {
@@ -455,6 +458,15 @@ public final class ReplicaServer implements AutoCloseable {
     requireHost().introduce(peers);
   }
 
+  /**
+   * From now on a follower waits with entries until the volume of its log takes them.
+   *
+   * @param diskTakes by their bytes; must not wait
+   */
+  public void receiveOnlyIf(LongPredicate diskTakes) {
+    transport.receiveOnlyIf(diskTakes);
+  }
+
   /** The replica of a group; null unless it was opened. */
   public @Nullable GroupReplica group(long number) {
     return open.group(number);
@@ -534,8 +546,9 @@ public final class ReplicaServer implements AutoCloseable {
     }
   }
 
-  /** Every shard's share of the node's memory for sessions. */
-  private long sessionBytes() {
-    return options.replicas().sessionBytes() / Math.max(1, open.shardCount());
+  private void shareMemory() {
+    sessionBytes.update(open.shards().stream().mapToLong(shard -> shard.store().sessionBytes()));
+    logLimits.update(
+        open.groups().stream().mapToLong(group -> group.hosted().state().unflushedEntries()));
   }
 }

@@ -9,6 +9,7 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.host.GroupEnvironment;
 import io.silkkv.raftsm.host.KvStateMachine;
+import io.silkkv.raftsm.host.LogLimits;
 import io.silkkv.raftsm.host.RaftHost;
 import io.silkkv.raftsm.host.ReplicaFiles;
 import io.silkkv.raftsm.host.ReplicaThreads;
@@ -95,6 +96,7 @@ class CheckpointLeaderChangeTest {
                         listener,
                         peers,
                         shardId -> false,
+                        new LogLimits(1L << 30, () -> Long.MAX_VALUE),
                         threads::of,
                         System::nanoTime,
                         new LongAdder())),

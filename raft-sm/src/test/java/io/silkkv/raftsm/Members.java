@@ -1,61 +1,88 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.group.GroupMember;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 /** Members of groups that need no Raft. */
-public final class Members {
+public final class Members implements GroupMember {
   /** Knows nobody else and leads nothing. */
-  public static final GroupMember ALONE =
-      new GroupMember() {
-        @Override
-        public boolean leads() {
-          return false;
-        }
+  public static final GroupMember ALONE = new Members(List.of());
 
-        @Override
-        public List<String> otherVoters() {
-          return List.of();
-        }
+  private final List<String> others;
 
-        @Override
-        public List<String> successors() {
-          return List.of();
-        }
+  /** The peers that were asked to lead. Whoever is asked takes over. */
+  public final List<String> asked = new ArrayList<>();
 
-        @Override
-        public boolean votes() {
-          return false;
-        }
+  public boolean leads;
 
-        @Override
-        public boolean missesVoters() {
-          return false;
-        }
+  /** A voter among others. */
+  public Members(List<String> others) {
+    this.others = others;
+  }
 
-        @Override
-        public GroupMembers members() {
-          return new GroupMembers(Set.of(), false);
-        }
+  @Override
+  public boolean leads() {
+    return leads;
+  }
 
-        @Override
-        public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
-          return CompletableFuture.failedFuture(new IllegalStateException("nobody is there"));
-        }
+  @Override
+  public List<String> otherVoters() {
+    return others;
+  }
 
-        @Override
-        public void mayVote(boolean allowed) {}
+  @Override
+  public List<String> successors() {
+    return leads ? others : List.of();
+  }
 
-        @Override
-        public void enforce() {}
+  @Override
+  public boolean votes() {
+    return !others.isEmpty();
+  }
 
-        @Override
-        public CompletableFuture<Void> transferLeadership(String peerId) {
-          return CompletableFuture.failedFuture(new IllegalStateException("nobody is there"));
-        }
-      };
+  @Override
+  public boolean missesVoters() {
+    return false;
+  }
 
-  private Members() {}
+  @Override
+  public GroupMembers members() {
+    Set<String> voters = new HashSet<>(others);
+    if (votes()) {
+      voters.add("self");
+    }
+    return new GroupMembers(voters, votes());
+  }
+
+  @Override
+  public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
+    return CompletableFuture.failedFuture(new IllegalStateException("nobody is there"));
+  }
+
+  @Override
+  public void holdBack(Map<String, Long> followed) {}
+
+  @Override
+  public void letVote() {}
+
+  @Override
+  public void mayVote(boolean allowed) {}
+
+  @Override
+  public void enforce() {}
+
+  @Override
+  public CompletableFuture<Void> transferLeadership(String peerId) {
+    if (!leads) {
+      return CompletableFuture.failedFuture(new IllegalStateException("it does not lead"));
+    }
+    asked.add(peerId);
+    leads = false;
+    return CompletableFuture.completedFuture(null);
+  }
 }

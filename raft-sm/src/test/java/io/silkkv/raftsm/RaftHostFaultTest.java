@@ -214,14 +214,16 @@ class RaftHostFaultTest {
       RaftHost host = cluster.start("n1");
       AtomicInteger runs = new AtomicInteger();
       host.everyTick(
+          "failing",
           () -> {
             throw new IllegalStateException("of the test");
           });
-      host.everyTick(runs::incrementAndGet);
+      host.everyTick("counting", runs::incrementAndGet);
       Awaitility.await().atMost(Duration.ofSeconds(30)).until(() -> runs.get() > 2);
       assertThat(cluster.fatals()).isEmpty();
 
       host.everyTick(
+          "failing",
           () -> {
             throw new StackOverflowError("of the test");
           });

@@ -2,6 +2,7 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.api.Slice;
@@ -286,7 +287,7 @@ class SharedGroupsTest {
         .until(
             () -> {
               addThird(41);
-              return happened("n3 INSTALL_FAILED 41");
+              return happened("n3 REPAIR_FAILED 40");
             });
     assertThat(leader(41).members().voters()).doesNotContain("n3");
     assertThat(joining.whole()).isFalse();

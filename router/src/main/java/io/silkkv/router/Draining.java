@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Empties the nodes that are being drained, one replica of a whole group at a time. A group that is
- * stuck holds up no other.
+ * stuck holds up no other. A replica beyond the replication factor goes without a successor.
  */
 public final class Draining {
   private Draining() {}
@@ -60,15 +60,28 @@ public final class Draining {
                   : Membership.replace(map, shard.shardId(), learner.nodeId(), target));
         }
       }
-      if (target == null || shard.changing()) {
+      String successor = isSurplus(map, shard) ? "" : target;
+      if (successor == null || shard.changing()) {
         continue;
       }
-      ShardMap next = Membership.replaceInGroup(map, shard, source, target);
+      ShardMap next = Membership.replaceInGroup(map, shard, source, successor);
       if (canFinish.test(Objects.requireNonNull(next.byId(shard.shardId())))) {
         return Optional.of(next);
       }
     }
     return Optional.empty();
+  }
+
+  /** An operator's choice of more replicas holds for as long as there are nodes for them. */
+  private static boolean isSurplus(ShardMap map, Shard shard) {
+    boolean held =
+        map.shardsOf(shard.groupNumber()).stream().anyMatch(each -> map.held(each.shardId()));
+    boolean spareNode =
+        map.nodes().stream()
+            .anyMatch(node -> !node.draining() && shard.replicaOn(node.nodeId()) == null);
+    return map.allows(Feature.PLACEMENT)
+        && shard.replicas().size() > map.policy().replicas()
+        && !(held && spareNode);
   }
 
   private static Optional<String> source(ShardMap map, Replicated of) {

@@ -4,7 +4,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The part of a shard map that is about nodes: who they are, and what they agree on. */
 record Members(
@@ -13,7 +15,8 @@ record Members(
     List<String> forgottenPeers,
     int recoveries,
     int regrowTo,
-    Policy policy) {
+    Policy policy,
+    @Nullable UUID foundingId) {
 
   Members {
     nodes = List.copyOf(nodes);
@@ -22,23 +25,29 @@ record Members(
 
   /** Of a new cluster. */
   static Members founding(List<NodeInfo> nodes, int featureLevel) {
-    return new Members(nodes, featureLevel, List.of(), 0, 0, Policy.DEFAULT);
+    return new Members(nodes, featureLevel, List.of(), 0, 0, Policy.DEFAULT, null);
+  }
+
+  Members foundedAs(UUID id) {
+    return new Members(nodes, featureLevel, forgottenPeers, recoveries, regrowTo, policy, id);
   }
 
   Members withNodes(List<NodeInfo> others) {
-    return new Members(others, featureLevel, forgottenPeers, recoveries, regrowTo, policy);
+    return new Members(
+        others, featureLevel, forgottenPeers, recoveries, regrowTo, policy, foundingId);
   }
 
   Members withFeatureLevel(int level) {
-    return new Members(nodes, level, forgottenPeers, recoveries, regrowTo, policy);
+    return new Members(nodes, level, forgottenPeers, recoveries, regrowTo, policy, foundingId);
   }
 
   Members withPolicy(Policy other) {
-    return new Members(nodes, featureLevel, forgottenPeers, recoveries, regrowTo, other);
+    return new Members(
+        nodes, featureLevel, forgottenPeers, recoveries, regrowTo, other, foundingId);
   }
 
   Members regrown() {
-    return new Members(nodes, featureLevel, forgottenPeers, recoveries, 0, policy);
+    return new Members(nodes, featureLevel, forgottenPeers, recoveries, 0, policy, foundingId);
   }
 
   Members without(NodeInfo node) {
@@ -51,7 +60,7 @@ record Members(
     peers.addAll(added);
     List<String> latest =
         peers.subList(Math.max(0, peers.size() - ShardMap.FORGOTTEN_PEERS), peers.size());
-    return new Members(others, featureLevel, latest, recoveries, regrowTo, policy);
+    return new Members(others, featureLevel, latest, recoveries, regrowTo, policy, foundingId);
   }
 
   Map<String, NodeInfo> byId() {
@@ -83,6 +92,9 @@ record Members(
     if (!policy.equals(Policy.DEFAULT)) {
       message.setPolicy(policy.toProto());
     }
+    if (foundingId != null) {
+      message.setFoundingId(UuidBytes.of(foundingId));
+    }
     return message;
   }
 
@@ -93,6 +105,9 @@ record Members(
         message.getForgottenPeerIdsList(),
         message.getRecoveries(),
         message.getRegrowTo(),
-        message.hasPolicy() ? Policy.fromProto(message.getPolicy()) : Policy.DEFAULT);
+        message.hasPolicy() ? Policy.fromProto(message.getPolicy()) : Policy.DEFAULT,
+        message.getFoundingId().isEmpty()
+            ? null
+            : UuidBytes.parse("founding id", message.getFoundingId()));
   }
 }

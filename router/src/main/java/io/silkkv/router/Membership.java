@@ -42,6 +42,7 @@ public final class Membership {
    * new ones on the same node.
    *
    * @return the same map when it says all that already
+   * @throws IllegalArgumentException also when a group needs the lost disk for its majority
    */
   public static ShardMap join(ShardMap map, NodeInfo node) {
     NodeInfo known = map.findNode(node.nodeId());
@@ -114,11 +115,34 @@ public final class Membership {
                   : "group " + group.number())
               + "; restore the disk");
     }
+    if (lost.role() != Role.LEARNER) {
+      requireMajority(group, lost);
+    }
     boolean wanted = lost.role() == Role.LEAVING ? lost.withdrawn() : !lost.withdrawn();
     if (wanted) {
       replicas.add(new ReplicaRef(now.nodeId(), now.peerId(), Role.LEARNER));
     }
     return group.withReplicas(replicas);
+  }
+
+  /**
+   * Without a majority Raft cannot replace the lost voter. A learner may stand for a voter that was
+   * lost before and that Raft still counts.
+   */
+  private static void requireMajority(Group group, ReplicaRef lost) {
+    int voters = group.replicas().size() - group.learners().size();
+    long wanted = group.staying().stream().filter(replica -> !replica.withdrawn()).count();
+    if (2L * (voters - 1) <= Math.max(voters, wanted)) {
+      throw new IllegalArgumentException(
+          "without the old disk of node "
+              + lost.nodeId()
+              + ", group "
+              + group.number()
+              + " has no majority: "
+              + group.replicas().stream().map(ReplicaRef::describe).toList()
+              + ". Start the node on that disk, or wait until the other replicas are complete. If"
+              + " most disks are lost, use 'silkkv recover'");
+    }
   }
 
   /** Adds a replica on a node. */

@@ -18,9 +18,13 @@ public final class Regrowing {
     if (map.regrowTo() == 0) {
       return map;
     }
+    int wanted =
+        map.allows(Feature.PLACEMENT)
+            ? Math.min(map.regrowTo(), map.policy().replicas())
+            : map.regrowTo();
     List<Group> small =
         map.groups().stream()
-            .filter(group -> group.replicas().size() - group.learners().size() < map.regrowTo())
+            .filter(group -> group.replicas().size() - group.learners().size() < wanted)
             .toList();
     for (Group group : small) {
       if (group.changing() || PlannedChanges.isBusy(map, group) || !healthy.test(group)) {

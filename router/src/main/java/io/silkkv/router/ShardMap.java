@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -143,6 +144,19 @@ public final class ShardMap {
   /** Chosen when the cluster was created. */
   public UUID clusterId() {
     return clusterId;
+  }
+
+  /**
+   * Tells this cluster from one that was founded from the same settings. It is the {@link
+   * #clusterId} if the founder's release chose no other.
+   */
+  public UUID foundingId() {
+    return Objects.requireNonNullElse(members.foundingId(), clusterId);
+  }
+
+  /** The same version with a {@link #foundingId}, for the first map of a cluster. */
+  public ShardMap foundedAs(UUID foundingId) {
+    return with(version, members.foundedAs(foundingId));
   }
 
   /** The meta shard; its keys are not part of the clients' key space. */

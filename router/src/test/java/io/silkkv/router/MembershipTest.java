@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MembershipTest {
   private static final long DATA = 2;
@@ -106,6 +108,40 @@ class MembershipTest {
             map, new NodeInfo("n2", "127.0.0.1:20", "127.0.0.1:21", "127.0.0.1:22", "n2-c", false));
     assertThat(replicas(again, DATA))
         .containsExactly("n1 n1 VOTER", "n3 n3 VOTER", "n2 n2-c LEARNER");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0", "3, 1", "4, 1", "5, 2"})
+  void aNewDiskIsRefusedOnceAGroupNeedsTheOldOneForItsMajority(int replicas, int mayBeLost) {
+    ShardMap map = ShardMap.initial(new UUID(1, 0), List.of(node("n1", 10)), List.of());
+    for (int i = 2; i <= replicas; i++) {
+      map = Membership.join(map, node("n" + i, 10 * i));
+      for (long shard : new long[] {ShardMap.META_SHARD_ID, DATA}) {
+        map = Membership.add(map, shard, "n" + i);
+        map = Membership.settled(map, shard, map.byId(shard).wanted());
+      }
+    }
+    for (int i = 1; i <= mayBeLost; i++) {
+      map = Membership.join(map, onNewDisk(map.node("n" + i)));
+    }
+    ShardMap weak = map;
+
+    assertThatThrownBy(() -> Membership.join(weak, onNewDisk(weak.node("n" + replicas))))
+        .hasMessageContaining(
+            "without the old disk of node n" + replicas + ", group 1 has no majority");
+    assertThat(Membership.join(weak, node("n1", 10)).node("n1").peerId())
+        .as("an old disk may come back")
+        .isEqualTo("n1");
+  }
+
+  private static NodeInfo onNewDisk(NodeInfo node) {
+    return new NodeInfo(
+        node.nodeId(),
+        node.address(),
+        node.raftAddress(),
+        node.httpAddress(),
+        node.nodeId() + "-b",
+        false);
   }
 
   @Test

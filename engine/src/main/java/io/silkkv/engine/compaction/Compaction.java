@@ -70,6 +70,22 @@ public record Compaction(
     return level == outputLevel;
   }
 
+  /** Whether it is only an edit of the manifest, whatever its tables hold. */
+  boolean isFree() {
+    return reason == Reason.SINK || reason == Reason.COVERED;
+  }
+
+  /** With one input only: the oldest of level 0, or else the first. A merge of runs stays whole. */
+  Compaction narrowed() {
+    if (inputs.size() == 1 || !between.isEmpty()) {
+      return this;
+    }
+    TableMetadata one = inputs.get(level == 0 ? inputs.size() - 1 : 0);
+    List<TableMetadata> met =
+        overlapped.stream().filter(t -> t.overlaps(one.smallest(), one.largest())).toList();
+    return new Compaction(shape, level, outputLevel, List.of(one), met, reason);
+  }
+
   /** Tables of all its levels. */
   List<TableMetadata> tables() {
     List<TableMetadata> all = new ArrayList<>(inputs);

@@ -15,6 +15,7 @@ import io.silkkv.engine.version.Tier;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.engine.version.VersionSet;
+import io.silkkv.engine.volume.TableRoom;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,12 +42,14 @@ final class CompactionJob {
    * Where a job works.
    *
    * @param why class of its reads and writes
+   * @param room closed by {@link #release}
    */
-  record Place(TableStore store, VersionSet versions, IoClass why) {}
+  record Place(TableStore store, VersionSet versions, IoClass why, TableRoom.Lease room) {}
 
   private final Place place;
   private final Map<Long, TableFile> tables = new HashMap<>();
   private final Compaction compaction;
+  private final @Nullable Slice end;
   private final CompactionOptions options;
   private final LiveSequences live;
   private final long createdSeconds;
@@ -62,16 +65,17 @@ final class CompactionJob {
   CompactionJob(
       Place place,
       Version version,
-      Compaction compaction,
+      Portion portion,
       CompactionOptions options,
       LiveSequences live) {
     this.place = place;
+    this.compaction = portion.compaction();
+    this.end = portion.end();
     hold(version, compaction.level(), compaction.inputs());
     for (int i = 0; i < compaction.between().size(); i++) {
       hold(version, compaction.level() + 1 + i, compaction.between().get(i));
     }
     hold(version, compaction.outputLevel(), compaction.overlapped());
-    this.compaction = compaction;
     this.options = options;
     this.live = live;
     this.createdSeconds =
@@ -86,7 +90,7 @@ final class CompactionJob {
         RangeDeletions.merged(open(compaction.tables()).stream().map(TableFile::ranges).toList());
     this.keptRanges =
         ShadowFilter.visible(allRanges, live)
-            .filter((start, end, newer, sequence) -> needed(start, end, sequence));
+            .filter((from, to, newer, sequence) -> needed(from, to, sequence));
   }
 
   Place place() {
@@ -132,10 +136,10 @@ final class CompactionJob {
   }
 
   /** Whether somebody may still see what a range deletion deletes outside of this job. */
-  private boolean needed(Slice start, Slice end, long sequence) {
+  private boolean needed(Slice from, Slice to, long sequence) {
     return compaction.outputLevel() == 0
         || !live.noneBelow(sequence)
-        || compaction.shape().mayHoldDeeper(compaction.outputLevel(), start, end);
+        || compaction.shape().mayHoldDeeper(compaction.outputLevel(), from, to);
   }
 
   private void hold(Version version, int level, List<TableMetadata> inputs) {
@@ -155,6 +159,7 @@ final class CompactionJob {
   /** Needs its inputs no more. */
   void release() {
     tables.values().forEach(TableFile::release);
+    place.room.close();
   }
 
   /** The open tables of some of the inputs. */
@@ -172,8 +177,7 @@ final class CompactionJob {
 
   /** Whether the tables just change their level, or go: nothing is read or written. */
   boolean isMove() {
-    if (compaction.reason() == Compaction.Reason.SINK
-        || compaction.reason() == Compaction.Reason.COVERED) {
+    if (compaction.isFree()) {
       return true;
     }
     // A table that should be compressed otherwise where it goes is rewritten there.
@@ -189,7 +193,7 @@ final class CompactionJob {
       parts.add(new RangeMerge(this, from, border));
       from = border;
     }
-    parts.add(new RangeMerge(this, from, null));
+    parts.add(new RangeMerge(this, from, end));
     return parts;
   }
 
@@ -198,7 +202,7 @@ final class CompactionJob {
    * partition of an index stands for about the same number of bytes.
    */
   private List<Slice> borders() {
-    boolean cut = compaction.level() == 0 && compaction.outputLevel() > 0;
+    boolean cut = compaction.level() == 0 && compaction.outputLevel() > 0 && end == null;
     long most = Math.min(options.maxSubJobs(), compaction.bytes() / options.targetFileBytes());
     if (!cut || most < 2) {
       return List.of();
@@ -210,9 +214,9 @@ final class CompactionJob {
             .toList();
     List<Slice> borders = new ArrayList<>();
     for (int i = 1; i < most; i++) {
-      Slice end = ends.get((int) (ends.size() * (long) i / most));
-      if (borders.isEmpty() || borders.get(borders.size() - 1).compareTo(end) < 0) {
-        borders.add(end);
+      Slice border = ends.get((int) (ends.size() * (long) i / most));
+      if (borders.isEmpty() || borders.get(borders.size() - 1).compareTo(border) < 0) {
+        borders.add(border);
       }
     }
     return borders;
@@ -238,6 +242,10 @@ final class CompactionJob {
    * @param install publishes the version that holds the result
    */
   void commit(List<TableFile> outputs, Consumer<Version> install) {
+    if (end != null) {
+      commitBefore(end, outputs, install);
+      return;
+    }
     try {
       List<KeySketch> sketches = OverlapWait.sketches(tables.values());
       if (compaction.outputLevel() == 0 && sketches.size() == tables.size()) {

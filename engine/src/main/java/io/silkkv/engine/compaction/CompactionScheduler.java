@@ -19,6 +19,7 @@ import io.silkkv.engine.version.TableMetadata;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionSet;
+import io.silkkv.engine.volume.TableRoom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * its own jobs, and out of one that is {@value DeepPicker#RELIEF_FIRST_AT} times too large before
  * them.
  *
+ * <p>A job leases its room on the disk first. One that does not fit becomes a {@link Portion}, or
+ * waits ({@link Shortage}).
+ *
  * <p>Thread-safe. Under its lock it asks for the open views and looks at jobs; no file is touched.
  */
 public final class CompactionScheduler {
@@ -52,6 +56,9 @@ public final class CompactionScheduler {
 
   /** Writes between two heartbeats, a second apart, that are many. */
   private static final long MANY_BYTES = 64 << 10;
+
+  /** Deeper jobs that one run considers while none fits. */
+  private static final int MOST_TRIES = 8;
 
   private final TableStore store;
   private final VersionSet versions;
@@ -68,6 +75,9 @@ public final class CompactionScheduler {
   /** Jobs under way. */
   @GuardedBy("lock")
   private final List<RunningJob> running = new ArrayList<>();
+
+  @GuardedBy("lock")
+  private final Shortage shortage = new Shortage();
 
   /** Level 0 is due and waits for tables that a deeper job has or had. */
   @GuardedBy("lock")
@@ -118,13 +128,15 @@ public final class CompactionScheduler {
    * @param stopped whether jobs should give up
    * @param failed takes whatever a job failed with
    * @param io where jobs are announced
+   * @param room of the disk; never asked for an offer under the scheduler's lock
    */
   public record Callbacks(
       Supplier<LiveSequences> live,
       Consumer<Version> install,
       BooleanSupplier stopped,
       Consumer<Throwable> failed,
-      EngineIo io) {}
+      EngineIo io,
+      TableRoom room) {}
 
   /**
    * @param damaged tables to leave alone, and where those go that turn out to be
@@ -166,6 +178,17 @@ public final class CompactionScheduler {
   /** As {@link #request}, but a tree at rest wakes no thread. The caller holds no lock. */
   public void requestIfDue() {
     if (!isAtRest()) {
+      request();
+    }
+  }
+
+  /** Looks for work soon, if some waits for room on the disk. The caller holds no lock. */
+  public void requestIfShort() {
+    boolean waits;
+    synchronized (lock) {
+      waits = shortage.exists();
+    }
+    if (waits) {
       request();
     }
   }
@@ -336,7 +359,12 @@ public final class CompactionScheduler {
     boolean again = false;
     try {
       Throwable failure = work.failure();
-      if (failure != null) {
+      if (failure == null
+          ? work.lacksRoom() && !work.isFinished()
+          : callbacks.room().isCauseOf(failure)) {
+        noteShortage(work);
+        work.discard();
+      } else if (failure != null) {
         work.discard();
         // After the failure of a volume, the next attempt writes to another.
         again = setAside(work, failure) || VolumeException.isBehind(failure);
@@ -359,6 +387,15 @@ public final class CompactionScheduler {
     }
     if (again) {
       request();
+    }
+  }
+
+  private void noteShortage(RunningJob work) {
+    // Its outputs are about to be deleted, which is no reason to try again.
+    long room = callbacks.room().offer().atMost() + work.job().place().room().written();
+    Levels levels = versions.durable().version().levels();
+    synchronized (lock) {
+      shortage.add(work.compaction(), levels, new TableRoom.Offer(0, room));
     }
   }
 
@@ -430,6 +467,7 @@ public final class CompactionScheduler {
   private @Nullable RunningJob pickLevelZero() {
     RunningJob picked;
     boolean waits;
+    TableRoom.Offer room = callbacks.room().offer();
     synchronized (lock) {
       for (RunningJob job : running) {
         if (job.isUrgent() && job.join()) {
@@ -445,7 +483,7 @@ public final class CompactionScheduler {
       // On this lane, because the deeper one pauses in a peak.
       Compaction covered = CoveredTables.pick(now, version.ranges()).orElse(null);
       if (covered != null) {
-        return start(version, covered, use, live, true);
+        return start(version, Portion.of(covered, version, room), use, live, true);
       }
       LevelZeroPicker.Choice choice = new LevelZeroPicker(use).pick(now, waitsForOverlap(version));
       boolean waited = levelZeroWaits;
@@ -458,7 +496,12 @@ public final class CompactionScheduler {
             relief == null || (reliefIsNext && relief.reason() == Compaction.Reason.SINK);
         next = relief == null ? next : relief;
       }
-      picked = start(version, next, use, live, true);
+      shortage.review(version.levels(), room);
+      Portion portion = fit(next, version, room);
+      if (next != null && portion == null) {
+        portion = shortage.mergeNewest(now, room);
+      }
+      picked = start(version, portion, use, live, true);
       waits = levelZeroWaits;
     }
     if (waits) {
@@ -481,19 +524,38 @@ public final class CompactionScheduler {
   }
 
   private @Nullable RunningJob pickDeeper() {
+    TableRoom.Offer room = callbacks.room().offer();
     synchronized (lock) {
       Version version = versions.pin().version();
       LiveSequences live = callbacks.live().get();
       CompactionOptions use = options.get();
-      DeepPicker.Choice choice =
-          new DeepPicker(use).pick(situation(version.levels(), live), levelZeroWaits).orElse(null);
-      if (choice == null) {
-        return start(version, null, use, live, false);
+      shortage.review(version.levels(), room);
+      Portion portion = null;
+      for (int i = 0; i < MOST_TRIES && portion == null; i++) {
+        Situation now = shortage.shownIn(situation(version.levels(), live));
+        DeepPicker.Choice choice = new DeepPicker(use).pick(now, levelZeroWaits).orElse(null);
+        if (choice == null) {
+          break;
+        }
+        passedOver[choice.reason()] = 0;
+        choice.passedOver().forEach(reason -> passedOver[reason]++);
+        portion = fit(choice.compaction(), version, room);
       }
-      passedOver[choice.reason()] = 0;
-      choice.passedOver().forEach(reason -> passedOver[reason]++);
-      return start(version, choice.compaction(), use, live, false);
+      return start(version, portion, use, live, false);
     }
+  }
+
+  /** Null when there is no job, or no room for it. */
+  @GuardedBy("lock")
+  private @Nullable Portion fit(@Nullable Compaction job, Version version, TableRoom.Offer room) {
+    if (job == null) {
+      return null;
+    }
+    Portion portion = shortage.concerns(job) ? null : Portion.of(job, version, room);
+    if (portion == null) {
+      shortage.add(job, version.levels(), room);
+    }
+    return portion;
   }
 
   private boolean deeperMayGoOn() {
@@ -522,7 +584,7 @@ public final class CompactionScheduler {
   @GuardedBy("lock")
   private @Nullable RunningJob start(
       Version version,
-      @Nullable Compaction picked,
+      @Nullable Portion picked,
       CompactionOptions use,
       LiveSequences live,
       boolean urgent) {
@@ -530,7 +592,9 @@ public final class CompactionScheduler {
       if (picked == null) {
         return null;
       }
-      var place = new CompactionJob.Place(store, versions, urgent ? IoClass.L0 : IoClass.DEEP);
+      IoClass why = urgent ? IoClass.L0 : IoClass.DEEP;
+      var place =
+          new CompactionJob.Place(store, versions, why, callbacks.room().lease(picked.bytes()));
       CompactionJob job = new CompactionJob(place, version, picked, use, live);
       RunningJob work = new RunningJob(job, urgent, callbacks.stopped());
       running.add(work);

@@ -26,13 +26,13 @@ final class CoveredTables {
   }
 
   /**
-   * The job that drops those of one level below level 0.
+   * The job that drops those of one level.
    *
    * @param ranges of all tables of the tree
    */
   static Optional<Compaction> pick(Situation now, RangeDeletions ranges) {
     Set<Long> busy = ranges.isEmpty() ? Set.of() : now.busy();
-    for (int level = Levels.LAST; level > 0 && !ranges.isEmpty(); level--) {
+    for (int level = Levels.LAST; level >= 0 && !ranges.isEmpty(); level--) {
       List<TableMetadata> covered =
           now.levels().tables(level).stream()
               .filter(table -> !busy.contains(table.number()))

@@ -38,6 +38,9 @@ final class RangeMerge {
   /** Before every version of a key. */
   private static final long NEWEST = Long.MAX_VALUE;
 
+  /** Between two looks at the free space. */
+  private static final long REPORT_BYTES = 256 << 10;
+
   private final CompactionJob job;
   private final Compaction compaction;
   private final TableStore store;
@@ -56,6 +59,9 @@ final class RangeMerge {
   private @Nullable Slice rangesFrom;
 
   private boolean finished;
+
+  /** Of the open output, what the lease knows of. */
+  private long reportedBytes;
 
   /** Entries seen so far. Also tells whoever holds the thread up whether it moves on. */
   private long entries;
@@ -141,6 +147,15 @@ final class RangeMerge {
     long sequence = all.sequence();
     output().add(all.key(), isZeroed(all, sequence) ? 0 : sequence, all.kind(), all.value());
     origins.kept(all.key().length() + all.value().length());
+    long bytes = output().estimatedSize();
+    if (bytes - reportedBytes >= REPORT_BYTES) {
+      report(bytes);
+    }
+  }
+
+  private void report(long outputBytes) {
+    job.place().room().wrote(Math.max(0, outputBytes - reportedBytes));
+    reportedBytes = outputBytes;
   }
 
   private void seekToFirst(MergingIterator all) {
@@ -300,6 +315,8 @@ final class RangeMerge {
     long covered = compaction.shape().bytesCovered(compaction.outputLevel(), own);
     outputs.add(
         store.finish(writerNumber, full, own, covered, job.createdSeconds(), job.place().why()));
+    report(outputs.get(outputs.size() - 1).metadata().fileBytes());
+    reportedBytes = 0;
     rangesFrom = next;
     writer = null;
   }

@@ -117,8 +117,12 @@ final class RunningJob {
     return failure;
   }
 
+  boolean lacksRoom() {
+    return job.place().room().isExhausted();
+  }
+
   boolean isStopped() {
-    return givesUp || failure != null || engineStopped.getAsBoolean();
+    return givesUp || failure != null || lacksRoom() || engineStopped.getAsBoolean();
   }
 
   /** Removes what was written. */

@@ -17,6 +17,7 @@ import io.silkkv.engine.version.Tier;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.engine.version.VersionSet;
+import io.silkkv.engine.volume.TableRoom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class FlushJob {
   private final TableStore store;
   private final VersionSet versions;
+  private final TableRoom room;
   private final InstantSource clock;
   private final BooleanSupplier stopped;
 
@@ -39,9 +41,14 @@ public final class FlushJob {
    * @param stopped asked for every entry; the job gives up soon after it turns true
    */
   public FlushJob(
-      TableStore store, VersionSet versions, InstantSource clock, BooleanSupplier stopped) {
+      TableStore store,
+      VersionSet versions,
+      TableRoom room,
+      InstantSource clock,
+      BooleanSupplier stopped) {
     this.store = store;
     this.versions = versions;
+    this.room = room;
     this.clock = clock;
     this.stopped = stopped;
   }
@@ -51,7 +58,8 @@ public final class FlushJob {
    *
    * @param live views as of now or of any moment after the memtable was closed
    * @param install publishes the version that holds the table
-   * @return bytes written; -1 when the job was stopped, and then nothing has changed
+   * @return bytes written; -1 when the job was stopped or the disk has no room, and then nothing
+   *     has changed
    * @throws io.silkkv.engine.api.EngineException when a file could not be written; the outcome is
    *     unknown then
    */
@@ -86,15 +94,19 @@ public final class FlushJob {
 
   /** A volume that fails gets no table for a while, so each attempt goes to another. */
   private @Nullable TableFile writeAnywhere(MemTable memtable, LiveSequences live) {
-    while (true) {
+    while (room.takesFlush(memtable.sizeBytes())) {
       try {
         return write(memtable, live);
       } catch (EngineException e) {
+        if (room.isCauseOf(e)) {
+          break;
+        }
         if (!VolumeException.isBehind(e)) {
           throw e;
         }
       }
     }
+    return null;
   }
 
   /** Null when stopped. */

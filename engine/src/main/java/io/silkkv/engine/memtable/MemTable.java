@@ -31,6 +31,9 @@ public final class MemTable {
    */
   public record Entry(ValueKind kind, long sequence, Slice value) {}
 
+  /** A node has far less heap than memory for memtables. */
+  private static final int HEAP_WEIGHT = 8;
+
   /** The new fragments of a range that meets no other, with their links. */
   private static final int RANGE_OVERHEAD_BYTES = 256;
 
@@ -191,12 +194,12 @@ public final class MemTable {
 
   /** Whether the limit is reached and the memtable should be flushed. */
   public boolean isFull() {
-    return sizeBytes() + rangeBytes >= limitBytes;
+    return fill() >= 1;
   }
 
   /** Its size as a part of the limit. */
   public double fill() {
-    return (double) (sizeBytes() + rangeBytes) / limitBytes;
+    return (double) (sizeBytes() + HEAP_WEIGHT * rangeBytes) / limitBytes;
   }
 
   /** Entries added, range deletions not included; all versions count. */

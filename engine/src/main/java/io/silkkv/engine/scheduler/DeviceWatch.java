@@ -57,7 +57,7 @@ final class DeviceWatch {
     private long secondNanosBefore;
     private long secondSlowBefore;
     private final double[] averages = new double[MEMORY];
-    private int windows;
+    private long windows;
 
     Verdict judge(long now) {
       if (since == Long.MIN_VALUE || now < since) {
@@ -98,7 +98,7 @@ final class DeviceWatch {
     }
 
     private void learn(double average) {
-      averages[windows++ % MEMORY] = average;
+      averages[(int) (windows++ % MEMORY)] = average;
       double least = average;
       for (int i = 0; i < Math.min(windows, MEMORY); i++) {
         least = Math.min(least, averages[i]);

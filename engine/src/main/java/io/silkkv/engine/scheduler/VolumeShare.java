@@ -93,7 +93,7 @@ final class VolumeShare {
   /** The same of internal work. */
   private final double[] internal = new double[WINDOW];
 
-  private int looks;
+  private long looks;
   private double latest;
   private double owed;
 
@@ -128,7 +128,7 @@ final class VolumeShare {
    */
   void follow(double client, double own, double elapsed) {
     double most = bound * MAX_CLIENT * elapsed / 1e9;
-    int slot = looks++ % WINDOW;
+    int slot = (int) (looks++ % WINDOW);
     bytes[slot] = Math.min(client, most);
     internal[slot] = Math.min(own, most);
     nanos[slot] = elapsed;

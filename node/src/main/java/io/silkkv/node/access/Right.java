@@ -48,7 +48,7 @@ enum Right {
     routine("silkkv.v1.Backup", "Mark", "Pin", "Release", "Digest", "Read", "Renew", "Drop");
     need(ADMIN, "silkkv.v1.Ingest", "Commit");
     routine("silkkv.v1.Ingest", "GetLimits", "Upload", "Discard");
-    need(NODE, "silkkv.v1.Transfer", "GetRoster", "ReadFile");
+    need(NODE, "silkkv.v1.Transfer", "GetRoster", "GetProgress", "ReadFile", "DigestFile");
     need(NODE, "silkkv.v1.Transfer", "OpenCheckpoint", "ReleaseCheckpoint");
   }
 

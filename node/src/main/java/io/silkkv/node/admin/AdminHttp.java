@@ -30,6 +30,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLParameters;
@@ -60,6 +61,10 @@ public final class AdminHttp implements AutoCloseable {
 
   /** A kubelet has no certificate. */
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
+
+  /** Names that no DNS server decides. */
+  private static final Pattern LOCAL_HOST =
+      Pattern.compile("(?i)(.+\\.)?localhost|[0-9.]+|\\[[0-9a-f:.]+]");
 
   /** A client that sends or reads slowly holds a thread; probes must still find one. */
   private static final int THREADS = 16;
@@ -93,6 +98,7 @@ public final class AdminHttp implements AutoCloseable {
   }
 
   private final HttpServer server;
+  private final InetSocketAddress address;
   private final NodeTls tls;
 
   /** Filled by the constructor. */
@@ -107,7 +113,8 @@ public final class AdminHttp implements AutoCloseable {
   /** The same. */
   private volatile @Nullable ConsoleData console;
 
-  private AdminHttp(HttpServer server, NodeTls tls) {
+  private AdminHttp(HttpServer server, InetSocketAddress address, NodeTls tls) {
+    this.address = address;
     this.tls = tls;
     this.server = server;
     server.setExecutor(threads);
@@ -145,6 +152,7 @@ public final class AdminHttp implements AutoCloseable {
             tls.mode() == TlsMode.REQUIRE
                 ? https(address, tls)
                 : HttpServer.create(address, THREADS),
+            address,
             tls);
     http.server.start();
     return http;
@@ -267,6 +275,9 @@ public final class AdminHttp implements AutoCloseable {
     if (!exchange.getRequestMethod().equals("GET") && !exchange.getRequestMethod().equals("HEAD")) {
       return new Answer(405, TEXT, "only GET and HEAD are served\n");
     }
+    if (isRebound(exchange, path)) {
+      return new Answer(403, TEXT, "on loopback, ask for localhost or an IP address\n");
+    }
     try {
       ErrorDetail refusal = refusal(exchange, path);
       return refusal == null ? handler.apply(exchange.getRequestURI()) : refuse(exchange, refusal);
@@ -275,6 +286,20 @@ public final class AdminHttp implements AutoCloseable {
       LOG.warn("answering {} failed", path, e);
       return new Answer(500, TEXT, "failed: " + e + "\n");
     }
+  }
+
+  /** A web page can point its own name at loopback, and so read keys through the user's browser. */
+  private boolean isRebound(HttpExchange exchange, String route) {
+    String host = exchange.getRequestHeaders().getFirst("Host");
+    if (host == null
+        || exchange instanceof HttpsExchange
+        || !address.getAddress().isLoopbackAddress()
+        || PROBES.contains(route)
+        || route.equals("/metrics")) {
+      return false;
+    }
+    String name = host.replaceFirst(":\\d*$", "");
+    return !LOCAL_HOST.matcher(name).matches() && !name.equalsIgnoreCase(address.getHostString());
   }
 
   private @Nullable ErrorDetail refusal(HttpExchange exchange, String route) {

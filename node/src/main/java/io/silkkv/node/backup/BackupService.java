@@ -8,6 +8,7 @@ import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.transfer.Directories;
@@ -121,7 +122,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
             room,
             nanoTime);
     fileThreads.allowCoreThreadTimeOut(true);
-    var unused = timer.scheduleWithFixedDelay(cuts::tick, 0, 1, TimeUnit.SECONDS);
+    new PeriodicTask("expiring backups", cuts::tick).repeat(timer, 0, TimeUnit.SECONDS.toMillis(1));
   }
 
   private static Thread thread(Runnable task) {

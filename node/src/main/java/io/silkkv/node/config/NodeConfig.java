@@ -50,7 +50,8 @@ public final class NodeConfig {
     return Optional.ofNullable(given.get(setting)).map(Object::toString);
   }
 
-  boolean isAuto(Setting<?> setting) {
+  /** Whether a setting was left to the node. */
+  public boolean isAuto(Setting<?> setting) {
     return setting.isAuto(values.get(setting));
   }
 

@@ -544,13 +544,14 @@ public final class Setting<T> {
           "16MiB",
           "Writes queued at a group's leader, short and long ones each; beyond, OVERLOADED.");
   public static final Setting<Long> RAFT_SESSION_BYTES =
-      of(
+      auto(
           "raft.session-bytes",
           size(1),
-          "128MiB",
-          "Heap for client sessions, which make retries apply once; shards get equal"
-              + " shares. Beyond it, unacknowledged results are dropped early and new clients are"
-              + " refused for up to five minutes. The same on all nodes.");
+          config -> Math.min(128L << 20, config.capacity().heapBytes() / 4),
+          "Heap for client sessions, which make retries apply once; shards share it by need."
+              + " Beyond it, unacknowledged results are dropped early and new clients are refused"
+              + " for up to five minutes. A leader's value holds for its followers. `auto`: a"
+              + " quarter of the heap, at most 128MiB.");
 
   public static final Setting<Boolean> REQUESTS_SEPARATION =
       of(

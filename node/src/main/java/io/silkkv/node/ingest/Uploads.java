@@ -2,6 +2,7 @@ package io.silkkv.node.ingest;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
 import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.raftsm.shard.StagedTables;
@@ -12,22 +13,29 @@ import io.silkkv.v1.UploadTableResponse;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The tables that are arriving. Each has a thread, because the I/O scheduler makes it wait, and
- * holds two chunks at most: one that is written, and the next. Thread-safe.
+ * holds a window of chunks, so that a long round trip does not limit its speed. Thread-safe.
  */
 final class Uploads implements AutoCloseable {
   private static final int UPLOADS_MAX = 8;
   private static final int CHUNK_BYTES_MAX = 1 << 20;
+  private static final int WAITING_CHUNKS_MAX = 64;
+
+  /** All windows together take a sixteenth of the heap at most. */
+  private static final int WINDOW_BYTES =
+      (int) Math.min(8 << 20, Runtime.getRuntime().maxMemory() / 16 / UPLOADS_MAX);
+
   private static final long IDLE_SECONDS = 30;
 
   /** A call is answered by then, so that the sender can tell a paced node from a dead one. */
@@ -49,7 +57,7 @@ final class Uploads implements AutoCloseable {
     this.limits = limits;
   }
 
-  /** Takes a chunk if it is the next one and has room, and tells how far the table has come. */
+  /** Takes a chunk if it lies in the window, and tells how far the table has come. */
   CompletableFuture<UploadTableResponse.Builder> receive(
       UUID id, TableSummary table, long offset, ByteString chunk) {
     if (chunk.size() > CHUNK_BYTES_MAX || offset < 0 || chunk.size() > table.bytes() - offset) {
@@ -72,6 +80,7 @@ final class Uploads implements AutoCloseable {
             done ->
                 UploadTableResponse.newBuilder()
                     .setStaged(done)
+                    .setWindowBytes(WINDOW_BYTES)
                     .setReceivedBytes(arrival.received()));
   }
 
@@ -106,13 +115,16 @@ final class Uploads implements AutoCloseable {
   }
 
   /**
-   * @param taken completes with false when there is room for the next one
+   * @param taken completes with false when it has left the window
    */
   private record Chunk(ByteString bytes, CompletableFuture<Boolean> taken) {}
 
   private final class Arrival implements Runnable {
     private final Name name;
-    private final BlockingQueue<Chunk> next = new ArrayBlockingQueue<>(1);
+
+    /** By offset. They do not overlap. */
+    @GuardedBy("this")
+    private final NavigableMap<Long, Chunk> waiting = new TreeMap<>();
 
     /** Completes with true when the table is staged. */
     private final CompletableFuture<Boolean> end = new CompletableFuture<>();
@@ -120,8 +132,9 @@ final class Uploads implements AutoCloseable {
     @GuardedBy("this")
     private long received;
 
+    /** Where the window begins. */
     @GuardedBy("this")
-    private CompletableFuture<Boolean> room = CompletableFuture.completedFuture(false);
+    private long taken;
 
     Arrival(Name name) {
       this.name = name;
@@ -129,12 +142,41 @@ final class Uploads implements AutoCloseable {
 
     /** Completes when it is worth calling again, with whether the table is staged. */
     synchronized CompletableFuture<Boolean> offer(long offset, ByteString chunk) {
-      if (offset == received && room.isDone() && !chunk.isEmpty()) {
-        room = new CompletableFuture<>();
-        next.add(new Chunk(chunk, room));
-        received += chunk.size();
+      if (fits(offset, chunk.size())) {
+        waiting.put(offset, new Chunk(chunk, new CompletableFuture<>()));
+        for (Chunk next = waiting.get(received); next != null; next = waiting.get(received)) {
+          received += next.bytes().size();
+        }
+        notifyAll();
       }
-      return received == name.table().bytes() ? end : end.applyToEither(room, done -> done);
+      if (received == name.table().bytes()) {
+        return end;
+      }
+      Chunk awaited = waiting.getOrDefault(offset, waiting.get(taken));
+      return end.applyToEither(
+          awaited == null ? CompletableFuture.completedFuture(false) : awaited.taken(),
+          done -> done);
+    }
+
+    @GuardedBy("this")
+    private boolean fits(long offset, int bytes) {
+      Map.Entry<Long, Chunk> before = waiting.lowerEntry(offset + bytes);
+      return bytes > 0
+          && offset >= received
+          && (before == null || before.getKey() + before.getValue().bytes().size() <= offset)
+          && (offset == taken
+              || (offset + bytes - taken <= WINDOW_BYTES && waiting.size() < WAITING_CHUNKS_MAX));
+    }
+
+    /** Null when none comes in time. */
+    private synchronized @Nullable Chunk next() throws InterruptedException {
+      Deadline idle = Deadline.after(IDLE_SECONDS, TimeUnit.SECONDS);
+      while (taken == received && !idle.isExpired()) {
+        TimeUnit.NANOSECONDS.timedWait(this, idle.timeRemaining(TimeUnit.NANOSECONDS));
+      }
+      Chunk chunk = waiting.remove(taken);
+      taken += chunk == null ? 0 : chunk.bytes().size();
+      return chunk;
     }
 
     synchronized long received() {
@@ -157,7 +199,7 @@ final class Uploads implements AutoCloseable {
     private void store() throws IOException, InterruptedException {
       try (StagedTables.Upload file = staged.begin(name.id(), name.table(), limits)) {
         for (long written = 0; written < name.table().bytes(); ) {
-          Chunk chunk = next.poll(IDLE_SECONDS, TimeUnit.SECONDS);
+          Chunk chunk = next();
           if (chunk == null) {
             throw KvErrors.toStatus(
                 KvErrors.refused(

@@ -1,6 +1,7 @@
 package io.silkkv.node.latency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.v1.StreamCall;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +14,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
@@ -64,9 +64,8 @@ public final class SlowLog implements AutoCloseable {
 
   /** Begins to write. */
   public void start() {
-    var unused =
-        writer.scheduleWithFixedDelay(
-            this::endPeriod, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    new PeriodicTask("writing the slow log", this::endPeriod)
+        .repeat(writer, PERIOD_MILLIS, PERIOD_MILLIS);
   }
 
   public boolean isSlow(long nanos) {

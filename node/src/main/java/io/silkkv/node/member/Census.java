@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -167,8 +168,9 @@ public final class Census {
       if (added && node == null) {
         return "node " + replica.nodeId() + " does not answer; start it, or choose another node";
       }
-      // A split, a merge and a handover flush the shard on all its nodes.
-      if ((added || !shard.changing()) && node != null && node.getDisk().getFull()) {
+      // A merge rewrites tables. A split only links them, and lets a part of the shard move away.
+      boolean needsRoom = added || (!shard.changing() && shard.split() == null);
+      if (needsRoom && node != null && node.getDisk().getFull()) {
         return "the disk of node " + replica.nodeId() + " is full; make room first";
       }
     }
@@ -223,6 +225,28 @@ public final class Census {
       }
     }
     return 2 * holders > group.replicas().size();
+  }
+
+  /**
+   * Whether a group has committed a list of voters without a peer, and a majority of those follow
+   * its leader and lack nothing. A leader that was deposed has no such majority.
+   */
+  boolean doesWithout(long number, String peerId) {
+    GroupStatus leader = leader(number);
+    if (leader == null || !leader.getLeaderReady() || leader.getVotersList().contains(peerId)) {
+      return false;
+    }
+    List<GroupStatus> whole =
+        statuses.values().stream()
+            .filter(node -> leader.getVotersList().contains(node.getPeerId()))
+            .map(node -> group(node.getNodeId(), number))
+            .filter(Objects::nonNull)
+            .filter(each -> each.getWhole() && each.getTerm() == leader.getTerm())
+            .filter(each -> each.getVotersList().equals(leader.getVotersList()))
+            .toList();
+    // The leader may be busy with the next change, which its followers do not know of yet.
+    return 2 * whole.size() > leader.getVotersCount()
+        && whole.stream().anyMatch(GroupStatus::getVotersSettled);
   }
 
   /** The most advanced replica of a handover's source that has released the shard, or null. */

@@ -15,10 +15,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,11 +30,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Opens the groups that the shard map gives this node, and removes the groups and shards that it
  * does not give it any more. Removing needs a map that was read from the meta shard since this
- * process started: a copy on disk may be from before the replica was added.
+ * process started: a copy on disk may be from before the replica was added. It also needs the word
+ * of the group itself, see {@link Removals}.
  *
  * <p>That copy is stored after a map's groups are opened and before others are removed. So a voter
  * that it lists has run here, and has lost its files if there are none. Any other group is new to
- * this node, which may vote in it at once. Confined to its thread, except {@link #mayEnd}.
+ * this node, which may vote in it at once. Confined to its thread, except {@link #mayEnd} and
+ * {@link #hasAskedGroups}.
  */
 public final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
@@ -81,6 +86,7 @@ public final class ReplicaKeeper {
   private final ShardMapHolder maps;
   private final ReplicaDirectory open;
   private final Storage storage;
+  private final Removals removals;
   private final Runnable refreshMap;
 
   /** Calls of {@link #mayEnd} so far, by group. */
@@ -95,6 +101,12 @@ public final class ReplicaKeeper {
   private long storedVersion;
   private long rounds;
 
+  /** Of the round under way; one group that fails must not keep the others waiting. */
+  private @Nullable RuntimeException failure;
+
+  /** Written by its thread. */
+  private volatile boolean askedGroups;
+
   /**
    * @param peerId this node's Raft peer id
    * @param open what is open now
@@ -105,11 +117,13 @@ public final class ReplicaKeeper {
       ShardMapHolder maps,
       ReplicaDirectory open,
       Storage storage,
+      Peers peers,
       Runnable refreshMap) {
     this.peerId = peerId;
     this.maps = maps;
     this.open = open;
     this.storage = storage;
+    this.removals = new Removals(peerId, peers);
     this.refreshMap = refreshMap;
   }
 
@@ -123,6 +137,7 @@ public final class ReplicaKeeper {
     introduceNodes();
     mayHaveRun.addAll(started);
     storage.withFiles().forEach(number -> found.add(ShardMap.groupId(map.clusterId(), number)));
+    askedGroups = found.isEmpty() && storage.running().isEmpty();
     List<Group> groups = map.groups();
     if (maps.confirmed()) {
       storedVersion = map.version();
@@ -138,7 +153,11 @@ public final class ReplicaKeeper {
     prepare(map, groups).forEach(this::open);
   }
 
-  /** Opens what is missing and removes what is not wanted. Call it twice a second or so. */
+  /**
+   * Opens what is missing and removes what is not wanted. Call it twice a second or so.
+   *
+   * @throws IllegalStateException when that failed for a group; all others were dealt with
+   */
   public void follow() {
     // Before the map, which is then at least as new.
     boolean mayRemove = maps.readSinceStart();
@@ -147,32 +166,60 @@ public final class ReplicaKeeper {
     }
     ShardMap map = maps.recorded();
     introduceNodes();
+    failure = null;
     boolean complete = true;
     for (GroupSpec spec : prepare(map, map.groups())) {
       complete &= attempt("open group " + spec.number(), () -> open(spec));
     }
-    if (!mayRemove) {
-      return;
+    if (mayRemove) {
+      removeUnlisted(map, complete);
     }
-    List<UUID> gone =
+    if (failure != null) {
+      throw failure;
+    }
+  }
+
+  /**
+   * @param complete whether all groups of the map are open
+   */
+  private void removeUnlisted(ShardMap map, boolean complete) {
+    Set<Long> unlisted =
         Stream.concat(storage.running().stream(), found.stream())
-            .distinct()
             .filter(id -> hasLeft(map, id))
-            .toList();
+            .map(UUID::getLeastSignificantBits)
+            .collect(Collectors.toCollection(TreeSet::new));
+    Optional<Set<Long>> answer = removals.committed(map, Set.copyOf(unlisted));
+    Set<Long> gone = answer.orElse(Set.of());
     if (map.version() != storedVersion && (complete || !gone.isEmpty())) {
       storedVersion = map.version();
       storage.store(map);
     }
-    for (UUID groupId : gone) {
-      long number = groupId.getLeastSignificantBits();
+    for (long number : gone) {
+      UUID groupId = ShardMap.groupId(map.clusterId(), number);
       LOG.info("group {} has no replica on this node any more: removing it", number);
       if (attempt("remove group " + number, () -> storage.remove(groupId))) {
         found.remove(groupId);
+        unlisted.remove(number);
       }
     }
+    askedGroups |= answer.isPresent();
     if (complete && (rounds++ % ROUNDS_PER_SWEEP == 0 || !gone.isEmpty())) {
-      storage.sweep(shardId -> map.keeps(peerId, shardId));
+      // Which shards a group that stays will need is in its log, which may not be applied yet.
+      storage.sweep(
+          shardId -> {
+            Shard shard = map.byId(shardId);
+            return map.keeps(peerId, shardId)
+                || (shard == null ? !unlisted.isEmpty() : unlisted.contains(shard.groupNumber()));
+          });
     }
+  }
+
+  /**
+   * Whether replicas that Raft removed while this disk was away had their chance to go. A join
+   * before that would add them again, with logs that Raft has closed.
+   */
+  public boolean hasAskedGroups() {
+    return askedGroups;
   }
 
   private void introduceNodes() {
@@ -286,12 +333,12 @@ public final class ReplicaKeeper {
   }
 
   /** Whether it worked; if not, the next round tries again. */
-  private static boolean attempt(String what, Runnable step) {
+  private boolean attempt(String what, Runnable step) {
     try {
       step.run();
       return true;
     } catch (RuntimeException e) {
-      LOG.error("cannot {}", what, e);
+      failure = new IllegalStateException("cannot " + what + ": " + e, e);
       return false;
     }
   }

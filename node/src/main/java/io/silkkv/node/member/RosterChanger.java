@@ -188,9 +188,10 @@ public final class RosterChanger {
   private boolean isPrepared(Group group, List<Shard> sources, long newShardId) {
     List<Long> ids = sources.stream().map(Shard::shardId).toList();
     List<Long> carried = group.shards();
+    // A merge rewrites tables. A split only links them, and a move off a full disk may wait for it.
     if (carried.contains(newShardId)
         || !carried.containsAll(ids)
-        || !sources.stream().allMatch(hasRoom)) {
+        || (sources.size() > 1 && !sources.stream().allMatch(hasRoom))) {
       return false;
     }
     due.add(newShardId);

@@ -145,6 +145,7 @@ final class Planner {
         // Every survivor is rewritten by this build.
         .setFeatureLevel(Feature.SUPPORTED_LEVEL)
         .setPolicy(before.policy().toProto())
+        .setFoundingId(before.toProto().getFoundingId())
         .setRecoveries(before.recoveries() + 1)
         .setRegrowTo(Math.min(ShardMap.REPLICAS, Math.max(replicas, before.regrowTo())))
         .addAllForgottenPeerIds(oldPeers())

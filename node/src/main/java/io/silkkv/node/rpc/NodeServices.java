@@ -20,6 +20,7 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.node.view.ViewFigures;
+import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.raftsm.WriteLanes;
 import io.silkkv.raftsm.read.ReadFigures;
 import io.silkkv.router.KvErrors;
@@ -40,7 +41,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -226,15 +226,12 @@ public final class NodeServices implements AutoCloseable {
   public void start() {
     bootstrap.start();
     counters.waits().slowLog().start();
-    var unused =
-        timer.scheduleWithFixedDelay(
-            () -> {
-              inFlight.expire(nanoTime.getAsLong());
-              views.tick();
-            },
-            SWEEP_MILLIS,
-            SWEEP_MILLIS,
-            TimeUnit.MILLISECONDS);
+    Runnable sweep =
+        () -> {
+          inFlight.expire(nanoTime.getAsLong());
+          views.tick();
+        };
+    new PeriodicTask("expiring calls and views", sweep).repeat(timer, SWEEP_MILLIS, SWEEP_MILLIS);
   }
 
   /** Whether the shard map came from the meta shard; calls are refused before that. */

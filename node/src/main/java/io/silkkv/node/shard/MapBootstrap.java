@@ -4,12 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -85,7 +87,7 @@ public final class MapBootstrap {
 
   /** Begins to read, and goes on until the timer ends. */
   public void start() {
-    var unused = timer.scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    new PeriodicTask("reading the shard map", this::tick).repeat(timer, 0, TICK_MILLIS);
   }
 
   /** Reads the map now, or after the read that is under way: somebody seems to know a newer one. */
@@ -118,7 +120,6 @@ public final class MapBootstrap {
     try {
       value = meta.read(MAP_KEY);
     } catch (RuntimeException e) {
-      // A periodic task that throws is never run again.
       value = CompletableFuture.failedFuture(e);
     }
     var unused =
@@ -171,7 +172,7 @@ public final class MapBootstrap {
       return;
     }
     Slice key = Slice.wrap(MAP_KEY.toByteArray());
-    Slice map = Slice.wrap(maps.map().toProto().toByteArray());
+    Slice map = Slice.wrap(maps.map().foundedAs(UUID.randomUUID()).toProto().toByteArray());
     Command command =
         new Command(null, List.of(new Condition.Absent(key)), new WriteBatch().put(key, map));
     var unused =

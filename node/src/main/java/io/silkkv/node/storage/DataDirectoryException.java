@@ -14,6 +14,8 @@ public final class DataDirectoryException extends RuntimeException {
     TOO_NEW,
     /** It is empty, and this node may not start from nothing. */
     WIPED,
+    /** A volume that belongs to it is not there, perhaps only not yet. */
+    UNMOUNTED,
     /** Its identity file cannot be read. */
     CORRUPT
   }

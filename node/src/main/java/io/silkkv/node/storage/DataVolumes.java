@@ -116,7 +116,7 @@ public final class DataVolumes implements AutoCloseable {
     }
     if (list == null && data.isSpread()) {
       throw new DataDirectoryException(
-          Kind.WIPED,
+          Kind.UNMOUNTED,
           data.root()
               + " has tables on other volumes, but "
               + VolumeList.file(engines())

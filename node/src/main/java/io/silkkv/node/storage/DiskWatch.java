@@ -8,6 +8,7 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -16,11 +17,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the volume of a directory: ten times a second how much is free, because a fast disk
- * fills in a second, and every second how long a small write takes. A disk that takes no write any
- * more ends the node, also when nobody else writes: it would stand for election, lead, and find out
- * with the first write of a client. A thread of its own does it, so that a disk that hangs holds up
- * nobody who asks. Thread-safe; the lock is a leaf and not held during I/O.
+ * Looks at the volume of a directory: ten times a second how much is free, more often when that is
+ * little, because a fast disk fills in a second, and every second how long a small write takes. A
+ * disk that takes no write any more ends the node, also when nobody else writes: it would stand for
+ * election, lead, and find out with the first write of a client. A thread of its own does it, so
+ * that a disk that hangs holds up nobody who asks. Thread-safe; the lock is a leaf and not held
+ * during I/O.
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -28,8 +30,18 @@ public final class DiskWatch implements AutoCloseable {
 
   private static final long PERIOD_MILLIS = 100;
 
-  /** One look in so many is followed by a probe. */
-  private static final int LOOKS_PER_PROBE = 10;
+  private static final long SHORTEST_PERIOD_MILLIS = 5;
+
+  /** No volume is expected to fill faster. */
+  private static final long BYTES_PER_MILLI = 1 << 20;
+
+  private static final long PROBE_MILLIS = 1_000;
+
+  /** Entries of that size may be deletes, which get the last bytes of a volume. */
+  private static final long SMALL_BYTES = 64 << 10;
+
+  private static final long LAST_BYTES = 2 << 20;
+  private static final long MOST_FLOOR_BYTES = 16 << 20;
 
   /** So many failures in a row, and the disk is dead. */
   private static final int MOST_FAILURES = 3;
@@ -42,8 +54,15 @@ public final class DiskWatch implements AutoCloseable {
   private final ScheduledExecutorService thread;
   private final DiskProbe probe;
 
+  // Set while the node starts.
+  private volatile LongSupplier expected = () -> 0;
+  private volatile Runnable whenChanged = () -> {};
+
+  /** As of the last look; written by the thread. */
+  private volatile DiskFigures seen = DiskFigures.UNKNOWN;
+
   /** Since the last probe; used by the thread alone. */
-  private int looks;
+  private long waitedMillis;
 
   /** Since the last probe that succeeded; used by the thread alone. */
   private int failures;
@@ -56,6 +75,9 @@ public final class DiskWatch implements AutoCloseable {
 
   @GuardedBy("this")
   private DiskFigures last = DiskFigures.UNKNOWN;
+
+  @GuardedBy("this")
+  private long expectedBytes;
 
   /** Begin of the probe under way; 0 when there is none. */
   @GuardedBy("this")
@@ -118,9 +140,28 @@ public final class DiskWatch implements AutoCloseable {
   public void start() throws IOException {
     FileStore store = Files.getFileStore(directory);
     look(store);
-    var unused =
-        thread.scheduleWithFixedDelay(
-            () -> round(store), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    schedule(store);
+  }
+
+  /** Bytes that are as good as written count against the free space from now on. */
+  public void expect(LongSupplier bytes) {
+    expected = bytes;
+  }
+
+  /** What runs, on the watch's thread, when the volume has become full or has room again. */
+  public void whenChanged(Runnable task) {
+    whenChanged = task;
+  }
+
+  private void schedule(FileStore store) {
+    long untilFull = seen.full() ? PERIOD_MILLIS : room() / BYTES_PER_MILLI;
+    long millis = Math.max(SHORTEST_PERIOD_MILLIS, Math.min(PERIOD_MILLIS, untilFull));
+    waitedMillis += millis;
+    try {
+      var unused = thread.schedule(() -> round(store), millis, TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException closed) {
+      LOG.debug("the watch of {} has ended", directory, closed);
+    }
   }
 
   private void round(FileStore store) {
@@ -129,9 +170,8 @@ public final class DiskWatch implements AutoCloseable {
     }
     try {
       boolean full = look(store);
-      looks++;
-      if (looks >= LOOKS_PER_PROBE) {
-        looks = 0;
+      if (waitedMillis >= PROBE_MILLIS) {
+        waitedMillis = 0;
         if (!full) {
           probe();
           failures = 0;
@@ -140,6 +180,7 @@ public final class DiskWatch implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       failed(e);
     }
+    schedule(store);
   }
 
   private void failed(Exception cause) {
@@ -159,16 +200,23 @@ public final class DiskWatch implements AutoCloseable {
   private boolean look(FileStore store) throws IOException {
     long total = store.getTotalSpace();
     long free = store.getUsableSpace();
+    long coming = expected.getAsLong();
+    boolean before = seen.full();
+    boolean full;
     synchronized (this) {
-      boolean before = last.full();
-      boolean full = space.isFull(free, total);
+      expectedBytes = coming;
+      full = space.isFull(free - coming, total);
       last =
           new DiskFigures(total, free, space.reserve(total), full, last.slow(), last.probeNanos());
+      seen = last;
       if (full != before) {
         tell(full);
       }
-      return full || free < DiskProbe.MOST_BYTES;
     }
+    if (full != before) {
+      whenChanged.run();
+    }
+    return full || free < DiskProbe.MOST_BYTES;
   }
 
   @GuardedBy("this")
@@ -216,7 +264,20 @@ public final class DiskWatch implements AutoCloseable {
    * are free without the reserve, as of the last look. Never waits for the disk.
    */
   public synchronized long room() {
-    return Math.max(0, last.freeBytes() - last.reserveBytes());
+    return Math.max(0, last.freeBytes() - expectedBytes - last.reserveBytes());
+  }
+
+  /** Whether a log can take so many bytes, which a leader has accepted already. Takes no lock. */
+  public boolean takesEntries(long bytes) {
+    DiskFigures now = seen;
+    long floor =
+        Math.min(bytes <= SMALL_BYTES ? LAST_BYTES : MOST_FLOOR_BYTES, now.reserveBytes() / 2);
+    return now.freeBytes() - bytes >= floor;
+  }
+
+  /** Asks the volume. */
+  public long freeBytesNow() {
+    return directory.toFile().getUsableSpace();
   }
 
   /** What is known now; never waits for the disk. */

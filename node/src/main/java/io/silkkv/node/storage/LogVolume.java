@@ -112,7 +112,7 @@ public final class LogVolume implements AutoCloseable {
     LogOwner owner = LogOwner.of(files, root());
     if (owner == null) {
       throw new DataDirectoryException(
-          Kind.WIPED,
+          Kind.UNMOUNTED,
           "the Raft logs of "
               + data.root()
               + " belong in "

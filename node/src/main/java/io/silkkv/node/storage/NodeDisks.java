@@ -1,5 +1,6 @@
 package io.silkkv.node.storage;
 
+import io.silkkv.engine.volume.Space;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -19,6 +20,27 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
   /** Bytes of tables that may be received without touching a reserve. Never waits. */
   public long room() {
     return data.room() + further().mapToLong(DiskWatch::room).sum();
+  }
+
+  /** What of the memtables no further volume has room for. Never waits. */
+  public long leftForData(long unflushedBytes) {
+    return Math.max(0, unflushedBytes - further().mapToLong(DiskWatch::room).sum());
+  }
+
+  /** Of all volumes that take tables. Asks the first; a further one may hang. */
+  public Space tableSpace() {
+    DiskFigures first = data.figures();
+    return new Space(
+        first.totalBytes(),
+        data.freeBytesNow() + further().mapToLong(DiskWatch::room).sum(),
+        first.reserveBytes(),
+        false);
+  }
+
+  /** What runs when the node may have become full, or has room again. */
+  public void whenChanged(Runnable task) {
+    data.whenChanged(task);
+    logs.whenChanged(task);
   }
 
   private Stream<DiskWatch> further() {

@@ -101,7 +101,8 @@ final class VolumeCheck {
       String why = owner == null ? "has no " + VolumeOwner.FILE : "is an older one of this node";
       String remedy = expected.drained() ? ", or take it out of node.data-dirs" : ifLost(path);
       throw new DataDirectoryException(
-          Kind.WIPED, "volume " + path + " " + why + ". Mount the volume that was there" + remedy);
+          owner == null ? Kind.UNMOUNTED : Kind.WIPED,
+          "volume " + path + " " + why + ". Mount the volume that was there" + remedy);
     }
     if (owner == null || actual == null) {
       checkNew(path, owner);

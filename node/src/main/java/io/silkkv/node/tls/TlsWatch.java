@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.TlsMode;
 import java.time.Instant;
@@ -57,14 +58,13 @@ public final class TlsWatch implements MeterBinder, AutoCloseable {
             String.valueOf(OpenSsl.unavailabilityCause()));
       }
       tls.onRefusal(watch::refused);
-      watch.every(reloadMillis, watch::reload);
-      watch.every(TimeUnit.MINUTES.toMillis(1), watch.logged::clear);
+      new PeriodicTask("reloading certificates", watch::reload)
+          .repeat(watch.timer, reloadMillis, reloadMillis);
+      long minute = TimeUnit.MINUTES.toMillis(1);
+      new PeriodicTask("forgetting refused peers", watch.logged::clear)
+          .repeat(watch.timer, minute, minute);
     }
     return watch;
-  }
-
-  private void every(long millis, Runnable task) {
-    var unused = timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
   }
 
   private static Thread thread(Runnable task) {

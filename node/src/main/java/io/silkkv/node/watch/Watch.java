@@ -102,7 +102,7 @@ final class Watch {
     }
     WatchCursor.Builder opened =
         asked.toBuilder()
-            .setClusterId(UuidBytes.of(map.clusterId()))
+            .setClusterId(UuidBytes.of(map.foundingId()))
             .setRecoveries(map.recoveries())
             .clearPositions();
     parts.values().forEach(part -> opened.addPositions(part.tell(part.sequence())));

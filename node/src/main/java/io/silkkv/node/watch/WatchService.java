@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.silkkv.node.rpc.NodeChannels;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.history.NodeHistory;
@@ -79,9 +80,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   /** Also begins to write the node's history, which the watchers of any node may need. */
   public static WatchService start(Node node, int maxWatches, LongSupplier nanoTime) {
     WatchService service = new WatchService(node, maxWatches, nanoTime);
-    var unused =
-        service.writer.scheduleWithFixedDelay(
-            () -> logged(service.history::tick), 0, WRITE_MILLIS, TimeUnit.MILLISECONDS);
+    new PeriodicTask("writing the history", service.history::tick)
+        .repeat(service.writer, 0, WRITE_MILLIS);
     return service;
   }
 

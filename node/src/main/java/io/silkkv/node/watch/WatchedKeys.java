@@ -32,7 +32,7 @@ record WatchedKeys(ByteString start, ByteString end, boolean prefix) {
   }
 
   /** Why a cursor cannot be opened in a cluster; null when it can. */
-  static @Nullable ErrorDetail check(WatchCursor cursor, UUID clusterId) {
+  static @Nullable ErrorDetail check(WatchCursor cursor, UUID foundingId) {
     if (!cursor.getPrefix() || !cursor.getKey().isEmpty()) {
       ErrorDetail badKey = Limits.DEFAULT.checkKey("key", cursor.getKey());
       if (badKey != null) {
@@ -42,8 +42,8 @@ record WatchedKeys(ByteString start, ByteString end, boolean prefix) {
     if (cursor.getClusterId().isEmpty() && cursor.getPositionsCount() == 0) {
       return null;
     }
-    if (!cursor.getClusterId().equals(UuidBytes.of(clusterId))) {
-      return badToken("is from another cluster than this one, " + clusterId);
+    if (!cursor.getClusterId().equals(UuidBytes.of(foundingId))) {
+      return badToken("is from another cluster, or from before this one was founded again");
     }
     return of(cursor).isTiledBy(cursor.getPositionsList())
         ? null

@@ -75,7 +75,7 @@ final class Watches {
 
   /** Why a watch is not opened here; null when it is. */
   @Nullable ErrorDetail refusal(WatchCursor cursor) {
-    ErrorDetail bad = WatchedKeys.check(cursor, map().clusterId());
+    ErrorDetail bad = WatchedKeys.check(cursor, map().foundingId());
     return bad != null || count.get() < limit
         ? bad
         : KvErrors.overloaded(

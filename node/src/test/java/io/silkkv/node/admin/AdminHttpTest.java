@@ -18,6 +18,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class AdminHttpTest {
   private final AtomicReference<Health> health =
@@ -61,6 +63,26 @@ class AdminHttpTest {
     assertThat(send("GET", "/status").body()).contains("n1");
     assertThat(send("GET", "/events").body()).contains("events");
     assertThat(send("GET", "/slow").body()).isEqualTo("call=get\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "localhost:7402, /slow, 200",
+    "'[::1]:7402', /slow, 200",
+    "rebound.example:7402, /slow, 403",
+    "localhost.example, /status, 403",
+    "monitored.example, /metrics, 200",
+    "monitored.example, /readyz, 200"
+  })
+  void onLoopbackANameThatDnsDecidesGetsNoKeys(String host, String path, int code)
+      throws IOException {
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.address().getPort())) {
+      String request = "GET " + path + " HTTP/1.0\r\nHost: " + host + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+      assertThat(socket.getInputStream())
+          .asString(StandardCharsets.US_ASCII)
+          .startsWith("HTTP/1.1 " + code);
+    }
   }
 
   @Test

@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Test;
 class ReplicaKeeperTest {
   private static final long SHARD = 2;
 
+  private final FakePeers peers = new FakePeers();
   private final FakeShard shard = new FakeShard(SHARD);
   private final List<String> done = new ArrayList<>();
 
@@ -114,6 +115,7 @@ class ReplicaKeeperTest {
             done.add("store");
           }
         },
+        peers,
         () -> done.add("refresh"));
   }
 
@@ -170,9 +172,41 @@ class ReplicaKeeperTest {
     maps.update(Membership.add(map(), SHARD, "n4"));
     keeper.follow();
     assertThat(done).containsExactly("store");
+    leadsWith("n1", "n2", "n3");
     maps.update(Membership.drain(Membership.drain(map(), "n3", true), "n3", false));
     keeper.follow();
     assertThat(done).containsExactly("store", "store", "remove 2");
+  }
+
+  private void leadsWith(String... voters) {
+    peers.leaders.put(SHARD, voters[0]);
+    peers.voters.put(SHARD, Set.of(voters));
+  }
+
+  @Test
+  void aDiskThatComesBackKeepsItsReplicaUntilRaftAndAWholeMajorityDoWithoutIt() {
+    ShardMap reborn =
+        Membership.join(map(), new NodeInfo("n3", "h:30", "h:31", "h:32", "n3-new", false));
+    ShardMapHolder maps = new ShardMapHolder(map(), true);
+    running.add(SHARD);
+    ReplicaKeeper keeper = keeper("n3", maps, new FakeReplicas().add(shard.on("n3")));
+    maps.update(reborn);
+
+    keeper.follow();
+    assertThat(kept).as("without a leader").contains(SHARD);
+    leadsWith("n1", "n2", "n3");
+    keeper.follow();
+    leadsWith("n1", "n2", "n3-new");
+    peers.lacking.add("n3");
+    peers.down.add("n2");
+    keeper.follow();
+    assertThat(done).containsExactly("store");
+    assertThat(keeper.hasAskedGroups()).isTrue();
+
+    peers.down.clear();
+    keeper.follow();
+    assertThat(done).containsExactly("store", "remove 2");
+    assertThat(kept).doesNotContain(SHARD);
   }
 
   @Test

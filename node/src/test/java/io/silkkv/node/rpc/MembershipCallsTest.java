@@ -85,15 +85,16 @@ class MembershipCallsTest {
   }
 
   @Test
+  void aShardOnAFullDiskMayBeSplitSoThatHalfOfItCanMove() {
+    peers.full.add("n3");
+    calls.changeShard(2, map -> Splitting.plan(map, 2, ByteString.copyFromUtf8("m"))).join();
+    assertThat(maps.map().atRest(2)).isFalse();
+  }
+
+  @Test
   void whatCannotFinishIsNotBegun() {
     peers.full.addAll(List.of("n3", "n4"));
     assertThatThrownBy(() -> change("n4", "")).hasMessageContaining("n4 is full");
-    assertThatThrownBy(
-            () ->
-                calls
-                    .changeShard(2, map -> Splitting.plan(map, 2, ByteString.copyFromUtf8("m")))
-                    .join())
-        .hasMessageContaining("n3 is full");
     peers.down.add("n4");
     assertThatThrownBy(() -> change("n4", "n2")).hasMessageContaining("n4 does not answer");
     peers.leaders.remove(2L);

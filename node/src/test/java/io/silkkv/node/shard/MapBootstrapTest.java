@@ -44,8 +44,9 @@ class MapBootstrapTest {
 
     await().until(() -> first.confirmed() && second.confirmed());
 
-    assertThat(first.map()).isEqualTo(mapOf(1, 2));
-    assertThat(second.map()).as("the stored map wins over n2's own").isEqualTo(mapOf(1, 2));
+    assertThat(first.map().foundingId()).isNotEqualTo(first.map().clusterId());
+    assertThat(first.map()).isEqualTo(mapOf(1, 2).foundedAs(first.map().foundingId()));
+    assertThat(second.map()).as("the stored map wins over n2's own").isEqualTo(first.map());
   }
 
   @Test

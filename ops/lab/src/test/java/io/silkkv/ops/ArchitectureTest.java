@@ -79,7 +79,7 @@ class ArchitectureTest {
           type ->
               type.getName()
                   .matches(
-                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas|Expirer)(\\$.*)?"));
+                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas|Rosters|Expirer)(\\$.*)?"));
 
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles =

@@ -72,12 +72,7 @@ public record AccessClient(AdminClient admin) {
     if (export.isEmpty()) {
       return "";
     }
-    AccessRules rules;
-    try {
-      rules = AccessRules.parseFrom(export);
-    } catch (InvalidProtocolBufferException e) {
-      throw new OpsException(ExitCode.DAMAGED, "the backup's users and roles are damaged", e);
-    }
+    AccessRules rules = parse(export);
     change(ChangeRulesRequest.newBuilder().setMerge(rules));
     String restored =
         String.format(
@@ -87,6 +82,25 @@ public record AccessClient(AdminClient admin) {
             rules.getRolesCount(),
             rules.getTokensCount());
     return rules.getEnabled() && !rules().getEnabled() ? restored + enable() : restored;
+  }
+
+  /** What to tell an operator who restores keys without their export; empty for nothing. */
+  public String compare(ByteString export) {
+    if (export.isEmpty()) {
+      return "";
+    }
+    return parse(export).getEnabled() && !rules().getEnabled()
+        ? "WARNING: access control was on in the backup but is off here, so everyone can read"
+            + " these keys; add users, then run 'silkkv auth enable'"
+        : "the backup's users and roles are not restored: those of this cluster stay";
+  }
+
+  private static AccessRules parse(ByteString export) {
+    try {
+      return AccessRules.parseFrom(export);
+    } catch (InvalidProtocolBufferException e) {
+      throw new OpsException(ExitCode.DAMAGED, "the backup's users and roles are damaged", e);
+    }
   }
 
   private String enable() {

@@ -59,7 +59,9 @@ import io.silkkv.v1.SplitShardResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -104,13 +106,25 @@ public final class AdminClient implements AutoCloseable {
   /** How long {@link #map} waits for further nodes once one has answered. */
   private static final long OTHERS_MILLIS = 2_000;
 
+  /** So long an endpoint may be silent before the next is asked too. */
+  private static final long HEDGE_MILLIS = 1_000;
+
+  /** For questions that any node answers at once. Bulk commands have far longer deadlines. */
+  private static final long QUICK_MILLIS = 10_000;
+
   private final List<String> endpoints;
   private final Duration deadline;
   private final ChannelCredentials credentials;
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
+  /** Endpoints that have let a call run out, and until when they are not asked who they are. */
+  private final Map<String, Deadline> silent = new ConcurrentHashMap<>();
+
   /** Version of the map with the last change that this client asked for. */
   private final AtomicLong decided = new AtomicLong();
+
+  /** The endpoint that answered last. Written by any thread. */
+  private volatile String quickest = "";
 
   /** Without TLS. */
   public AdminClient(List<String> endpoints, Duration deadline) {
@@ -136,13 +150,28 @@ public final class AdminClient implements AutoCloseable {
   public ClusterMap map() {
     List<String> failures = new ArrayList<>();
     List<StatusRuntimeException> causes = new ArrayList<>();
-    for (String endpoint : endpoints) {
+    // Holds one answer per endpoint at most.
+    BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
+    Deque<String> unasked = new ArrayDeque<>(endpoints);
+    if (unasked.remove(quickest)) {
+      unasked.addFirst(quickest);
+    }
+    while (causes.size() < endpoints.size()) {
+      if (!unasked.isEmpty()) {
+        askForMap(unasked.removeFirst(), deadline, answers);
+      }
+      Asked asked = next(answers, HEDGE_MILLIS);
+      if (asked == null) {
+        continue;
+      }
       try {
-        return survey(endpoint, shardMap(endpoint));
+        GetShardMapResponse answer = asked.answer();
+        quickest = asked.address();
+        return survey(asked.address(), answer);
       } catch (StatusRuntimeException e) {
         causes.add(e);
         String why = text(e);
-        failures.add(why.equals("not reachable") ? endpoint : endpoint + " (" + why + ")");
+        failures.add(asked.address() + (why.equals("not reachable") ? "" : " (" + why + ")"));
       }
     }
     // Only now: one node with bad files must not hide the others.
@@ -154,8 +183,26 @@ public final class AdminClient implements AutoCloseable {
             + "; start a cluster with 'silkkv up', or name a running node with --endpoint");
   }
 
-  private GetShardMapResponse shardMap(String endpoint) {
-    return stub(endpoint).getShardMap(MAP_REQUEST);
+  /** A call that has ended. */
+  private record Asked(String address, Future<GetShardMapResponse> call) {
+    GetShardMapResponse answer() {
+      try {
+        return call.get();
+      } catch (ExecutionException | InterruptedException e) {
+        throw e.getCause() instanceof StatusRuntimeException failure
+            ? failure
+            : Status.fromThrowable(e).asRuntimeException();
+      }
+    }
+  }
+
+  private static @Nullable Asked next(BlockingQueue<Asked> answers, long millis) {
+    try {
+      return answers.poll(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new OpsException(ExitCode.UNAVAILABLE, "interrupted", e);
+    }
   }
 
   /** One node's map may be behind, so the others are asked too, all at once. */
@@ -164,7 +211,7 @@ public final class AdminClient implements AutoCloseable {
     MapSurvey survey = new MapSurvey(first);
     Set<String> asked = new HashSet<>(Set.of(endpoint));
     // Holds one answer per address at most.
-    BlockingQueue<Future<GetShardMapResponse>> answers = new LinkedBlockingQueue<>();
+    BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
     for (int taken = 1; !survey.complete() || survey.newest().version() < least; taken++) {
       List<String> addresses = new ArrayList<>(endpoints);
       survey.newest().nodes().stream()
@@ -172,15 +219,15 @@ public final class AdminClient implements AutoCloseable {
           .forEach(node -> addresses.add(node.address()));
       for (String address : addresses) {
         if (asked.add(address)) {
-          askForMap(address, answers);
+          askForMap(address, briefly(OTHERS_MILLIS), answers);
         }
       }
       if (taken == asked.size()) {
         break;
       }
       try {
-        survey.add(answers.take().get());
-      } catch (ExecutionException e) {
+        survey.add(answers.take().answer());
+      } catch (StatusRuntimeException e) {
         LOG.debug("a node does not say what it knows", e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -193,12 +240,16 @@ public final class AdminClient implements AutoCloseable {
     return survey.result();
   }
 
-  private void askForMap(String address, BlockingQueue<Future<GetShardMapResponse>> answers) {
+  private void askForMap(String address, Duration limit, BlockingQueue<Asked> answers) {
     var answer =
         AdminGrpc.newFutureStub(channel(address))
-            .withDeadlineAfter(Math.min(OTHERS_MILLIS, deadline.toMillis()), TimeUnit.MILLISECONDS)
+            .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
             .getShardMap(MAP_REQUEST);
-    answer.addListener(() -> answers.add(answer), Runnable::run);
+    answer.addListener(() -> answers.add(new Asked(address, answer)), Runnable::run);
+  }
+
+  private Duration briefly(long millis) {
+    return Duration.ofMillis(Math.min(millis, deadline.toMillis()));
   }
 
   /** A node's answer, or why there is none. */
@@ -239,9 +290,17 @@ public final class AdminClient implements AutoCloseable {
 
   /** Peer id, which no successor inherits; empty when none answers. */
   private String peerAt(String endpoint) {
+    Deadline shunned = silent.get(endpoint);
+    if (shunned != null && !shunned.isExpired()) {
+      return "";
+    }
     try {
-      return stub(endpoint).getNodeStatus(GROUPS_ONLY).getPeerId();
+      return quickStub(endpoint).getNodeStatus(GROUPS_ONLY).getPeerId();
     } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        silent.put(
+            endpoint, Deadline.after(6 * briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS));
+      }
       if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
         throw explain(e);
       }
@@ -256,7 +315,7 @@ public final class AdminClient implements AutoCloseable {
    */
   public NodeStatus status(String address) {
     return SoloGroups.fillIn(
-        stub(address).getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
+        quickStub(address).getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
   }
 
   /**
@@ -531,6 +590,10 @@ public final class AdminClient implements AutoCloseable {
 
   private AdminGrpc.AdminBlockingStub stub(String address) {
     return AdminGrpc.newBlockingStub(withDeadline(channel(address)));
+  }
+
+  private AdminGrpc.AdminBlockingStub quickStub(String address) {
+    return stub(address).withDeadlineAfter(briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** How long a call may take. */

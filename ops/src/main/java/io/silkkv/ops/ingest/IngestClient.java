@@ -1,7 +1,6 @@
 package io.silkkv.ops.ingest;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Channel;
 import io.grpc.Deadline;
 import io.grpc.Status;
@@ -22,13 +21,10 @@ import io.silkkv.v1.DiscardTableRequest;
 import io.silkkv.v1.GetIngestLimitsRequest;
 import io.silkkv.v1.GetIngestLimitsResponse;
 import io.silkkv.v1.IngestGrpc;
-import io.silkkv.v1.UploadTableRequest;
-import io.silkkv.v1.UploadTableResponse;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -40,19 +36,18 @@ import org.slf4j.LoggerFactory;
 /** Calls {@code silkkv.v1.Ingest} of the nodes of a cluster. Thread-safe. */
 final class IngestClient implements IngestCalls {
   private static final Logger LOG = LoggerFactory.getLogger(IngestClient.class);
-  private static final int CHUNK_BYTES = 256 << 10;
   private static final long CALL_SECONDS = 10;
   private static final long MAP_MILLIS = 250;
 
   /** A new or upgraded cluster raises its feature level within this time. */
   private static final long LEVEL_SECONDS = 10;
 
-  /** A node that answers but takes no byte for so long counts as down. */
-  private static final long STALL_MINUTES = 10;
-
   private final AdminClient admin;
   private final ExecutorService threads;
   private final Map<NodeInfo, Channel> channels = new ConcurrentHashMap<>();
+
+  /** Of silent nodes: whether the last question has run out too. */
+  private final Map<NodeInfo, CompletableFuture<Boolean>> probes = new ConcurrentHashMap<>();
 
   /** Written under this object's lock. */
   private volatile ClusterMap known;
@@ -126,31 +121,52 @@ final class IngestClient implements IngestCalls {
     return threads.submit(() -> send(node, id, table));
   }
 
-  private String send(NodeInfo node, UUID id, Piece.Table table) throws IOException {
-    UploadTableRequest.Builder request =
-        UploadTableRequest.newBuilder().setId(UuidBytes.of(id)).setTable(table.summary());
-    // Reused: gRPC has sent it when the answer comes.
-    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-    try (FileChannel file = FileChannel.open(table.file())) {
-      Deadline stalled = Deadline.after(STALL_MINUTES, TimeUnit.MINUTES);
-      while (!stalled.isExpired()) {
-        file.read(chunk.clear(), request.getOffset());
-        UploadTableResponse state =
-            stub(node)
-                .upload(request.setChunk(UnsafeByteOperations.unsafeWrap(chunk.flip())).build());
-        if (state.getStaged()) {
-          return state.getPeerId();
-        }
-        if (state.getReceivedBytes() > request.getOffset()) {
-          stalled = Deadline.after(STALL_MINUTES, TimeUnit.MINUTES);
-        }
-        request.setOffset(state.getReceivedBytes());
-      }
-      throw Status.DEADLINE_EXCEEDED.withDescription("the upload has stalled").asRuntimeException();
+  private String send(NodeInfo node, UUID id, Piece.Table table)
+      throws IOException, InterruptedException {
+    if (isSilent(node)) {
+      throw Status.UNAVAILABLE.withDescription("it is still silent").asRuntimeException();
+    }
+    try {
+      return new TableUpload(
+              id,
+              table,
+              request ->
+                  IngestGrpc.newFutureStub(channel(node))
+                      .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)
+                      .upload(request))
+          .run();
     } catch (StatusRuntimeException e) {
       // While a node is down, nobody can tell which endpoint is its own.
       channels.remove(node);
+      if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        probes.putIfAbsent(node, CompletableFuture.completedFuture(true));
+      }
       throw e;
+    }
+  }
+
+  /** A node that has let a call run out gets probes, not tables: each would wait for it again. */
+  private boolean isSilent(NodeInfo node) {
+    return probes.computeIfPresent(
+            node,
+            (same, probe) -> {
+              if (!probe.isDone()) {
+                return probe;
+              }
+              return probe.join()
+                  ? CompletableFuture.supplyAsync(() -> letsCallRunOut(node), threads)
+                  : null;
+            })
+        != null;
+  }
+
+  private boolean letsCallRunOut(NodeInfo node) {
+    try {
+      var unused = stub(node).getLimits(GetIngestLimitsRequest.getDefaultInstance());
+      return false;
+    } catch (StatusRuntimeException e) {
+      channels.remove(node);
+      return e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
     }
   }
 
@@ -175,7 +191,17 @@ final class IngestClient implements IngestCalls {
   }
 
   private IngestGrpc.IngestBlockingStub stub(NodeInfo node) {
-    return IngestGrpc.newBlockingStub(channels.computeIfAbsent(node, admin::channel))
+    return IngestGrpc.newBlockingStub(channel(node))
         .withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
+  }
+
+  /** Finding it may take calls, for which other nodes must not wait. */
+  private Channel channel(NodeInfo node) {
+    Channel found = channels.get(node);
+    if (found == null) {
+      found = admin.channel(node);
+      channels.put(node, found);
+    }
+    return found;
   }
 }

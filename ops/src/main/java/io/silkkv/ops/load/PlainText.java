@@ -2,8 +2,6 @@ package io.silkkv.ops.load;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.EOFException;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
@@ -15,8 +13,6 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,45 +93,6 @@ final class PlainText {
   private static Charset ifText(Lookahead text, Charset charset) throws IOException {
     String sample = new String(text.peek(Lookahead.SAMPLE_BYTES), charset);
     return SEPARATOR.matcher(sample).find() && sample.indexOf(0) < 0 ? charset : UTF_8;
-  }
-
-  /** Unpacks all members of gzip data. */
-  private static final class Gunzip extends ChunkStream {
-    private final InputStream unpacked;
-
-    Gunzip(InputStream packed) throws IOException {
-      try {
-        unpacked =
-            new GZIPInputStream(
-                new FilterInputStream(packed) {
-                  /** With 0, a pause of a pipe between two members counts as its end. */
-                  @Override
-                  public int available() {
-                    return 1;
-                  }
-                });
-      } catch (EOFException | ZipException e) {
-        throw damaged(e);
-      }
-    }
-
-    @Override
-    public int read(byte[] into, int from, int length) throws IOException {
-      try {
-        return unpacked.read(into, from, length);
-      } catch (EOFException | ZipException e) {
-        throw damaged(e);
-      }
-    }
-
-    private static IOException damaged(IOException cause) {
-      return new IOException("its gzip data is damaged or cut off; copy or pack it again", cause);
-    }
-
-    @Override
-    public void close() throws IOException {
-      unpacked.close();
-    }
   }
 
   /** Converts text, and fails where a decoder would replace a character. */

@@ -25,10 +25,15 @@ public final class BackupReader {
   private final Catalog catalog;
   private final Backup backup;
   private final Path scratch;
+  private final Duration patience;
   private final AtomicLong fetched = new AtomicLong();
 
-  /** Keeps the tables that it is reading in a new directory under {@code scratch}. */
-  public BackupReader(Catalog catalog, Backup backup, Path scratch) {
+  /**
+   * Keeps the tables that it is reading in a new directory under {@code scratch}.
+   *
+   * @param patience with a store that fails, for each file
+   */
+  public BackupReader(Catalog catalog, Backup backup, Path scratch, Duration patience) {
     if (backup.featureLevel() > Feature.SUPPORTED_LEVEL) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
@@ -37,6 +42,7 @@ public final class BackupReader {
     this.catalog = catalog;
     this.backup = backup;
     this.scratch = scratch;
+    this.patience = patience;
   }
 
   /**
@@ -132,7 +138,7 @@ public final class BackupReader {
       if (file == null) {
         throw new CorruptionException(name, -1, "the description does not list it");
       }
-      catalog.download(file, target);
+      catalog.download(file, target, patience);
       fetched.addAndGet(file.bytes());
     }
   }

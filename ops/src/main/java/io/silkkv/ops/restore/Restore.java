@@ -6,24 +6,15 @@ import io.silkkv.client.KvScan;
 import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.Backup;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.ingest.Ingester;
-import io.silkkv.router.KeyText;
-import io.silkkv.router.Shard;
-import io.silkkv.router.ShardMap;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/** The steps that bring a backup into a cluster. Each may be repeated. */
+/** The steps that bring a backup into a cluster, for one run. Any run may be repeated. */
 public final class Restore {
   private static final int PAGE_BYTES = 1 << 20;
-  private static final Duration POLL = Duration.ofMillis(20);
 
   private final Backup backup;
   private final BackupReader reader;
@@ -31,6 +22,16 @@ public final class Restore {
   private final Supplier<KvClient> connect;
   private final Ingester.Options options;
   private final AtomicLong keys = new AtomicLong();
+
+  private final ExpiringKeys expiring = new ExpiringKeys();
+
+  /**
+   * What a cluster has of a backup.
+   *
+   * @param before it has all keys without a lifetime before this one
+   * @param isNothing whether it has no key at all
+   */
+  public record Done(ByteString before, Ingester.Totals totals, boolean isNothing) {}
 
   /** The options carry the floor for versions. */
   public Restore(
@@ -55,59 +56,22 @@ public final class Restore {
    * Refuses a cluster with data of its own. What a killed restore left is known by its content, so
    * no marker is kept, and any machine can run it again.
    *
-   * @return whether the cluster is empty
+   * @return how far an earlier run has come
    */
-  public boolean checkUnused(KvClient client) throws IOException, InterruptedException {
+  public Done checkUnused(KvClient client) throws IOException, InterruptedException {
     ByteString end;
     try (KvScan backward = client.scan(ScanOptions.all().reversed().keysOnly().limit(1))) {
       if (!backward.hasNext()) {
-        return true;
+        return new Done(ByteString.EMPTY, new Ingester.Totals(0, 0, 0), true);
       }
       byte[] last = backward.next().key();
       end = ByteString.copyFrom(Arrays.copyOf(last, last.length + 1));
     }
     try (KvScan scan = client.scan(ScanOptions.all().pageBytes(PAGE_BYTES))) {
-      Leftovers leftovers = new Leftovers(scan, backup.sequence());
-      reader.read(leftovers.first(), end, leftovers);
-      leftovers.finish();
+      Leftovers leftovers = new Leftovers(scan, backup.sequence(), expiring);
+      reader.read(ByteString.EMPTY, end, leftovers::permanent, leftovers::expiring);
+      return leftovers.finish(end);
     }
-    return false;
-  }
-
-  /** Splits the cluster where the backup's shards began, while that moves no data. */
-  public void split(LongSupplier nanoClock) throws InterruptedException {
-    for (Backup.Shard shard : backup.shards()) {
-      splitAt(shard.start(), nanoClock);
-    }
-  }
-
-  private void splitAt(ByteString key, LongSupplier nanoClock) throws InterruptedException {
-    long deadline = nanoClock.getAsLong() + admin.deadline().toNanos();
-    String obstacle = "a change of the shard is pending; see 'silkkv shard list'";
-    while (nanoClock.getAsLong() - deadline < 0) {
-      ShardMap map = admin.map().shards();
-      Shard shard = map.find(key);
-      if (shard.start().equals(key) || map.shards().size() >= ShardMap.MAX_SHARDS) {
-        return;
-      }
-      try {
-        if (map.atRest(shard.shardId())) {
-          long unused = admin.splitShard(shard.shardId(), key);
-        }
-      } catch (OpsException e) {
-        if (e.exitCode() == ExitCode.DENIED) {
-          throw e;
-        }
-        // The cluster may have begun a handover since the map was read.
-        obstacle = e.getMessage();
-      }
-      LockSupport.parkNanos(POLL.toNanos());
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-    }
-    throw new OpsException(
-        ExitCode.UNAVAILABLE, "cannot split at " + KeyText.show(key) + ": " + obstacle);
   }
 
   /** Fills an empty cluster. Its tables carry no range tombstone, which saves a compaction. */
@@ -120,6 +84,15 @@ public final class Restore {
     return ingest(ByteString.EMPTY, ByteString.EMPTY, options);
   }
 
+  /** Goes on where {@link #checkUnused} has found the first key missing. */
+  public Ingester.Totals resume(Done done) throws IOException, InterruptedException {
+    Ingester.Totals had = done.totals();
+    keys.set(had.records());
+    Ingester.Totals rest = replace(done.before(), ByteString.EMPTY);
+    return new Ingester.Totals(
+        had.records() + rest.records(), had.bytes() + rest.bytes(), rest.tables());
+  }
+
   /** Makes a range equal to the backup's, table by table. An empty end means none. */
   public Ingester.Totals replace(ByteString start, ByteString end)
       throws IOException, InterruptedException {
@@ -128,7 +101,6 @@ public final class Restore {
 
   private Ingester.Totals ingest(ByteString start, ByteString end, Ingester.Options how)
       throws IOException, InterruptedException {
-    ExpiringKeys expiring = new ExpiringKeys();
     try (Ingester ingester = new Ingester(admin, how)) {
       reader.read(
           start,

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -45,12 +46,26 @@ public final class ClusterStatus {
     }
   }
 
-  /** Whether all nodes are ready and all shards have a leader. An empty group needs none. */
+  /**
+   * Whether all nodes are ready, all shards have a leader and no full disk refuses their writes. An
+   * empty group needs no leader.
+   */
   public boolean healthy() {
     return nodes.values().stream()
             .map(StatusOrFailure::status)
             .allMatch(node -> node != null && node.getReady() && node.getFault().isEmpty())
+        && full().isEmpty()
         && map.all().stream().noneMatch(shard -> leader(shard.groupNumber()).isEmpty());
+  }
+
+  /** The nodes whose disks keep data shards from taking writes. */
+  List<NodeStatus> full() {
+    return nodes.values().stream()
+        .map(StatusOrFailure::status)
+        .filter(Objects::nonNull)
+        .filter(node -> node.getDisk().getFull())
+        .filter(node -> map.shards().stream().anyMatch(s -> s.replicaOn(node.getNodeId()) != null))
+        .toList();
   }
 
   /** The node that leads the meta shard. */

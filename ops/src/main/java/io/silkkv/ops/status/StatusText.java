@@ -60,6 +60,7 @@ public final class StatusText {
     String notes =
         Stream.of(
                 placement,
+                fullDisks(),
                 regrowth(),
                 groupChanges(),
                 shardChanges(shown),
@@ -88,6 +89,20 @@ public final class StatusText {
         || (shard.changing() && map.shardsOf(shard.groupNumber()).size() == 1)
         || status.replicas(shard).values().stream()
             .anyMatch(replica -> !replica.getRepair().getDamage().isEmpty());
+  }
+
+  private List<String> fullDisks() {
+    return status.full().stream()
+        .map(
+            node ->
+                "the shards on "
+                    + node.getNodeId()
+                    + " take only deletes: its disk is full, with "
+                    + ByteSize.rounded(node.getDisk().getFreeBytes())
+                    + " free and a reserve of "
+                    + ByteSize.rounded(node.getDisk().getReservedBytes())
+                    + "; see 'silkkv placement explain'")
+        .toList();
   }
 
   private List<String> regrowth() {

@@ -8,6 +8,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.kubernetes.client.openapi.JSON;
 import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1Namespace;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
@@ -39,6 +40,7 @@ class KubernetesManifestsTest {
       Map.of(
           "v1/Namespace", V1Namespace.class,
           "v1/ConfigMap", V1ConfigMap.class,
+          "batch/v1/Job", V1Job.class,
           "v1/Service", V1Service.class,
           "apps/v1/StatefulSet", V1StatefulSet.class,
           "policy/v1/PodDisruptionBudget", V1PodDisruptionBudget.class,
@@ -91,6 +93,15 @@ class KubernetesManifestsTest {
             "StatefulSet",
             "PodDisruptionBudget",
             "NetworkPolicy");
+  }
+
+  @Test
+  void theJobForBulkCommandsIsNoNode() throws IOException {
+    JsonObject job = YamlFiles.one(DIRECTORY.resolveSibling("bulk/job.yaml"));
+
+    validate(job);
+    assertThat(at(job, "spec.template.metadata.labels"))
+        .isNotEqualTo(at(manifest("Service", "silkkv"), "spec.selector"));
   }
 
   @Test

@@ -41,8 +41,7 @@ class ContainerIT {
         AdminClient admin = new AdminClient(cluster.endpoints(), Duration.ofSeconds(5))) {
       client.put("from outside", "1");
       assertThat(cluster.kv("n2", "get", "from outside")).isEqualTo("1");
-      assertThat(cluster.kv("n3", "put", "from inside", "2"))
-          .startsWith("version ");
+      assertThat(cluster.kv("n3", "put", "from inside", "2")).startsWith("version ");
       assertThat(client.get("from inside").orElseThrow().valueText()).isEqualTo("2");
       assertThat(cluster.run("n1", "id", "-u")).isEqualTo("7400");
 

@@ -4,6 +4,8 @@ import static io.silkkv.ops.it.Invocation.silkkv;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.client.KvWatch;
+import io.silkkv.client.WatchOptions;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,9 +28,11 @@ class RestoreIT {
   @TempDir Path dir;
 
   static TestCluster cluster(Path dir, int nodes, int shards) throws Exception {
-    TestCluster cluster =
-        TestCluster.inThisJvm(
-            dir, ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards));
+    return cluster(dir, ClusterWish.exactly(nodes, TestPorts.inARow(10 * nodes), shards));
+  }
+
+  private static TestCluster cluster(Path dir, ClusterWish wish) throws Exception {
+    TestCluster cluster = TestCluster.inThisJvm(dir, wish);
     TestCluster.within(TestCluster.START_LIMIT)
         .until(() -> cluster.admin().map().shards().allows(Feature.INGEST));
     return cluster;
@@ -97,7 +102,9 @@ class RestoreIT {
 
       // A killed restore leaves some of the keys.
       target.client().delete("b");
+      long restored = target.client().get("a").orElseThrow().version();
       silkkv("restore", backups, target).ends(0, "restored 3 keys");
+      assertThat(target.client().get("a").orElseThrow().version()).isEqualTo(restored);
       target.client().put("c", "new");
       silkkv("restore", backups, target).ends(2, "not empty");
       target.client().put("c", "old");
@@ -109,6 +116,35 @@ class RestoreIT {
       silkkv("restore", backups, source, "--backup", newest, "--overwrite", "-y").ends(0, "3 keys");
       assertThat(source.digest().hex()).isEqualTo(digest);
       assertThat(source.client().get("a").orElseThrow().version()).isGreaterThan(2L << 32);
+    }
+  }
+
+  @Test
+  void aClusterThatIsFoundedAgainWithItsIdIsAnother() throws Exception {
+    Path backups = dir.resolve("backups");
+    ClusterWish same = new ClusterWish(1, TestPorts.inARow(10), 1, null, () -> new UUID(7, 0));
+    String token;
+    try (TestCluster first = cluster(dir.resolve("first"), same)) {
+      first.client().put("a", "precious");
+      silkkv("role", "add", "clerk", first).ends(0, "");
+      try (KvWatch watch = first.client().watch(WatchOptions.prefix("a"))) {
+        token = watch.token().toString();
+      }
+      silkkv("backup", backups, first).ends(0, "");
+    }
+    String precious = Catalog.at(backups).ids().get(0);
+
+    try (TestCluster again = cluster(dir.resolve("again"), same)) {
+      silkkv("kv", "watch", "--prefix=a", "--after", token, again).ends(2, "founded again");
+      // The nightly job does not know that the cluster was lost.
+      silkkv("backup", backups, again).ends(0, "");
+      silkkv("backup", "prune", backups, "--keep=1").ends(0, "");
+      silkkv("restore", backups, again).ends(2, "founded again");
+
+      again.client().put("stray", "of a client that came too early");
+      silkkv("restore", backups, again, "--backup", precious, "--overwrite", "-y").ends(0, "1 key");
+      assertThat(silkkv("kv", "scan", again).out()).isEqualToNormalizingWhitespace("a precious");
+      silkkv("role", "list", again).ends(0, "clerk");
     }
   }
 

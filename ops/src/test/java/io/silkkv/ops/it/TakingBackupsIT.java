@@ -215,7 +215,7 @@ class TakingBackupsIT {
 
   private Map<String, String> content(Backup backup) throws Exception {
     Map<String, String> content = new TreeMap<>();
-    new BackupReader(catalog, backup, root)
+    new BackupReader(catalog, backup, root, Duration.ZERO)
         .read(
             ByteString.EMPTY,
             ByteString.EMPTY,

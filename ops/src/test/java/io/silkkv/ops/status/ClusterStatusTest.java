@@ -31,8 +31,12 @@ class ClusterStatusTest {
   private final NodeStatus.Builder n2 = NodeStatus.newBuilder().setNodeId("n2");
 
   private ShardMap cluster(int shards, int groups) {
+    return cluster(List.of(N1, N2), shards, groups);
+  }
+
+  private ShardMap cluster(List<NodeInfo> nodes, int shards, int groups) {
     ShardMap map =
-        ShardMap.initial(new UUID(1, 0), List.of(N1, N2), SplitPoints.evenly(shards), groups)
+        ShardMap.initial(new UUID(1, 0), nodes, SplitPoints.evenly(shards), groups)
             .withFeatureLevel(Feature.SUPPORTED_LEVEL);
     report(n1, map, "LEADER", 10);
     report(n2, map, "FOLLOWER", 7);
@@ -118,14 +122,16 @@ class ClusterStatusTest {
   @Test
   void theTextStaysShortWhenEveryShardIsAffected() {
     ShardMap map =
-        Membership.join(cluster(1000, 1), new NodeInfo("n2", "h:4", "h:5", "h:6", "n2-b", false));
+        Membership.join(
+            cluster(List.of(N1, N2, new NodeInfo("n3", "h:7", "h:8", "h:9")), 1000, 1),
+            new NodeInfo("n2", "h:4", "h:5", "h:6", "n2-b", false));
     n2.getGroupsBuilder(1).setWhole(false).clearHeld();
     n2.getReplicasBuilderList().forEach(each -> each.getRepairBuilder().setDamage("bad block"));
 
     assertThat(lines(map, false))
         .hasSizeLessThan(120)
         .allMatch(line -> line.length() < 120)
-        .contains("pending in group 2: n1, n2 (learner)")
+        .contains("pending in group 2: n1, n3, n2 (learner)")
         .anyMatch(line -> line.endsWith("(+990 more)"));
   }
 
@@ -135,5 +141,15 @@ class ClusterStatusTest {
     assertThat(status(map).healthy()).isTrue();
     n1.getGroupsBuilder(1).setRole("CANDIDATE");
     assertThat(status(map).healthy()).isFalse();
+  }
+
+  @Test
+  void aFullDiskIsNamedAndIsNotHealthy() {
+    ShardMap map = cluster(2, 1);
+    n2.getDiskBuilder().setFull(true).setFreeBytes(1 << 20).setReservedBytes(8 << 20);
+
+    assertThat(status(map).healthy()).isFalse();
+    assertThat(StatusText.of(status(map), false))
+        .contains("the shards on n2 take only deletes", "1.0MiB free and a reserve of 8.0MiB");
   }
 }

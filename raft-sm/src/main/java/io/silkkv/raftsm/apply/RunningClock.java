@@ -10,7 +10,8 @@ import java.util.random.RandomGenerator;
  * A {@link ShardClock} as one replica counts it on between stamps, with its monotonic clock. A
  * stamp is applied after it was made, so a follower is never ahead of its leader. When it takes
  * over, the election has counted, and only the delay of one stamp is lost. No two machines' clocks
- * are compared.
+ * are compared. It always counts from the newest stamp: from an older one, the drift between its
+ * clock and the leader's would add up, and end lifetimes early when it takes over.
  *
  * <p>Thread-safe. The monitor is a leaf.
  */
@@ -66,16 +67,8 @@ public final class RunningClock {
   }
 
   private synchronized void moveTo(ShardClock clock) {
-    Run before = own;
-    if (clock.run() != before.id) {
-      long now = nanoTime.getAsLong();
-      // Of one leader's stamps, the one that arrived fastest tells most.
-      boolean keep =
-          logged.inUse() && clock.run() == logged.run() && before.millisAt(now) > clock.millis();
-      own =
-          keep
-              ? new Run(runs.nextLong(), clock.stamps(), before.millis, before.nanos)
-              : new Run(runs.nextLong(), clock.stamps(), clock.millis(), now);
+    if (clock.run() != own.id) {
+      own = new Run(runs.nextLong(), clock.stamps(), clock.millis(), nanoTime.getAsLong());
     }
     logged = clock;
   }

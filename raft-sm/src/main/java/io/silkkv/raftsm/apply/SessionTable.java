@@ -233,7 +233,7 @@ public final class SessionTable {
   }
 
   /** Memory of the table, about. */
-  long bytes() {
+  public long bytes() {
     return clientBytes() + resultCount * RESULT_BYTES;
   }
 

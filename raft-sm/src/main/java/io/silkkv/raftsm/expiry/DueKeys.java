@@ -75,6 +75,10 @@ final class DueKeys {
     }
   }
 
+  synchronized long bytes() {
+    return bytes;
+  }
+
   /** Removes the first key if its time is over. */
   synchronized @Nullable Due poll(long now) {
     if (byTime.isEmpty() || byTime.first().expiresAt >= now) {

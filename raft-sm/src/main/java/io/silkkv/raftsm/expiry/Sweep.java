@@ -53,6 +53,11 @@ public final class Sweep {
     keys.addAll(batch);
   }
 
+  /** The heap that it takes now. */
+  public long memoryBytes() {
+    return keys.bytes();
+  }
+
   /** Whether the shard is known to have no key with a lifetime. */
   public boolean isIdle() {
     return scanFrom == null && keys.earliest() == Long.MAX_VALUE;

@@ -3,6 +3,7 @@ package io.silkkv.raftsm.group;
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -38,6 +39,16 @@ public interface GroupMember {
    * not settled until it has ended either way.
    */
   CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters);
+
+  /**
+   * Until {@link #letVote}, a change gives no new replica its vote.
+   *
+   * @param followed up to which index some of them have the log, as after a change of the leader
+   */
+  void holdBack(Map<String, Long> followed);
+
+  /** New replicas get their vote once they have the log. */
+  void letVote();
 
   /**
    * Whether this replica may vote and stand for election. Only forbidding it works before the group

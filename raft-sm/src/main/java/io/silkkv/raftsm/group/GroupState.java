@@ -76,11 +76,16 @@ public final class GroupState implements AutoCloseable {
    * What the groups of a node share.
    *
    * @param unflushedLogBytes log after which shards are flushed however little they hold
+   * @param unflushedEntries the same by the number of entries, as of now
    * @param replays for work that may take seconds
    * @param snapshots for some fsyncs
    */
   public record Setup(
-      long unflushedLogBytes, Executor replays, Executor snapshots, LongSupplier nanoTime) {}
+      long unflushedLogBytes,
+      LongSupplier unflushedEntries,
+      Executor replays,
+      Executor snapshots,
+      LongSupplier nanoTime) {}
 
   /**
    * @param passed the entry after which the log goes on
@@ -92,7 +97,7 @@ public final class GroupState implements AutoCloseable {
     this.listener = listener;
     this.roster = start.roster();
     this.passed = passed;
-    this.snapshots = new Snapshots(start, stores, setup.unflushedLogBytes(), setup.nanoTime());
+    this.snapshots = new Snapshots(start, stores, setup);
     this.replays = new Replays(stores, snapshots, log, this::settledIndex, listener);
     this.applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
     this.replaying = new Chore(setup.replays());
@@ -166,6 +171,16 @@ public final class GroupState implements AutoCloseable {
     return passed;
   }
 
+  /** Entries that were applied since the snapshot. */
+  public long unflushedEntries() {
+    return Math.max(0, roster.index() - snapshots.durable().index());
+  }
+
+  /** Whether all data up to the applied index is here, and no damage is known. */
+  public boolean isWhole() {
+    return roster.index() >= 0 && isCurrent() && unsound().isEmpty();
+  }
+
   /** Whether the roster has seen all entries that Raft has passed. */
   public boolean isCurrent() {
     return passed <= roster.index();
@@ -216,7 +231,7 @@ public final class GroupState implements AutoCloseable {
     }
   }
 
-  /** Goes on from a peer's roster, of which all shards are flushed here. */
+  /** Goes on from a peer's roster. Shards that are not flushed up to it here are then behind. */
   public void install(Roster received) throws IOException {
     synchronized (storing) {
       if (closed) {

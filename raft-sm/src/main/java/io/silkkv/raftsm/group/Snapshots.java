@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * How much of a group's log is still needed. A snapshot is a past roster of which every shard has
  * flushed its last step; a restart begins there. Shards flush by themselves and one that is not
  * written to holds nothing back. Only when the log gets long are those flushed that hold its oldest
- * part, a few at a time.
+ * part, a few at a time. It is long by its bytes, or by its entries: each takes heap.
+ *
+ * <p>A shard that is to be fetched anyway may be {@linkplain #passOver passed over}. The snapshot
+ * then names steps that its store lacks, which a restart takes for lost files.
  *
  * <p>Thread-safe. The monitor is a leaf; the file lock is taken outside of it.
  */
@@ -38,6 +41,7 @@ public final class Snapshots {
   private final ShardStores.Claims stores;
   private final RosterFiles files;
   private final long limitBytes;
+  private final LongSupplier limitEntries;
   private final LongSupplier nanoTime;
   private final Object fileLock = new Object();
 
@@ -56,23 +60,29 @@ public final class Snapshots {
   @GuardedBy("this")
   private long bytes;
 
+  /** The last entry that was applied. */
+  @GuardedBy("this")
+  private long applied = -1;
+
   // Written under the file lock, read without it.
   private volatile Mark durable;
   private volatile boolean stored;
 
+  /** Written by the thread that ticks. */
+  private volatile Waiver waiver = new Waiver(Set.of(), () -> -1);
+
+  private record Waiver(Set<Long> shards, LongSupplier upTo) {}
+
   /** A roster that nobody changes, after so many bytes of log. */
   record Mark(Roster roster, long bytes, long nanos) {}
 
-  /**
-   * @param limitBytes log after which shards are flushed however little they hold
-   */
-  Snapshots(
-      StartingRoster start, ShardStores.Claims stores, long limitBytes, LongSupplier nanoTime) {
+  Snapshots(StartingRoster start, ShardStores.Claims stores, GroupState.Setup setup) {
     this.stores = stores;
     this.files = start.files();
     this.stored = start.stored();
-    this.limitBytes = limitBytes;
-    this.nanoTime = nanoTime;
+    this.limitBytes = setup.unflushedLogBytes();
+    this.limitEntries = setup.unflushedEntries();
+    this.nanoTime = setup.nanoTime();
     this.durable = new Mark(start.roster().copy(), 0, nanoTime.getAsLong());
   }
 
@@ -86,9 +96,21 @@ public final class Snapshots {
     return bytes - durable.bytes();
   }
 
+  /** Snapshots up to an index do not wait for those of some shards that are behind. */
+  public void passOver(Set<Long> shardIds, LongSupplier upTo) {
+    waiver = new Waiver(shardIds, upTo);
+  }
+
+  /** Whether a store lacks steps that no log on this node has. */
+  public boolean hasPassed(ReplicaStore store) {
+    Seat seat = durable().seat(store.shardId());
+    return seat != null && !store.reaches(seat.last().index());
+  }
+
   /** An entry was applied to a roster. */
   synchronized void applied(Roster live, long entryBytes) {
     bytes += entryBytes;
+    applied = live.index();
     Mark last = newest();
     if (live.changedAt() == live.index()) {
       Mark now = mark(live);
@@ -97,6 +119,7 @@ public final class Snapshots {
               ? now
               : new Mark(now.roster(), bytes, change.nanos());
     } else if (bytes - last.bytes() >= limitBytes / MARKS_PER_LIMIT
+        || live.index() - last.roster().index() > limitEntries.getAsLong() / MARKS_PER_LIMIT
         || nanoTime.getAsLong() - last.nanos() >= MARK_NANOS) {
       mark(live);
     }
@@ -130,9 +153,18 @@ public final class Snapshots {
     if (roster.index() <= durable().index()) {
       return false;
     }
+    Waiver now = waiver;
     for (Seat seat : roster.seats()) {
       ReplicaStore store = stores.find(seat.shardId());
-      if (store == null || !store.hasFlushed(seat.last().index())) {
+      if (store == null) {
+        return false;
+      }
+      long last = seat.last().index();
+      boolean waived =
+          now.shards().contains(seat.shardId())
+              && !store.reaches(last)
+              && roster.index() <= now.upTo().getAsLong();
+      if (!waived && !store.hasFlushed(last)) {
         return false;
       }
     }
@@ -140,11 +172,11 @@ public final class Snapshots {
   }
 
   /** The newest that can become the snapshot, up to an index; null when there is none. */
-  synchronized @Nullable Mark next(long applied) {
+  synchronized @Nullable Mark next(long upTo) {
     ReplicaStore solo = stored ? null : stores.find(files.group());
     if (solo != null) {
       Roster flushed = Roster.solo(files.group(), Position.of(solo.flushed()));
-      if (!solo.shared() && flushed.index() <= applied && isFlushed(flushed)) {
+      if (!solo.shared() && flushed.index() <= upTo && isFlushed(flushed)) {
         return new Mark(flushed, bytes, nanoTime.getAsLong());
       }
     }
@@ -210,8 +242,10 @@ public final class Snapshots {
 
   /** The stores that hold back the oldest roster which should be flushed by now. */
   private synchronized List<ReplicaStore> due() {
+    long entries = limitEntries.getAsLong();
     for (Mark mark : marks) {
-      if (bytes - mark.bytes() >= limitBytes - limitBytes / MARKS_PER_LIMIT) {
+      if (bytes - mark.bytes() >= limitBytes - limitBytes / MARKS_PER_LIMIT
+          || applied - mark.roster().index() >= entries - entries / 4) {
         List<ReplicaStore> found = unflushed(mark.roster());
         if (!found.isEmpty()) {
           return found;

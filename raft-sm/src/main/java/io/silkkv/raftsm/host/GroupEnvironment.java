@@ -26,12 +26,14 @@ public record GroupEnvironment(
     ReplicaListener listener,
     PeerCopies copies,
     LongPredicate served,
+    LogLimits logLimits,
     Function<ReplicaThreads.Work, Executor> threads,
     LongSupplier nanoTime,
     LongAdder loggedBytes) {
   GroupState.Setup stateSetup() {
     return new GroupState.Setup(
         options.unflushedLogBytes(),
+        logLimits::entries,
         threads.apply(ReplicaThreads.Work.LOG_REPLAY),
         threads.apply(ReplicaThreads.Work.SNAPSHOT),
         nanoTime);

@@ -1,5 +1,7 @@
 package io.silkkv.raftsm.host;
 
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
@@ -7,7 +9,12 @@ import io.silkkv.raftsm.group.Seat;
 import io.silkkv.raftsm.repair.CheckpointDownload;
 import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
+import io.silkkv.raftsm.repair.Newcomers;
+import io.silkkv.raftsm.repair.WholePeers;
+import io.silkkv.raftsm.transfer.Progress;
 import java.io.IOException;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
@@ -30,6 +37,8 @@ public final class HostedGroup {
   private final GroupMember member;
   private final GroupEnvironment environment;
   private final GroupState state;
+  private final WholePeers peers;
+  private final Newcomers newcomers;
   private final GroupRepair repair;
   private final CheckpointDownload download;
 
@@ -40,17 +49,20 @@ public final class HostedGroup {
     this.own = own;
     this.member = member;
     this.environment = environment;
+    this.peers = new WholePeers(number, member, environment.copies());
+    this.newcomers = new Newcomers(number, member, environment.copies());
     this.repair =
         new GroupRepair(
             state,
             member,
             environment.copies(),
             environment.listener(),
+            () -> environment.logLimits().allowHolding(state),
             environment.threads().apply(ReplicaThreads.Work.REPAIR));
     this.download =
         new CheckpointDownload(
             number,
-            new GroupFetch(state, environment.copies()),
+            new GroupFetch(state, environment.copies(), peers::allowFollowing),
             environment.listener(),
             member::votes,
             environment.threads().apply(ReplicaThreads.Work.CHECKPOINT_INSTALL),
@@ -63,6 +75,25 @@ public final class HostedGroup {
 
   public GroupRepair repair() {
     return repair;
+  }
+
+  /** Never waits. */
+  public Progress progress() {
+    long index = state.roster().index();
+    return new Progress(
+        state.isWhole() ? index : -1,
+        repair.status().phase() != RepairStatus.Phase.HEALTHY,
+        state.roster().founded() && state.isCurrent() ? state.passed() : -1);
+  }
+
+  /** As {@link GroupMember#changeMembers}; new voters also need all shards. */
+  public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
+    return newcomers.change(expected, voters, state.roster().index());
+  }
+
+  /** As {@link GroupMember#transferLeadership}, unless the peer could not serve all shards. */
+  public CompletableFuture<Void> transferLeadership(String peerId) {
+    return peers.handOver(peerId);
   }
 
   CheckpointDownload download() {
@@ -88,6 +119,7 @@ public final class HostedGroup {
   void tick() {
     state.tick(() -> !holdsLog() && own.members().durable());
     repair.tick();
+    newcomers.tick();
   }
 
   /**
@@ -97,6 +129,7 @@ public final class HostedGroup {
   private boolean holdsLog() {
     LongPredicate served = environment.served();
     return state.snapshots().unflushedBytes() < HELD_LOG_BYTES
+        && environment.logLimits().allowHolding(state)
         && (served.test(number)
             || state.roster().seats().stream().mapToLong(Seat::shardId).anyMatch(served));
   }

@@ -19,6 +19,7 @@ import io.silkkv.raftsm.log.Segment;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.transport.CacheEviction;
+import io.silkkv.raftsm.transport.SegmentSize;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -88,6 +89,7 @@ public final class KvStateMachine extends BaseStateMachine {
   // Set once the log is open.
   private volatile @Nullable LogPurger purger;
   private volatile @Nullable RaftLog openLog;
+  private volatile @Nullable SegmentSize segments;
 
   /**
    * @param member this replica in its Raft group
@@ -140,6 +142,10 @@ public final class KvStateMachine extends BaseStateMachine {
     // A peer's roster may be ahead of what Ratis has applied.
     if (durable.index() <= getLastAppliedTermIndex().getIndex()) {
       report(durable);
+    }
+    SegmentSize size = segments;
+    if (size != null) {
+      size.follow(group().state().passed(), replayed.loggedBytes());
     }
     LogPurger open = purger;
     if (open != null && group().state().isCurrent()) {
@@ -271,6 +277,7 @@ public final class KvStateMachine extends BaseStateMachine {
   public void logIsOpen(RaftServer.Division division, LogBudget budget) {
     RaftLog log = division.getRaftLog();
     openLog = log;
+    segments = new SegmentSize(log);
     TermIndex first = log.getTermIndex(log.getStartIndex());
     Position position = reported();
     if (first != null && first.getIndex() == position.index() + 1 && !group().state().isCurrent()) {

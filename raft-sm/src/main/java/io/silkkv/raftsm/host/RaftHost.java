@@ -3,6 +3,7 @@ package io.silkkv.raftsm.host;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.log.LogDamagedException;
@@ -83,7 +84,7 @@ public final class RaftHost implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /** Run by the watcher each time it looks. */
-  private final List<Runnable> tasks = new CopyOnWriteArrayList<>();
+  private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
 
   /** Groups that are being taken out on purpose. */
   private final Set<RaftGroupId> leaving = ConcurrentHashMap.newKeySet();
@@ -245,8 +246,8 @@ public final class RaftHost implements AutoCloseable {
   }
 
   /** Lets the watcher run a short task every 100 ms. */
-  public void everyTick(Runnable task) {
-    tasks.add(task);
+  public void everyTick(String name, Runnable task) {
+    tasks.add(new PeriodicTask(name + " of " + server.getId(), task));
   }
 
   public RaftServer server() {
@@ -360,6 +361,11 @@ public final class RaftHost implements AutoCloseable {
   }
 
   private void watch() {
+    // First, because the rest is less important.
+    everyTick("looking at the Raft groups", this::lookAtGroups);
+    everyTick("the clock of the read gates", transport::tick);
+    everyTick("looking for silent peers", this::reconnect);
+    everyTick("the rehearsal of an election", this::rehearse);
     // Ends with the executor; look() keeps its failures to itself.
     var unused =
         watcher.scheduleWithFixedDelay(
@@ -368,25 +374,26 @@ public final class RaftHost implements AutoCloseable {
 
   /** A closed group answers nobody and says nothing, so somebody has to look. */
   private void look() {
-    if (closing.get()) {
-      return;
+    try {
+      if (!closing.get()) {
+        tasks.forEach(PeriodicTask::run);
+      }
+    } catch (Error e) {
+      listener.fatal("a periodic task of " + server.getId() + " failed", e);
     }
-    // First and whatever happens to the rest, which is less important.
-    guarded("looking at the Raft groups", this::lookAtGroups);
-    guarded("the clock of the read gates", transport::tick);
+  }
+
+  private void reconnect() {
     if (reconnects.getActiveCount() == 0) {
-      guarded("looking for silent peers", () -> transport.reconnectSilentPeers(reconnects));
-    }
-    if (!rehearsed) {
-      guarded("the rehearsal of an election", this::rehearse);
-    }
-    for (Runnable task : tasks) {
-      guarded("a periodic task", task);
+      transport.reconnectSilentPeers(reconnects);
     }
   }
 
   /** Once, when a group has found its leader: until then elections are for real. */
   private void rehearse() {
+    if (rehearsed) {
+      return;
+    }
     for (RaftGroupId id : server.getGroupIds()) {
       RaftServer.Division division = transport.division(id);
       if (division != null && division.getInfo().getLeaderId() != null) {
@@ -402,17 +409,6 @@ public final class RaftHost implements AutoCloseable {
   private void rehearse(RaftServer.Division division) {
     int answered = new Rehearsal(server).run(division);
     LOG.debug("{} is ready to lead; {} peers answered", server.getId(), answered);
-  }
-
-  /** A task that threw would not be run again. */
-  private void guarded(String what, Runnable task) {
-    try {
-      task.run();
-    } catch (RuntimeException e) {
-      LOG.error("{} of {} failed", what, server.getId(), e);
-    } catch (Error e) {
-      listener.fatal(what + " of " + server.getId() + " failed", e);
-    }
   }
 
   private void lookAtGroups() {

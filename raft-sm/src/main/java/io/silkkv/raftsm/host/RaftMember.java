@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -248,6 +249,16 @@ public final class RaftMember implements GroupMember {
     } catch (IOException | RuntimeException failure) {
       return CompletableFuture.failedFuture(notChanged(failure));
     }
+  }
+
+  @Override
+  public void holdBack(Map<String, Long> followed) {
+    transport.probation(group).begin(followed);
+  }
+
+  @Override
+  public void letVote() {
+    transport.probation(group).end();
   }
 
   @Override

@@ -78,7 +78,8 @@ final class OfflineGroup implements GroupListener, LogTail {
             start.roster().index(),
             this,
             this,
-            new GroupState.Setup(Long.MAX_VALUE, Runnable::run, snapshot -> {}, () -> 0));
+            new GroupState.Setup(
+                Long.MAX_VALUE, () -> Long.MAX_VALUE, Runnable::run, snapshot -> {}, () -> 0));
   }
 
   /** Those behind the snapshot. Each proves where a release in another group was committed. */

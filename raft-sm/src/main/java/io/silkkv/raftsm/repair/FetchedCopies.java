@@ -3,8 +3,11 @@ package io.silkkv.raftsm.repair;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.transfer.CheckpointFetcher;
+import io.silkkv.raftsm.transfer.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -25,5 +28,10 @@ public record FetchedCopies(CheckpointFetcher fetcher) implements PeerCopies {
     } catch (ExecutionException e) {
       throw new IOException(String.valueOf(e.getCause()), e.getCause());
     }
+  }
+
+  @Override
+  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
+    return fetcher.progress(group, peerId);
   }
 }

@@ -10,13 +10,16 @@ import io.silkkv.raftsm.shard.ReplicaStore;
 import java.io.IOException;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings a replica to a peer's position without the log: the peer's roster, and then, one by one,
- * the shards that changed since this replica saw them. Each takes its place at once, so the disk
- * needs room for one shard only, and a later attempt goes on with the rest.
+ * Brings a replica to a peer's position without the log. As a rule that is only the peer's roster:
+ * the replica follows the log from there, and {@link GroupRepair} fetches its shards.
+ *
+ * <p>Otherwise, and in a solo group, the shards that changed come first, one by one. Each takes its
+ * place at once, so a later attempt goes on with the rest. That has to outrun the peer's log.
  */
 public final class GroupFetch {
   private static final Logger LOG = LoggerFactory.getLogger(GroupFetch.class);
@@ -25,7 +28,13 @@ public final class GroupFetch {
   private final GroupState state;
   private final PeerCopies copies;
 
-  public GroupFetch(GroupState state, PeerCopies copies) {
+  private final Predicate<String> mayFollowAtOnce;
+
+  /**
+   * @param mayFollowAtOnce by the peer that gives the roster; see {@link WholePeers#allowFollowing}
+   */
+  public GroupFetch(GroupState state, PeerCopies copies, Predicate<String> mayFollowAtOnce) {
+    this.mayFollowAtOnce = mayFollowAtOnce;
     this.group = state.roster().group();
     this.state = state;
     this.copies = copies;
@@ -60,11 +69,15 @@ public final class GroupFetch {
     if (roster.founded()) {
       state.snapshots().store();
     }
+    boolean shardsLater = roster.founded() && mayFollowAtOnce.test(peerId);
     for (Seat seat : roster.seats()) {
       if (!wanted.getAsBoolean() || state.isClosed()) {
         throw new IOException("the checkpoint of " + peerId + " is not wanted any more");
       }
-      shard(seat.shardId(), peerId, seat.last().index(), urgent);
+      // A store that is further than its files would lack nothing, until a crash.
+      if (!shardsLater || state.stores().get(seat.shardId()).reaches(seat.last().index())) {
+        shard(seat.shardId(), peerId, seat.last().index(), urgent);
+      }
     }
     state.install(roster);
     return roster.position();

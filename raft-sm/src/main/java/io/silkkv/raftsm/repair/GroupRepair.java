@@ -12,16 +12,17 @@ import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.group.Seat;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.transfer.NoRoomException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ExecutionException;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,9 +32,13 @@ import org.slf4j.LoggerFactory;
  * nothing.
  *
  * <p>The Raft log, term and vote are sound, so the replica stays a member and nothing that it
- * acknowledged is lost. One that leads hands over first. Then it fetches a shard, reads every byte
- * of it, swaps it in, and offers it the log since. When the roster itself lacks entries, it fetches
- * that too.
+ * acknowledged is lost. It fetches a shard, reads every byte of it, swaps it in, and offers it the
+ * log since. When the roster itself lacks entries, it fetches that too. Whenever it leads
+ * meanwhile, it hands over.
+ *
+ * <p>The log is kept for the shard that is on its way. It need not be for those that wait, as far
+ * as {@link WholePeers} vouch for them. So the copy of one shard has to fit the log, not that of
+ * all.
  *
  * <p>An attempt that fails is repeated after a pause, for ever. One thread calls {@link #tick}, and
  * attempts run one at a time; any thread may ask.
@@ -42,7 +47,7 @@ public final class GroupRepair {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRepair.class);
   private static final int FIRST_PAUSE_TICKS = 5;
   private static final int LONGEST_PAUSE_TICKS = 150;
-  private static final long HAND_OVER_SECONDS = 15;
+  private static final int TICKS_PER_QUESTION = 10;
 
   /** A shard that is behind may be about to get its steps from its last group on this node. */
   private static final int PATIENT_TICKS = 30;
@@ -50,14 +55,21 @@ public final class GroupRepair {
   private final GroupState state;
   private final GroupMember member;
   private final PeerCopies copies;
+  private final WholePeers peers;
+  private final BooleanSupplier mayHoldLog;
   private final RepairBoard board;
   private final Chore attempts;
 
   /** The entry after which the replica's log begins. */
   private final long logStart;
 
-  /** Confined to the thread that ticks. */
+  /** The entry after which the shard that is on its way needs the log. Written by the attempt. */
+  private volatile long logNeededAfter = Long.MAX_VALUE;
+
+  // Confined to the thread that ticks.
   private Map<Long, Stall> stalls = Map.of();
+  private CompletableFuture<Void> handOver = CompletableFuture.completedFuture(null);
+  private int ticksToQuestion;
 
   // Below: used by the attempt while it is under way, else by the thread that ticks.
   private int pauseTicks = FIRST_PAUSE_TICKS;
@@ -68,6 +80,7 @@ public final class GroupRepair {
   private record Stall(long index, int ticks) {}
 
   /**
+   * @param mayHoldLog whether the log may still grow for a shard that is on its way
    * @param executor has one thread for all groups of the node: one transfer at a time
    */
   public GroupRepair(
@@ -75,10 +88,13 @@ public final class GroupRepair {
       GroupMember member,
       PeerCopies copies,
       ReplicaListener listener,
+      BooleanSupplier mayHoldLog,
       Executor executor) {
     this.state = state;
     this.member = member;
     this.copies = copies;
+    this.peers = new WholePeers(state.roster().group(), member, copies);
+    this.mayHoldLog = mayHoldLog;
     this.board = new RepairBoard(listener);
     this.attempts = new Chore(executor);
     this.logStart = state.passed();
@@ -97,14 +113,19 @@ public final class GroupRepair {
   /** Call it every 100 ms; never waits. */
   public void tick() {
     look();
-    if (attempts.isUnderWay() || state.isClosed()) {
+    if (state.isClosed()) {
       return;
     }
+    askPeers();
+    boolean busy = attempts.isUnderWay();
     board.keepOnly(shardId -> !state.isCurrent() || state.roster().seat(shardId) != null);
     for (long shardId : board.open()) {
-      if (isSound(shardId)) {
+      if (isSound(shardId) && (!busy || board.waits(shardId))) {
         board.healed(shardId, "raft", state.roster().index(), 0);
       }
+    }
+    if (busy) {
+      return;
     }
     if (board.open().isEmpty()) {
       pauseTicks = FIRST_PAUSE_TICKS;
@@ -114,6 +135,28 @@ public final class GroupRepair {
       pauseTicks = Math.min(2 * pauseTicks, LONGEST_PAUSE_TICKS);
       attempts.begin(this::attempt);
     }
+  }
+
+  /** Also while an attempt runs, or waits for that of another group. */
+  private void askPeers() {
+    List<Long> open = board.open();
+    if (state.roster().founded()) {
+      state.snapshots().passOver(Set.copyOf(open), this::logNotNeededUpTo);
+    }
+    if (open.isEmpty()) {
+      ticksToQuestion = 0;
+    } else if (--ticksToQuestion <= 0) {
+      ticksToQuestion = TICKS_PER_QUESTION;
+      peers.refresh();
+      if (member.leads() && handOver.isDone() && !state.isWhole()) {
+        handOver = handOver(open.get(0));
+      }
+    }
+  }
+
+  private long logNotNeededUpTo() {
+    long vouched = peers.vouched();
+    return mayHoldLog.getAsBoolean() ? Math.min(vouched, logNeededAfter) : vouched;
   }
 
   private void look() {
@@ -127,6 +170,8 @@ public final class GroupRepair {
       String damage = store.damage();
       if (damage != null) {
         board.damaged(store.shardId(), damage);
+      } else if (state.installs() > 0 && state.snapshots().hasPassed(store)) {
+        board.behind(store.shardId());
       } else if (ticks >= PATIENT_TICKS) {
         Ingest missing = store.missingTable();
         String lack =
@@ -149,15 +194,16 @@ public final class GroupRepair {
   }
 
   private boolean isSound(long shardId) {
+    Seat seat = state.roster().seat(shardId);
+    ReplicaStore store = state.stores().find(shardId);
     return state.isCurrent()
-        && state.unsound().stream().noneMatch(store -> store.shardId() == shardId);
+        && (seat == null || store == null || (store.damage() == null && state.isUpToDate(seat)));
   }
 
   private void attempt() {
     try {
       for (long shardId : board.open()) {
         if (!state.isClosed() && !isSound(shardId)) {
-          handOver(shardId);
           repair(shardId);
         }
       }
@@ -170,26 +216,38 @@ public final class GroupRepair {
   }
 
   /** A leader must answer reads, and would answer them with errors. */
-  private void handOver(long shardId) throws InterruptedException {
+  private CompletableFuture<Void> handOver(long shardId) {
+    CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
     for (String peer : member.successors()) {
-      if (!member.leads()) {
-        return;
-      }
-      board.enter(shardId, Phase.HANDING_OVER, peer);
-      try {
-        member.transferLeadership(peer).get(HAND_OVER_SECONDS, TimeUnit.SECONDS);
-      } catch (ExecutionException | TimeoutException e) {
-        LOG.info("shard {}: {} does not take over the lead: {}", shardId, peer, e.toString());
-      }
+      done =
+          done.thenCompose(
+              none ->
+                  member.leads()
+                      ? handOver(shardId, peer)
+                      : CompletableFuture.completedFuture(none));
     }
+    return done;
+  }
+
+  private CompletableFuture<Void> handOver(long shardId, String peer) {
+    if (!attempts.isUnderWay()) {
+      board.enter(shardId, Phase.HANDING_OVER, peer);
+    }
+    return peers
+        .handOver(peer)
+        .exceptionally(
+            e -> {
+              LOG.debug("shard {}: {} does not take over the lead", shardId, peer, e);
+              return null;
+            });
   }
 
   private void repair(long shardId) throws InterruptedException {
-    List<String> peers = new ArrayList<>(member.otherVoters());
+    List<String> sources = new ArrayList<>(member.otherVoters());
     // A dead peer must not cost its timeouts once for every shard.
-    peers.sort(Comparator.comparing(peer -> !peer.equals(lastSource)));
+    sources.sort(Comparator.comparing(peer -> !peer.equals(lastSource)));
     List<String> failures = new ArrayList<>();
-    for (String peer : peers) {
+    for (String peer : sources) {
       try {
         if (state.isCurrent()) {
           fetchShard(shardId, peer);
@@ -204,29 +262,58 @@ public final class GroupRepair {
     }
     board.failed(
         shardId,
-        peers.isEmpty()
+        sources.isEmpty()
             ? "no other replica is known that could give a copy"
             : "no replica gave a healthy copy: " + String.join("; ", failures));
   }
 
   private void fetchShard(long shardId, String peer) throws IOException, InterruptedException {
-    Roster from = state.copy();
-    Seat seat = from.seat(shardId);
-    ReplicaStore store = state.stores().find(shardId);
-    if (seat == null || store == null) {
-      return;
+    logNeededAfter = state.roster().index();
+    try {
+      Roster from = state.copy();
+      Seat seat = from.seat(shardId);
+      ReplicaStore store = state.stores().find(shardId);
+      if (seat == null || store == null) {
+        return;
+      }
+      receive(store, seat.last().index(), peer, from.index());
+      long replayed = state.catchUp(shardId, from);
+      // If not, its log went meanwhile. The next copy brings the files that have changed.
+      if (isSound(shardId)) {
+        board.healed(shardId, peer, store.flushed().index(), replayed);
+      }
+      pauseTicks = FIRST_PAUSE_TICKS;
+      ticksLeft = 0;
+    } finally {
+      logNeededAfter = Long.MAX_VALUE;
     }
-    store.receive(
-        seat.last().index(),
+  }
+
+  /** Where two copies of the shard do not fit, the useless one goes first, if it is not needed. */
+  private void receive(ReplicaStore store, long index, String peer, long logIndex)
+      throws IOException, InterruptedException {
+    long shardId = store.shardId();
+    ReplicaStore.Download download =
         (directory, minIndex) -> {
           board.fetching(shardId, peer, minIndex);
-          LogPosition position = copies.shard(shardId, peer, minIndex, directory, true);
+          LogPosition position = copies.shard(shardId, peer, minIndex, directory, member.votes());
           board.enter(shardId, Phase.VERIFYING, peer);
           store.verify(directory);
           board.enter(shardId, Phase.INSTALLING, peer);
           return position;
-        });
-    board.healed(shardId, peer, store.flushed().index(), state.catchUp(shardId, from));
+        };
+    try {
+      store.receive(index, download);
+    } catch (IOException e) {
+      if (!(e.getCause() instanceof NoRoomException full)
+          || full.missingBytes() > store.fileBytes()
+          || !state.roster().founded()
+          || peers.vouchedNow() < logIndex) {
+        throw e;
+      }
+      LOG.warn("shard {}: deleting its outdated files, to make room for a copy", shardId);
+      store.receiveInPlace(index, download);
+    }
   }
 
   /**
@@ -260,7 +347,8 @@ public final class GroupRepair {
 
   private void fetchGroup(long shardId, String peer) throws IOException, InterruptedException {
     board.fetching(shardId, peer, logStart);
-    Position position = new GroupFetch(state, copies).run(peer, logStart, true, () -> true);
+    Position position =
+        new GroupFetch(state, copies, source -> false).run(peer, logStart, true, () -> true);
     board.healed(shardId, peer, position.index(), state.roster().index() - position.index());
   }
 }

@@ -18,7 +18,7 @@ final class RepairBoard {
 
   private final ReplicaListener listener;
 
-  /** Of the group's shards that were ever damaged. Changed under the monitor. */
+  /** Of the group's shards that ever needed a copy. Changed under the monitor. */
   private final Map<Long, RepairStatus> statuses = new ConcurrentHashMap<>();
 
   RepairBoard(ReplicaListener listener) {
@@ -46,6 +46,23 @@ final class RepairBoard {
     }
   }
 
+  /** Nothing is wrong with the shard's files, but they are older than the log. */
+  synchronized void behind(long shardId) {
+    if (!isOpen(shardId)) {
+      statuses.put(shardId, new RepairStatus(Phase.WAITING, "", "", status(shardId).repairs()));
+    }
+  }
+
+  /** Whether no copy of a shard is on its way. */
+  boolean waits(long shardId) {
+    Phase phase = status(shardId).phase();
+    return phase == Phase.WAITING || phase == Phase.HANDING_OVER;
+  }
+
+  private boolean isDamaged(long shardId) {
+    return !status(shardId).damage().isEmpty();
+  }
+
   synchronized void enter(long shardId, Phase phase, String detail) {
     if (isOpen(shardId)) {
       RepairStatus now = status(shardId);
@@ -55,8 +72,11 @@ final class RepairBoard {
 
   void fetching(long shardId, String peer, long index) {
     enter(shardId, Phase.FETCHING, peer);
-    listener.event(
-        ReplicaEvent.of(Kind.REPAIR_STARTED, shardId, "from", peer, "index", Long.toString(index)));
+    if (isDamaged(shardId)) {
+      listener.event(
+          ReplicaEvent.of(
+              Kind.REPAIR_STARTED, shardId, "from", peer, "index", Long.toString(index)));
+    }
   }
 
   void failed(long shardId, String cause) {
@@ -66,6 +86,14 @@ final class RepairBoard {
   }
 
   synchronized void healed(long shardId, String from, long index, long replayed) {
+    if (!isOpen(shardId)) {
+      return;
+    }
+    if (!isDamaged(shardId)) {
+      LOG.info("shard {}: caught up by {} at index {}", shardId, from, index);
+      statuses.put(shardId, new RepairStatus(Phase.HEALTHY, "", "", status(shardId).repairs()));
+      return;
+    }
     LOG.info("shard {}: repaired by {} at index {}", shardId, from, index);
     listener.event(
         ReplicaEvent.of(

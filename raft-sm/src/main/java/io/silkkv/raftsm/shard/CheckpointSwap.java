@@ -139,6 +139,16 @@ final class CheckpointSwap {
     files.syncDirectory(directory);
   }
 
+  /** Deletes the engine, and one that was set aside. A crash leaves it whole or not at all. */
+  void discard() throws IOException {
+    if (files.exists(engine())) {
+      files.rename(engine(), scratch("replaced"));
+      files.syncDirectory(directory);
+    }
+    deleteDirectory(replaced());
+    deleteDirectory(damaged());
+  }
+
   /** Makes the name of the engine's directory durable, after the engine created it. */
   void syncNames() throws IOException {
     files.syncDirectory(directory);

@@ -5,6 +5,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.EngineListener;
+import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
@@ -22,6 +23,7 @@ import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.expiry.Sweep;
 import io.silkkv.raftsm.history.ChangeRecorder;
 import io.silkkv.raftsm.history.HistoryRecords;
+import io.silkkv.raftsm.transfer.SpareTables;
 import io.silkkv.v1.HistoryRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,6 +96,7 @@ public final class ReplicaStore implements AutoCloseable {
   // Below: written under the mutex, read without it.
   private volatile @Nullable Open open;
   private volatile int sessionCount;
+  private volatile long sessionBytes;
   private volatile boolean shared;
   private volatile LogPosition applied = LogPosition.NONE;
   private volatile @Nullable Slice end;
@@ -373,15 +376,61 @@ public final class ReplicaStore implements AutoCloseable {
    * @throws IOException when no sound copy came; nothing has changed
    */
   public void receive(long index, Download download) throws IOException, InterruptedException {
+    receive(index, download, false);
+  }
+
+  /**
+   * As {@link #receive}, but the engine is deleted first, except for the tables that the peer has
+   * too. After a failure the store is empty.
+   */
+  public void receiveInPlace(long index, Download download)
+      throws IOException, InterruptedException {
+    receive(index, download, true);
+  }
+
+  private void receive(long index, Download download, boolean inPlace)
+      throws IOException, InterruptedException {
     receiving.lockInterruptibly();
     try {
       if (damage() != null || !reaches(index)) {
-        LogPosition position = download.into(swap.incoming(), Math.max(index, applied.index()));
+        long least = Math.max(index, applied.index());
+        LogPosition position;
+        try {
+          SpareTables.offer(setup.files(), swap.engine(), swap.incoming());
+          if (inPlace) {
+            empty();
+          }
+          position = download.into(swap.incoming(), least);
+        } finally {
+          SpareTables.withdraw(setup.files(), swap.incoming());
+        }
         replace(swap.incoming(), position.index(), damage() != null);
       }
     } finally {
       receiving.unlock();
     }
+  }
+
+  private void empty() throws IOException {
+    mutex.lock();
+    try {
+      if (!closed) {
+        closeEngine();
+        applied = LogPosition.NONE;
+        swap.discard();
+        openEngine();
+      }
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  /** Size of its tables. */
+  public long fileBytes() {
+    Open now = open;
+    return now == null
+        ? 0
+        : now.engine().stats().levels().stream().mapToLong(EngineStats.Level::bytes).sum();
   }
 
   /** Checks every byte of received files: they may hold damage that their source did not know. */
@@ -519,6 +568,11 @@ public final class ReplicaStore implements AutoCloseable {
     return sessionCount;
   }
 
+  /** Memory of the session table, about. */
+  public long sessionBytes() {
+    return sessionBytes;
+  }
+
   /** A file cannot be read. Steps that do not need it are still taken. */
   public void damaged(CorruptionException cause) {
     damage.compareAndSet(null, String.valueOf(cause.getMessage()));
@@ -597,6 +651,7 @@ public final class ReplicaStore implements AutoCloseable {
       reference.set(now.engine());
     }
     sessionCount = now.state().sessions().size();
+    sessionBytes = now.state().sessions().bytes();
     if (missingTable != null) {
       missingTable = null;
     }

@@ -3,13 +3,17 @@ package io.silkkv.raftsm.transfer;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.v1.GetProgressRequest;
+import io.silkkv.v1.GetProgressResponse;
 import io.silkkv.v1.GetRosterRequest;
 import io.silkkv.v1.TransferGrpc;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
@@ -22,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pulls checkpoints from other nodes. A stream that breaks or stalls is opened again at the offset
  * that was reached; a process that ended in the middle goes on with the first incomplete file, as
- * long as the other node still pins the same checkpoint. A fetch for which the disk has no room
- * does not begin, and one that meets a full or broken disk leaves nothing behind: what it had is
- * better fetched again than kept where logs need the space. Thread-safe; two fetches must not share
- * a directory.
+ * long as the other node still pins the same checkpoint. Files that are here already are not
+ * fetched ({@link SpareTables}). A fetch for which the disk has no room does not begin, and one
+ * that meets a full or broken disk leaves nothing behind: what it had is better fetched again than
+ * kept where logs need the space. Thread-safe; two fetches must not share a directory.
  */
 public final class CheckpointFetcher implements AutoCloseable {
   private final FileSystem files;
@@ -108,6 +112,45 @@ public final class CheckpointFetcher implements AutoCloseable {
       throw new IOException(
           fromPeerId + " gives no roster of group " + group + ": " + e.getStatus(), e);
     }
+  }
+
+  /** Empty when the peer's release does not tell. Fails when it does not answer in a second. */
+  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
+    CompletableFuture<Optional<Progress>> result = new CompletableFuture<>();
+    StreamObserver<GetProgressResponse> answer =
+        new StreamObserver<>() {
+          @Override
+          public void onNext(GetProgressResponse said) {
+            result.complete(
+                Optional.of(
+                    new Progress(
+                        said.getWholeIndex(), said.getNeedsCopy(), said.getFollowedIndex())));
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            // A node with access control refuses a call that it does not know.
+            Status.Code code = Status.fromThrowable(failure).getCode();
+            if (code == Status.Code.UNIMPLEMENTED || code == Status.Code.PERMISSION_DENIED) {
+              result.complete(Optional.empty());
+            } else {
+              result.completeExceptionally(failure);
+            }
+          }
+
+          @Override
+          public void onCompleted() {
+            result.completeExceptionally(new IOException(peerId + " sent no answer"));
+          }
+        };
+    try {
+      TransferGrpc.newStub(channels.apply(peerId))
+          .withDeadlineAfter(1, TimeUnit.SECONDS)
+          .getProgress(GetProgressRequest.newBuilder().setGroup(group).build(), answer);
+    } catch (IllegalArgumentException | IllegalStateException unknownPeer) {
+      result.completeExceptionally(unknownPeer);
+    }
+    return result;
   }
 
   /** Ends the pauses between attempts; the executor's owner interrupts what is under way. */

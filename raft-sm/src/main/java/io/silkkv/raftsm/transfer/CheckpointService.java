@@ -13,6 +13,9 @@ import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.v1.CheckpointFile;
 import io.silkkv.v1.FileChunk;
+import io.silkkv.v1.FileDigest;
+import io.silkkv.v1.GetProgressRequest;
+import io.silkkv.v1.GetProgressResponse;
 import io.silkkv.v1.GetRosterRequest;
 import io.silkkv.v1.GetRosterResponse;
 import io.silkkv.v1.OpenCheckpointRequest;
@@ -190,6 +193,19 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   }
 
   @Override
+  public void getProgress(
+      GetProgressRequest request, StreamObserver<GetProgressResponse> observer) {
+    Progress progress = rosters.progress(request.getGroup());
+    observer.onNext(
+        GetProgressResponse.newBuilder()
+            .setWholeIndex(progress.wholeIndex())
+            .setNeedsCopy(progress.needsCopy())
+            .setFollowedIndex(progress.followedIndex())
+            .build());
+    observer.onCompleted();
+  }
+
+  @Override
   public void openCheckpoint(
       OpenCheckpointRequest request, StreamObserver<OpenCheckpointResponse> observer) {
     long shardId = request.getShardId();
@@ -308,15 +324,15 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     return response.build();
   }
 
-  @Override
-  public void readFile(ReadFileRequest request, StreamObserver<FileChunk> observer) {
+  /** Null when the request is refused. */
+  private @Nullable Pin use(ReadFileRequest request, StreamObserver<?> observer) {
     Pin pin;
     synchronized (this) {
       pin = pins.get(request.getCheckpointId());
     }
     if (pin == null) {
       observer.onError(unknown(request.getCheckpointId()));
-      return;
+      return null;
     }
     // Only names that the checkpoint has: a name is never a path of the caller's choice.
     Long size = pin.files().get(request.getName());
@@ -330,9 +346,43 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
                   + request.getName()
                   + "' with offset "
                   + request.getOffset()));
-      return;
+      return null;
     }
     pin.used(environment.nanoTime().getAsLong());
+    return pin;
+  }
+
+  @Override
+  public void digestFile(ReadFileRequest request, StreamObserver<FileDigest> observer) {
+    Pin pin = use(request, observer);
+    if (pin == null) {
+      return;
+    }
+    try {
+      execute(
+          () -> {
+            try {
+              byte[] sha256 = SpareTables.digest(files, pin.directory().resolve(request.getName()));
+              pin.used(environment.nanoTime().getAsLong());
+              observer.onNext(
+                  FileDigest.newBuilder().setSha256(ByteString.copyFrom(sha256)).build());
+              observer.onCompleted();
+            } catch (IOException e) {
+              observer.onError(
+                  status(Status.INTERNAL, "cannot read " + request.getName() + ": " + e));
+            }
+          });
+    } catch (RejectedExecutionException stopping) {
+      observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
+    }
+  }
+
+  @Override
+  public void readFile(ReadFileRequest request, StreamObserver<FileChunk> observer) {
+    Pin pin = use(request, observer);
+    if (pin == null) {
+      return;
+    }
     try {
       ReadableFile file = files.openUncached(pin.directory().resolve(request.getName()));
       ServerCallStreamObserver<FileChunk> receiver = (ServerCallStreamObserver<FileChunk>) observer;

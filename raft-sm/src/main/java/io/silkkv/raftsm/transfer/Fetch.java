@@ -43,6 +43,7 @@ final class Fetch {
   private static final long OPEN_SECONDS = 60;
 
   private static final long RELEASE_SECONDS = 5;
+  private static final long ROOM_MILLIS = 250;
 
   /** The other node does not pin this checkpoint any more. */
   private static final class CheckpointGone extends Exception {
@@ -124,15 +125,20 @@ final class Fetch {
         && left.plan().peerId().equals(peerId)
         && left.plan().position().index() >= minIndex) {
       plan = left.plan();
+    }
+    if (left != null) {
       done = left.done();
     }
     for (int gone = 0; ; gone++) {
       if (plan == null) {
         plan = open(shardId, peerId, minIndex);
+        FetchJournal.forget(files, directory);
+        SpareTables.keep(files, directory, done);
         done = new HashSet<>();
       }
-      keepOnly(directory, plan, done);
       try {
+        takeSpares(directory, plan, done);
+        keepOnly(directory, plan, done);
         requireRoom(plan, done);
         receiveAll(plan, done, directory);
         release(plan);
@@ -151,14 +157,63 @@ final class Fetch {
     }
   }
 
-  /** The old engine stays until the new one is complete, so there must be room for both. */
-  private void requireRoom(FetchPlan plan, Set<String> done) {
+  private void takeSpares(Path directory, FetchPlan plan, Set<String> done)
+      throws IOException, CheckpointGone {
+    SpareTables spares = new SpareTables(files, directory);
+    for (Item item : plan.files()) {
+      if (done.contains(item.name()) || !spares.mayHave(item)) {
+        continue;
+      }
+      byte[] sha256 = digest(plan, item);
+      if (sha256 == null) {
+        return;
+      }
+      Path spare = spares.find(item, sha256);
+      if (spare != null) {
+        Path file = directory.resolve(item.name());
+        if (files.exists(file)) {
+          files.delete(file);
+        }
+        files.link(spare, file);
+        done.add(item.name());
+      }
+    }
+  }
+
+  /** Null when the peer does not tell, as one of an older release. */
+  private byte @Nullable [] digest(FetchPlan plan, Item item) throws CheckpointGone {
+    try {
+      return TransferGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(OPEN_SECONDS, TimeUnit.SECONDS)
+          .digestFile(
+              ReadFileRequest.newBuilder()
+                  .setCheckpointId(plan.checkpointId())
+                  .setName(item.name())
+                  .build())
+          .getSha256()
+          .toByteArray();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.NOT_FOUND) {
+        throw new CheckpointGone(e);
+      }
+      LOG.info("{} gives no digest of {}: {}", plan.peerId(), item.name(), e.getStatus());
+      return null;
+    }
+  }
+
+  /** As a rule the old engine stays until the new one is complete, so both must fit. */
+  private void requireRoom(FetchPlan plan, Set<String> done) throws InterruptedException {
     long needed = 0;
     for (Item item : plan.files()) {
       needed += done.contains(item.name()) ? 0 : item.size();
     }
     if (needed > room.getAsLong()) {
+      // The room is as of the last look at the disk, and files were deleted just now.
+      boolean unused = closed.await(ROOM_MILLIS, TimeUnit.MILLISECONDS);
+    }
+    if (needed > room.getAsLong()) {
       throw new NoRoomException(
+          needed - room.getAsLong(),
           "the checkpoint of "
               + plan.peerId()
               + " needs "
@@ -220,6 +275,7 @@ final class Fetch {
         if (!done.contains(item.name())) {
           receive(plan, item, directory);
           journal.done(item.name());
+          done.add(item.name());
         }
       }
       files.syncDirectory(directory);
@@ -271,6 +327,7 @@ final class Fetch {
         }
         if (room.getAsLong() < chunk.getData().size()) {
           throw new NoRoomException(
+              item.size() - out.size(),
               "this node's disk filled up while "
                   + item.name()
                   + " came from "

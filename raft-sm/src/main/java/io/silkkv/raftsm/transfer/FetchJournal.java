@@ -83,6 +83,14 @@ final class FetchJournal implements AutoCloseable {
     return new Left(new FetchPlan(head[1], head[2], position, items), done);
   }
 
+  /** The names that a journal lists are about to mean other files. */
+  static void forget(FileSystem files, Path directory) throws IOException {
+    if (files.exists(directory.resolve(NAME))) {
+      files.delete(directory.resolve(NAME));
+      files.syncDirectory(directory);
+    }
+  }
+
   /** Starts a journal in the place of an older one. */
   static FetchJournal begin(FileSystem files, Path directory, FetchPlan plan, Set<String> done)
       throws IOException {
@@ -128,8 +136,7 @@ final class FetchJournal implements AutoCloseable {
 
   /** Removes the journal: the directory now holds the checkpoint and nothing else. */
   void remove() throws IOException {
-    files.delete(directory.resolve(NAME));
-    files.syncDirectory(directory);
+    forget(files, directory);
   }
 
   @Override

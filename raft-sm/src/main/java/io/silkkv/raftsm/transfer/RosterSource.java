@@ -3,8 +3,10 @@ package io.silkkv.raftsm.transfer;
 import org.jspecify.annotations.Nullable;
 
 /** The groups of this node, for peers that catch up. */
-@FunctionalInterface
 public interface RosterSource {
   /** The bytes of a roster that reaches an index; null when there is none. May block. */
   byte @Nullable [] offer(long group, long minIndex);
+
+  /** Never waits. */
+  Progress progress(long group);
 }

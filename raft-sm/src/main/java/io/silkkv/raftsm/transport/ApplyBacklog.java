@@ -5,6 +5,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.LongPredicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
@@ -22,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Requests are counted into windows. A new window opens once the one before the last is applied,
  * as far as it is committed. Until then the stream's thread polls, and flow control stops the
- * leader. Thread-safe.
+ * leader. It does the same while the disk has no room for a request: a leader that has not heard of
+ * that yet, or sends what was written while this node was down, would end it. Thread-safe.
  */
 final class ApplyBacklog implements ServerInterceptor {
   private static final long POLL_NANOS = 1_000_000;
@@ -39,9 +41,16 @@ final class ApplyBacklog implements ServerInterceptor {
   private final long heapBytes;
   private final ConcurrentMap<RaftGroupId, Window> windows = new ConcurrentHashMap<>();
 
+  /** Set while the node starts. */
+  private volatile LongPredicate diskTakes = bytes -> true;
+
   ApplyBacklog(Function<RaftGroupId, RaftServer.@Nullable Division> divisions, long heapBytes) {
     this.divisions = divisions;
     this.heapBytes = heapBytes;
+  }
+
+  void receiveOnlyIf(LongPredicate takes) {
+    diskTakes = takes;
   }
 
   /** A group has started completely. */
@@ -71,7 +80,9 @@ final class ApplyBacklog implements ServerInterceptor {
   /** Whether the group has started, and its next request passes without a wait. */
   boolean hasRoom(RaftGroupId group) {
     Window window = windows.get(group);
-    return window != null && window.mustBeApplied(windowBytes()) < 0;
+    return window != null
+        && window.mustBeApplied(windowBytes()) < 0
+        && diskTakes.test(MOST_WINDOW_BYTES);
   }
 
   private long windowBytes() {
@@ -88,7 +99,7 @@ final class ApplyBacklog implements ServerInterceptor {
     }
     long limit = windowBytes();
     long due = window.mustBeApplied(limit);
-    while (due >= 0 && stillApplies(group, due)) {
+    while ((due >= 0 && stillApplies(group, due)) || !diskTakes.test(request.getSerializedSize())) {
       if (Context.current().isCancelled()) {
         return false;
       }

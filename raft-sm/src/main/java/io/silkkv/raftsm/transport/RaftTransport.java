@@ -15,6 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -40,6 +41,7 @@ public final class RaftTransport {
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter = new ReplicationMeter();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
   private final SilentPeers silentPeers = new SilentPeers();
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
@@ -159,6 +161,15 @@ public final class RaftTransport {
     admitted.add(group);
   }
 
+  public Probation probation(RaftGroupId group) {
+    return probations.computeIfAbsent(group, id -> new Probation());
+  }
+
+  /** Followers wait with entries of so many bytes until the disk takes them. */
+  public void receiveOnlyIf(LongPredicate diskTakes) {
+    backlog.receiveOnlyIf(diskTakes);
+  }
+
   private long ledTerm(RaftGroupId group) {
     RaftServer.Division found = division(group);
     long term = found == null ? -1 : found.getInfo().getCurrentTerm();
@@ -199,6 +210,7 @@ public final class RaftTransport {
   public void forget(RaftGroupId group) {
     backlog.forget(group);
     gates.remove(group);
+    probations.remove(group);
     forbidden.remove(group);
     admitted.remove(group);
     votes.forget(group.getUuid());

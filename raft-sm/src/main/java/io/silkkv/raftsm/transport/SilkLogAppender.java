@@ -73,6 +73,11 @@ final class SilkLogAppender extends GrpcLogAppender {
             });
     SilkLogAppender appender = new SilkLogAppender(server, reporting, follower, acks, transport);
     resumeKnownFollower(server, follower);
+    if (state.isFollowerBootstrapping(follower)) {
+      transport
+          .probation(server.getMemberId().getGroupId())
+          .adding(server, state, follower, appender::triggerHeartbeat);
+    }
     gate.register(acks, appender::triggerHeartbeat, appender::tellCommitted);
     return appender;
   }

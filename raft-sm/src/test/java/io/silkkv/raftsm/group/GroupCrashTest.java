@@ -7,13 +7,13 @@ import io.silkkv.engine.testkit.CrashRecorder;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.Members;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
 import io.silkkv.raftsm.shard.StagedTables;
 import io.silkkv.raftsm.shard.TestTable;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.RepeatedTest;
@@ -101,7 +101,8 @@ class GroupCrashTest {
       }
       node.catchUp(random);
       history.goOn(random, 40);
-      new GroupFetch(node.group(2), node).run("leader", 0, true, () -> true);
+      new GroupFetch(node.group(2), node, source -> random.nextBoolean())
+          .run("leader", 0, true, () -> true);
       history.goOn(random, 10);
       node.catchUp(random);
 
@@ -201,19 +202,16 @@ class GroupCrashTest {
   private static void repair(SimulatedNode node) {
     for (long group : SimulatedNode.GROUPS) {
       GroupRepair repair =
-          new GroupRepair(node.group(group), follower(), node, node::failed, Runnable::run);
+          new GroupRepair(
+              node.group(group),
+              new Members(List.of("leader")),
+              node,
+              node::failed,
+              () -> true,
+              Runnable::run);
       for (int tick = 0; tick < 40; tick++) {
         repair.tick();
       }
     }
-  }
-
-  private static GroupMember follower() {
-    return (GroupMember)
-        Proxy.newProxyInstance(
-            GroupMember.class.getClassLoader(),
-            new Class<?>[] {GroupMember.class},
-            (proxy, method, arguments) ->
-                method.getName().equals("otherVoters") ? List.of("leader") : List.of());
   }
 }

@@ -17,13 +17,18 @@ import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.StoreSetup;
+import io.silkkv.raftsm.transfer.Progress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
@@ -38,6 +43,19 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   final ShardStores stores;
 
   SimulatedNode peer;
+  long entryLimit = Long.MAX_VALUE;
+
+  /** Peer ids that do not tell their progress. */
+  final Set<String> silent = new HashSet<>();
+
+  /** Runs while a shard is on its way. */
+  Copying duringCopy = shardId -> {};
+
+  @FunctionalInterface
+  interface Copying {
+    void run(long shardId) throws IOException;
+  }
+
   private final Map<Long, List<LogEntry>> logs;
   private final Map<Long, GroupState> groups = new TreeMap<>();
   private final EngineResources resources;
@@ -66,7 +84,8 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
               start.roster().index(),
               index -> kept(group, index),
               this,
-              new GroupState.Setup(LOG_LIMIT, Runnable::run, Runnable::run, () -> nanos)));
+              new GroupState.Setup(
+                  LOG_LIMIT, () -> entryLimit, Runnable::run, Runnable::run, () -> nanos)));
     }
   }
 
@@ -153,6 +172,16 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   }
 
   @Override
+  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
+    GroupState there = peer.group(group);
+    long index = there.roster().index();
+    return silent.contains(peerId)
+        ? CompletableFuture.failedFuture(new IOException(peerId + " is silent"))
+        : CompletableFuture.completedFuture(
+            Optional.of(new Progress(there.isWhole() ? index : -1, !there.isWhole(), index)));
+  }
+
+  @Override
   public LogPosition shard(
       long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
       throws IOException {
@@ -163,6 +192,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     source.flush().join();
     Path checkpoint = Path.of("/data/checkpoint-" + peer.checkpoints++);
     LogPosition position = source.engine().checkpoint(checkpoint);
+    duringCopy.run(shardId);
     files.createDirectories(incoming);
     for (String name : peer.files.list(checkpoint)) {
       try (ReadableFile in = peer.files.open(checkpoint.resolve(name));

@@ -66,6 +66,20 @@ class SnapshotsTest {
   }
 
   @Test
+  void aLogOfManySmallEntriesIsLongToo() throws IOException {
+    node.entryLimit = 8;
+    history.put(1, 1, 1);
+    assertThat(node.group(2).snapshots().overdue()).isEmpty();
+
+    history.put(1, 1, 1, 1, 1);
+
+    assertThat(node.group(2).snapshots().unflushedBytes()).isLessThan(SimulatedNode.LOG_LIMIT);
+    assertThat(node.group(2).snapshots().overdue())
+        .extracting(ReplicaStore::shardId)
+        .containsExactly(2L);
+  }
+
+  @Test
   void aShardThatIsBehindDoesNotKeepTheOthersFromFlushing() throws IOException {
     Snapshots snapshots = node.group(2).snapshots();
     Roster ahead = node.group(2).copy();

@@ -128,6 +128,7 @@ class KvStateMachineTest {
                 (what, cause) -> fatals.add(what),
                 peers,
                 shardId -> shardId == 7 && serving.get(),
+                new LogLimits(1L << 30, () -> Long.MAX_VALUE),
                 work -> Runnable::run,
                 () -> 0,
                 new LongAdder()));

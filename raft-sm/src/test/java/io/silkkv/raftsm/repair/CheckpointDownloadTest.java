@@ -40,7 +40,7 @@ class CheckpointDownloadTest {
     download =
         new CheckpointDownload(
             7,
-            new GroupFetch(Stores.solo(files, stores, 7), peers),
+            new GroupFetch(Stores.solo(files, stores, 7), peers, source -> false),
             (what, cause) -> fatals.add(what),
             () -> true,
             threads,

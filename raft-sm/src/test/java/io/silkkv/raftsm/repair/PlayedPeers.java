@@ -11,11 +11,14 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.shard.Stores;
+import io.silkkv.raftsm.transfer.Progress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 
@@ -84,5 +87,10 @@ public final class PlayedPeers implements PeerCopies {
       engine.write(new WriteBatch(), position);
       return engine.rotate(new byte[0]).join();
     }
+  }
+
+  @Override
+  public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
+    return CompletableFuture.completedFuture(Optional.empty());
   }
 }

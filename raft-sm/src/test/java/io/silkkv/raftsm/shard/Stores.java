@@ -82,6 +82,7 @@ public final class Stores {
           throw new IOException("no log here");
         },
         DEAF,
-        new GroupState.Setup(1L << 30, Runnable::run, Runnable::run, () -> 0));
+        new GroupState.Setup(
+            1L << 30, () -> Long.MAX_VALUE, Runnable::run, Runnable::run, () -> 0));
   }
 }

@@ -77,6 +77,24 @@ class CheckpointTransferTest {
   }
 
   @Test
+  void tablesThatAreHereUnderOtherNamesAreNotFetchedAndNeedNoRoom() throws Exception {
+    Path own = INCOMING.resolveSibling("engine");
+    target.createDirectories(own);
+    byte[] sameSize = world.contents().get("000004.sst").clone();
+    sameSize[17] ^= 1;
+    TransferWorld.put(target, own.resolve("000031.sst"), world.contents().get("000005.sst"));
+    TransferWorld.put(target, own.resolve("000004.sst"), sameSize);
+    world.room().set(100_000);
+
+    SpareTables.offer(target, own, INCOMING);
+    fetch(target);
+
+    assertComplete(target.crashCloneLosingAll());
+    assertThat(world.meter().totals().checkpointBytesReceived())
+        .isEqualTo(1 + 4_096 + 4_097 + 50_000);
+  }
+
+  @Test
   void everythingThatArrivedSurvivesAPowerCut() throws Exception {
     fetch(target);
     assertComplete(target.crashCloneLosingAll());

@@ -92,7 +92,17 @@ final class TransferWorld implements AutoCloseable {
                 id == SHARD
                     ? new CheckpointSource(shard, () -> damaged, () -> false, shard::flush)
                     : null,
-            (group, minIndex) -> null);
+            new RosterSource() {
+              @Override
+              public byte[] offer(long group, long minIndex) {
+                return null;
+              }
+
+              @Override
+              public Progress progress(long group) {
+                return Progress.NONE;
+              }
+            });
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(ServerInterceptors.intercept(service, new Wire()))

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * that are about equally good, the {@link Way} decides.
  */
 final class Balance {
-  /** With fewer shards measured, the sums of the nodes mislead. */
-  private static final double LEAST_MEASURED = 0.95;
-
   /** A move takes at most this part of the difference; at all of it the nodes would only swap. */
   private static final double MOST_OF_GAP = 0.8;
 
@@ -66,11 +64,12 @@ final class Balance {
             .filter(id -> !round.nodes.drains(id))
             .toList();
     // A small disk that takes no more must not lower what counts as fair for the others.
-    List<String> open =
-        nodes.stream().filter(id -> round.nodes.canTake(id, round.settings.splitBytes())).toList();
-    this.mean = open.stream().mapToDouble(this::amount).average().orElse(0);
+    Predicate<String> takes = id -> round.nodes.canTake(id, round.settings.splitBytes());
+    double ofTakers = nodes.stream().filter(takes).mapToDouble(this::amount).average().orElse(0);
+    List<String> counted = nodes.stream().filter(takes.or(id -> amount(id) > ofTakers)).toList();
+    this.mean = counted.stream().mapToDouble(this::amount).average().orElse(0);
     this.zoneMeans =
-        open.stream()
+        counted.stream()
             .collect(
                 Collectors.groupingBy(round.nodes::zone, Collectors.averagingDouble(this::amount)));
     for (Group group : round.map().groups()) {
@@ -83,14 +82,13 @@ final class Balance {
   }
 
   /**
-   * Plans the moves for room, for bytes, for load, and those that save a group.
+   * Plans the moves for bytes, for load, and those that save a group.
    *
    * @param merging shards that are not to move by themselves
    */
   static void plan(Round round, Set<Long> merging) {
-    if (round.layout.measured() >= LEAST_MEASURED * round.map().shards().size()) {
+    if (round.isMeasured()) {
       Balance bytes = new Balance(round, Measure.BYTES, merging);
-      bytes.relieve();
       bytes.spread();
       new Balance(round, Measure.LOAD, merging).spread();
       bytes.gather();
@@ -111,19 +109,6 @@ final class Balance {
     return measure.isUneven(layout.of(from), layout.of(to), round.settings)
         && amount(from) > fair(from, to)
         && amount(to) < fair(from, to);
-  }
-
-  /** A node that runs out of room gives replicas away, also to nodes that hold more. */
-  private void relieve() {
-    for (String node : nodes) {
-      if (round.nodes.isShortOfRoom(node) && !layout.gives(node)) {
-        List<Option> options = new ArrayList<>();
-        nodes.stream()
-            .sorted(round.nodes.emptiestFirst())
-            .forEach(to -> addOptions(node, to, options));
-        choose(options);
-      }
-    }
   }
 
   /** The nodes that are farthest from the mean choose their partners first. */
@@ -224,9 +209,6 @@ final class Balance {
   }
 
   private String reason(String from, String to) {
-    if (isRelief(from)) {
-      return "the disk of " + from + " is nearly full";
-    }
     return from
         + " has "
         + measure.describe(layout.of(from))
@@ -236,13 +218,9 @@ final class Balance {
         + measure.describe(layout.of(to));
   }
 
-  private boolean isRelief(String from) {
-    return measure == Measure.BYTES && round.nodes.isShortOfRoom(from);
-  }
-
   /** What a move should at most take half of. */
   private double gap(Option option) {
-    return amount(option.from()) - (isRelief(option.from()) ? 0 : amount(option.to()));
+    return amount(option.from()) - amount(option.to());
   }
 
   private boolean canMoveWhole(Option option) {

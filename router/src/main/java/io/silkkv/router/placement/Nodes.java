@@ -107,7 +107,7 @@ final class Nodes {
 
   /** Whether a node has used half of the reserve, and should give replicas away. */
   boolean isShortOfRoom(String nodeId) {
-    return answers(nodeId) && freePart(nodeId, 0) < RESERVE / 2;
+    return says(nodeId, node -> node.full() || freePart(nodeId, 0) < RESERVE / 2);
   }
 
   /** The part of what the node can hold that is free once its copies and more bytes are there. */

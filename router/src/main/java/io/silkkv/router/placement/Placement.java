@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>drained nodes are emptied
  *   <li>replicas are spread over zones, and surplus ones removed
  *   <li>large and hot shards are split
- *   <li>bytes and load are spread
+ *   <li>nodes that run out of room are relieved, and bytes and load are spread
  *   <li>small, cold shards are merged
  *   <li>shards are regrouped, and leaders spread
  * </ol>
@@ -57,6 +57,11 @@ public final class Placement {
       replication.arrange();
     }
     new Splits(round, halt).plan();
+    Relief relief = new Relief(round);
+    if (halt == null) {
+      relief.plan();
+    }
+    relief.explain(halt);
     if (halt == null) {
       Merges merges = new Merges(round);
       if (watched) {

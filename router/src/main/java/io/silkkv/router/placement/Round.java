@@ -19,6 +19,9 @@ final class Round {
   /** Moves that can wait are not begun while so many are under way. */
   private static final int MOVES_AT_ONCE = 16;
 
+  /** With fewer shards measured, the sums of the nodes mislead. */
+  private static final double LEAST_MEASURED = 0.95;
+
   final Figures figures;
   final PlacementSettings settings;
   final Watch watch;
@@ -114,6 +117,10 @@ final class Round {
     shardsOf(group).forEach(shard -> watch.moving(shard.shardId()));
   }
 
+  boolean isMeasured() {
+    return layout.measured() >= LEAST_MEASURED * map.shards().size();
+  }
+
   boolean isReserved(long group) {
     return reserved.contains(group);
   }
@@ -130,6 +137,14 @@ final class Round {
   /** Whether a group is well and nothing more urgent wants it. */
   boolean isIdle(Group group) {
     return isHealthy(group) && !current(group).changing() && !isDraining(group);
+  }
+
+  /** The same, but its nodes may be full. */
+  boolean isSound(Group group) {
+    return group.replicas().stream().allMatch(r -> works(group.number(), r.nodeId()))
+        && !isReserved(group.number())
+        && !current(group).changing()
+        && !isDraining(group);
   }
 
   /** Whether a move that can wait may begin: one to and one from each node at a time. */
@@ -164,11 +179,13 @@ final class Round {
     return figures.groups().containsKey(shard.groupNumber()) && 2 * down < wanted;
   }
 
-  /** Whether a shard can be split or merged now, which flushes it on all its nodes. */
-  boolean canReshape(Shard shard) {
-    return map.atRest(shard.shardId())
-        && !isReserved(shard.groupNumber())
-        && canFinish(shard)
+  boolean canSplit(Shard shard) {
+    return map.atRest(shard.shardId()) && !isReserved(shard.groupNumber()) && canFinish(shard);
+  }
+
+  /** Unlike a split, a merge rewrites tables on all nodes of the shard. */
+  boolean canMerge(Shard shard) {
+    return canSplit(shard)
         && shard.replicas().stream().noneMatch(r -> nodes.says(r.nodeId(), NodeFigures::full));
   }
 

@@ -133,9 +133,9 @@ final class Splits {
       return "cluster.keep-together is not set; set it to say which keys a split must not"
           + " separate, or to none";
     }
-    if (!round.canReshape(shard)) {
+    if (!round.canSplit(shard)) {
       return round.map().atRest(shard.shardId()) && !round.isReserved(shard.groupNumber())
-          ? "its group has no quorum, or a full disk"
+          ? "its group has no quorum"
           : "it waits for a move";
     }
     List<Shard> pending = round.map().splitting();

@@ -58,10 +58,12 @@ final class Upkeep {
   private static void tell(Round round, Group before, Group after, ShardMap next) {
     String from = "";
     String to = "";
+    boolean leavesNow = false;
     for (ReplicaRef replica : after.replicas()) {
       boolean changed = !before.replicas().contains(replica);
       if (replica.role() == ReplicaRef.Role.LEAVING) {
         from = replica.nodeId();
+        leavesNow = changed && !replica.withdrawn();
       } else if (changed && replica.withdrawn()) {
         round.take(
             new Step.Withdraw(
@@ -71,7 +73,7 @@ final class Upkeep {
         to = replica.nodeId();
       }
     }
-    if (!to.isEmpty()) {
+    if (!to.isEmpty() || leavesNow) {
       String reason =
           round.isDraining(before)
               ? (from.isEmpty() ? "one of its nodes" : from) + " is being drained"

@@ -12,6 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A client's side of TLS. Each handshake reads the files again. Thread-safe. */
 public final class ClientTls {
+  static {
+    Musl.avoidBoringSsl(Path.of("/proc/self/maps"), System.getProperties());
+  }
+
   private final CurrentTrust trust;
   private final KeyManager[] keys;
 

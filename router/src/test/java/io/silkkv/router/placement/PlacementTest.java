@@ -271,6 +271,47 @@ class PlacementTest {
     cluster.assertReplicated(3);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 8})
+  void aFullNodeGivesAwayEvenItsOnlyShardAndEmptyOnes(int shards) {
+    SimulatedCluster cluster = founded(3, shards, 1, 1);
+    cluster.capacities.put("n3", 0L);
+    assertThat(withoutLeads(cluster.run(minutes(2)))).isEmpty();
+    assertThat(notes(cluster))
+        .contains("the disk of n3 is full, so its shards take only deletes", "add a node");
+
+    cluster.join("n4", "");
+    cluster.run(minutes(2));
+
+    assertThat(cluster.map.shards()).noneMatch(shard -> shard.replicaOn("n3") != null);
+    cluster.assertReplicated(3);
+  }
+
+  @Test
+  void aNodeThatJoinsAFullClusterRelievesAllOthers() {
+    SimulatedCluster cluster = founded(3, 20, 300 * MIB, 1);
+    cluster.join("n4", "");
+    cluster.live().forEach(node -> cluster.capacities.put(node, 6_000 * MIB));
+
+    cluster.run(HOUR);
+
+    assertThat(cluster.bytesByNode().values()).allMatch(bytes -> bytes < 5_400 * MIB);
+    cluster.assertReplicated(3);
+  }
+
+  @Test
+  void aDrainEndsOnceTheFactorIsLoweredEvenWhilePlacementIsPaused() {
+    SimulatedCluster cluster = founded(3, 4, MIB, 1);
+    cluster.map = Membership.drain(Membership.drain(cluster.map, "n3", true), "n2", true);
+    assertThat(withoutLeads(cluster.run(minutes(2)))).isEmpty();
+
+    cluster.map = cluster.map.withPolicy(cluster.map.policy().withReplicas(1).withPaused(true));
+
+    assertThat(withoutLeads(cluster.run(minutes(5))).get(0).toString())
+        .matches("remove the replica of group 1 on n.: n. is being drained");
+    assertThat(cluster.map.all()).allMatch(shard -> shard.wanted().equals(Set.of("n1")));
+  }
+
   @Test
   void aSmallDiskKeepsItsReserveAndIsRelievedWhenItFills() {
     SimulatedCluster cluster = founded(3, 40, 250 * MIB, 1);

@@ -262,12 +262,14 @@ final class SimulatedCluster {
                 Math.max(0, free)));
       }
     }
+    Set<String> full = new HashSet<>(nodes.keySet());
+    full.removeIf(id -> !nodes.get(id).full());
     Map<Long, GroupFigures> groups = new HashMap<>();
     Map<Long, ShardFigures> shards = new HashMap<>();
     leaders.keySet().removeIf(number -> map.group(number) == null || !hasQuorum(number));
     for (Group group : map.groups()) {
       if (hasQuorum(group.number())) {
-        groups.put(group.number(), elect(group));
+        groups.put(group.number(), elect(group, full));
         for (Shard shard : map.shardsOf(group.number())) {
           if (shard.shardId() != ShardMap.META_SHARD_ID) {
             shards.put(shard.shardId(), data.figures(shard, settings));
@@ -278,14 +280,17 @@ final class SimulatedCluster {
     return new Figures(nanos, nodes, groups, shards);
   }
 
-  private GroupFigures elect(Group group) {
+  private GroupFigures elect(Group group, Set<String> full) {
     List<String> working = voters(group).stream().filter(this::works).toList();
     String leader = leaders.get(group.number());
     if (leader == null || !working.contains(leader)) {
       leader = working.get(random.nextInt(working.size()));
       leaders.put(group.number(), leader);
     }
-    return new GroupFigures(leader, working.size() == group.replicas().size(), Set.copyOf(working));
+    return new GroupFigures(
+        leader,
+        working.size() == group.replicas().size() && working.stream().noneMatch(full::contains),
+        Set.copyOf(working));
   }
 
   /** Of the nodes that work and are not drained. */

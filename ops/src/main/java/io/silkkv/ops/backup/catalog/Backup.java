@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
 /**
  * One consistent cut through all shards of a cluster.
  *
+ * @param foundingId see {@link io.silkkv.router.ShardMap#foundingId}
  * @param featureLevel of the cluster; bounds the formats of the files
  * @param shards in key order; they cover every key once
  * @param access users and roles; empty for none
@@ -17,6 +18,7 @@ public record Backup(
     String id,
     Instant taken,
     String clusterId,
+    String foundingId,
     int featureLevel,
     List<Shard> shards,
     ByteString access) {

@@ -21,7 +21,7 @@ public final class BackupWriter implements AutoCloseable {
   private final Lease lease;
   private final Consumer<String> notices;
 
-  /** Size by hash, of each file in the destination. */
+  /** Size by hash, of each file in the destination that a restore could read. */
   private final Map<String, Long> stored;
 
   BackupWriter(Catalog catalog, String id, Lease lease, Consumer<String> notices)
@@ -30,7 +30,7 @@ public final class BackupWriter implements AutoCloseable {
     this.id = id;
     this.lease = lease;
     this.notices = notices;
-    this.stored = new ConcurrentHashMap<>(catalog.fileSizes());
+    this.stored = new ConcurrentHashMap<>(catalog.readableSizes());
   }
 
   public String id() {

@@ -2,6 +2,7 @@ package io.silkkv.ops.backup.catalog;
 
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.backup.store.OutageException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
@@ -26,7 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -48,13 +53,20 @@ public final class Catalog implements AutoCloseable {
   private static final DateTimeFormatter ID_TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS-", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int BUFFER_BYTES = 256 << 10;
+  private static final long LONGEST_PAUSE_MILLIS = 15_000;
 
   private final ObjectStore store;
   private final InstantSource clock;
 
   /** A backup without its list of files. */
   public record Summary(
-      String id, Instant taken, String clusterId, int shards, long bytes, long sequence) {}
+      String id,
+      Instant taken,
+      String clusterId,
+      String foundingId,
+      int shards,
+      long bytes,
+      long sequence) {}
 
   /**
    * All backups, oldest first.
@@ -113,6 +125,7 @@ public final class Catalog implements AutoCloseable {
                       id,
                       it.taken(),
                       it.clusterId(),
+                      it.foundingId(),
                       it.shards().size(),
                       it.bytes(),
                       it.sequence()))
@@ -121,12 +134,12 @@ public final class Catalog implements AutoCloseable {
     return new Listing(backups, unreadable);
   }
 
-  /** The newest readable backup of a cluster. */
-  public Optional<Backup> latestOf(String clusterId) {
+  /** The newest readable backup of a cluster, by its founding id. */
+  public Optional<Backup> latestOf(String foundingId) {
     return ids().stream()
         .sorted(Comparator.reverseOrder())
         .flatMap(id -> tryRead(id, problem -> {}).stream())
-        .filter(backup -> backup.clusterId().equals(clusterId))
+        .filter(backup -> backup.foundingId().equals(foundingId))
         .findFirst();
   }
 
@@ -158,12 +171,25 @@ public final class Catalog implements AutoCloseable {
     }
   }
 
-  /** Copies a file to the local disk, and checks it. */
-  public void download(Backup.File file, Path target) {
-    try (OutputStream out = Files.newOutputStream(target)) {
-      copy(file, out);
-    } catch (IOException e) {
-      throw failure("download " + target + " from", e);
+  /**
+   * Copies a file to the local disk, and checks it.
+   *
+   * @param patience how long a store that fails is asked again
+   */
+  public void download(Backup.File file, Path target, Duration patience) {
+    Instant end = clock.instant().plus(patience);
+    for (long pause = 100; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+      try (OutputStream out = Files.newOutputStream(target)) {
+        copy(file, out);
+        return;
+      } catch (IOException e) {
+        if (!(e instanceof OutageException)
+            || !clock.instant().isBefore(end)
+            || Thread.currentThread().isInterrupted()) {
+          throw failure("download " + target + " from", e);
+        }
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+      }
     }
   }
 
@@ -237,9 +263,18 @@ public final class Catalog implements AutoCloseable {
 
   /** By hash. Objects with other names are not ours. */
   Map<String, Long> fileSizes() throws IOException {
+    return sizes(item -> true);
+  }
+
+  /** Of those, the ones that a restore can read without a thaw. */
+  Map<String, Long> readableSizes() throws IOException {
+    return sizes(item -> !item.archived());
+  }
+
+  private Map<String, Long> sizes(Predicate<ObjectStore.Item> which) throws IOException {
     Map<String, Long> sizes = new HashMap<>();
     for (ObjectStore.Item item : store.list(FILES)) {
-      if (Sha256.isHex(item.name())) {
+      if (Sha256.isHex(item.name()) && which.test(item)) {
         sizes.put(item.name(), item.bytes());
       }
     }

@@ -22,7 +22,8 @@ import java.util.function.Function;
  * <pre>
  * file   = '{"sha256":"' hash '",' LF rest     hash: of the bytes of rest
  * rest   = '"backup":' backup '}' LF
- * backup = {format: 1, id, taken: ISO-8601, cluster, featureLevel, access: hex, shards: [shard]}
+ * backup = {format: 1, id, taken: ISO-8601, cluster, [founding], featureLevel, access: hex,
+ *           shards: [shard]}                    founding: as cluster, when absent
  * shard  = {id, start: hex, end: hex, sequence, [clock], node, files: [{name, bytes, sha256}]}
  * </pre>
  *
@@ -42,6 +43,9 @@ final class Description {
     json.addProperty("id", backup.id());
     json.addProperty("taken", backup.taken().toString());
     json.addProperty("cluster", backup.clusterId());
+    if (!backup.foundingId().equals(backup.clusterId())) {
+      json.addProperty("founding", backup.foundingId());
+    }
     json.addProperty("featureLevel", backup.featureLevel());
     json.addProperty("access", hex(backup.access()));
     json.add("shards", array(backup.shards(), Description::writeShard));
@@ -88,6 +92,7 @@ final class Description {
           json.get("id").getAsString(),
           Instant.parse(json.get("taken").getAsString()),
           json.get("cluster").getAsString(),
+          json.get(json.has("founding") ? "founding" : "cluster").getAsString(),
           json.get("featureLevel").getAsInt(),
           list(json.get("shards"), Description::readShard),
           bytes(json.get("access")));

@@ -1,7 +1,5 @@
 package io.silkkv.ops.backup.catalog;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.ops.backup.store.ObjectStore;
 import java.io.IOException;
@@ -27,8 +25,8 @@ import org.slf4j.LoggerFactory;
  * looks for the other's, so at least one sees the other. The backup then waits, or the prune
  * deletes no files.
  *
- * <p>A lock is an object that its holder keeps rewriting. Its age is measured against the reader's
- * own lock, so no two clocks are compared. Thread-safe.
+ * <p>A lock is an empty object, so that a full volume takes it, which its holder keeps rewriting.
+ * Its age is measured against the reader's own lock, so no two clocks are compared. Thread-safe.
  */
 final class Lease implements AutoCloseable {
   static final Duration EXPIRY = Duration.ofMinutes(3);
@@ -101,7 +99,7 @@ final class Lease implements AutoCloseable {
 
   private synchronized void renew() throws IOException {
     Instant started = clock.instant();
-    store.put(LOCKS + "/" + name, (started + "\n").getBytes(UTF_8));
+    store.put(LOCKS + "/" + name, new byte[0]);
     if (!lapsed()) {
       renewed = started;
     }

@@ -3,8 +3,10 @@ package io.silkkv.ops.backup.catalog;
 import io.silkkv.ops.backup.store.ObjectStore;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +42,7 @@ public final class Pruning {
     ObjectStore store = catalog.store();
     try (Lease lease = Lease.take(store, Lease.Kind.PRUNE, catalog.clock())) {
       // Locks first: a backup that has ended by now has its description in place.
-      Lease.Locks locks = lease.look();
+      Lease.Locks locks = lock(lease);
       Map<String, Long> garbage = unreferenced();
       for (String id : doomed) {
         store.delete(Catalog.descriptionPath(id));
@@ -59,6 +61,22 @@ public final class Pruning {
       return Optional.of(Garbage.of(garbage));
     } catch (IOException e) {
       throw catalog.failure("prune", e);
+    }
+  }
+
+  /** A volume may be too full even for an empty file. Descriptions can go without a lock. */
+  private Lease.Locks lock(Lease lease) throws IOException {
+    try {
+      return lease.look();
+    } catch (IOException e) {
+      if (!UserFiles.reason(e).toLowerCase(Locale.ROOT).contains("no space left")) {
+        throw e;
+      }
+      var unused = unreferenced();
+      for (String id : doomed) {
+        catalog.store().delete(Catalog.descriptionPath(id));
+      }
+      return lease.look();
     }
   }
 

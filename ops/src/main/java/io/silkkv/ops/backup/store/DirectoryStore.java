@@ -67,7 +67,8 @@ public final class DirectoryStore implements ObjectStore {
           new Item(
               String.valueOf(file.getFileName()),
               found.size(),
-              found.lastModifiedTime().toInstant()));
+              found.lastModifiedTime().toInstant(),
+              false));
     } catch (NoSuchFileException deletedMeanwhile) {
       return Optional.empty();
     }

@@ -19,8 +19,9 @@ public interface ObjectStore extends AutoCloseable {
    *
    * @param name without its folder
    * @param modified by the store's clock
+   * @param archived whether it must be thawed before it can be read
    */
-  record Item(String name, long bytes, Instant modified) {}
+  record Item(String name, long bytes, Instant modified, boolean archived) {}
 
   /** An object that is being written. Closing drops it unless it is published. Not thread-safe. */
   interface Draft extends Closeable {

@@ -44,7 +44,7 @@ final class ResumingStream extends InputStream {
         return read;
       } catch (IOException e) {
         if (attempt == ATTEMPTS) {
-          throw e;
+          throw new OutageException(String.valueOf(e.getMessage()), e);
         }
         connection.close();
         connection = source.from(offset);

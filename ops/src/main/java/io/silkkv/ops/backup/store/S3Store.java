@@ -13,9 +13,11 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -36,6 +38,7 @@ import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.Md5Utils;
 
@@ -48,6 +51,10 @@ public final class S3Store implements ObjectStore {
   private static final long MAX_OBJECT_BYTES = 5L << 30;
 
   private static final int ATTEMPTS = 6;
+
+  /** Objects in these are listed as usual, but cannot be read. */
+  private static final Set<ObjectStorageClass> ARCHIVES =
+      EnumSet.of(ObjectStorageClass.GLACIER, ObjectStorageClass.DEEP_ARCHIVE);
 
   private final S3Location location;
   private final Path scratch;
@@ -149,7 +156,11 @@ public final class S3Store implements ObjectStore {
           .stream()
           .map(
               each ->
-                  new Item(each.key().substring(prefix.length()), each.size(), each.lastModified()))
+                  new Item(
+                      each.key().substring(prefix.length()),
+                      each.size(),
+                      each.lastModified(),
+                      ARCHIVES.contains(each.storageClass())))
           .toList();
     } catch (SdkException e) {
       throw explain(folder, e);
@@ -182,22 +193,25 @@ public final class S3Store implements ObjectStore {
     }
     String server = Objects.toString(location.endpoint(), "S3");
     if (!(failure instanceof S3Exception answer)) {
-      return new IOException(server + ": " + failure.rawMessage(), failure);
+      return new OutageException(server + ": " + failure.rawMessage(), failure);
     }
-    String said =
-        (server
-                + " answers "
-                + answer.statusCode()
-                + " "
-                + Objects.toString(answer.awsErrorDetails().errorCode(), ""))
-            .strip();
+    String code = Objects.toString(answer.awsErrorDetails().errorCode(), "");
+    String said = (server + " answers " + answer.statusCode() + " " + code).strip();
+    if (code.equals("InvalidObjectState")) {
+      return new FileSystemException(
+          path, null, said + "; " + path + " is archived: thaw the objects under files/ first");
+    }
+    if (code.equals("ExpiredToken")) {
+      return new FileSystemException(
+          path, null, said + "; exported credentials are not renewed, but those of a profile are");
+    }
     return switch (answer.statusCode()) {
       case 401, 403 ->
           new FileSystemException(path, null, said + "; check the credentials and their rights");
       case 301, 400, 404 ->
           new FileSystemException(
               path, null, said + "; check the bucket, --s3-region and --s3-endpoint");
-      default -> new IOException(said, failure);
+      default -> new OutageException(said, failure);
     };
   }
 

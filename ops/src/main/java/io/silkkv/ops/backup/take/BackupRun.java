@@ -6,6 +6,7 @@ import io.silkkv.ops.backup.catalog.BackupWriter;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.ShardMap;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -64,9 +65,11 @@ public final class BackupRun {
    * @throws OpsException when it fails; the next one reuses the files that were copied
    */
   public Result into(Catalog catalog) throws InterruptedException {
-    String clusterId = admin.map().shards().clusterId().toString();
+    ShardMap map = admin.map().shards();
+    String clusterId = map.clusterId().toString();
+    String foundingId = map.foundingId().toString();
     try (BackupWriter writer = catalog.begin(watcher::note)) {
-      var sources = new Sources(catalog.latestOf(clusterId).map(Backup::shards).orElse(List.of()));
+      var sources = new Sources(catalog.latestOf(foundingId).map(Backup::shards).orElse(List.of()));
       var cutter = new Cutter(admin, sources, nanoTime, clock, watcher::note);
       var throttle = new Throttle(options.bytesPerSecond(), nanoTime);
       long copied = 0;
@@ -77,7 +80,8 @@ public final class BackupRun {
           List<Backup.Shard> shards = copy.run(watcher);
           int level = cut.map().featureLevel();
           var backup =
-              new Backup(writer.id(), made.taken(), clusterId, level, shards, made.access());
+              new Backup(
+                  writer.id(), made.taken(), clusterId, foundingId, level, shards, made.access());
           writer.commit(backup);
           return new Result(backup, copied + copy.copiedBytes(), made.held());
         } catch (Setback e) {

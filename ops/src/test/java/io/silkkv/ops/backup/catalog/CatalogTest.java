@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.backup.store.OutageException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -35,6 +38,54 @@ class CatalogTest extends CatalogContract {
     assertThat(new Retention(1, Duration.ofHours(36)).expired(catalog, List.of()))
         .containsExactly(ids.get(0), ids.get(2));
     assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of(ids.get(4)))).isEmpty();
+  }
+
+  @Test
+  void retentionKeepsTheNewestBackupThatIsComplete() throws IOException {
+    Backup older = take("c", "older");
+    take("c", "complete");
+    Backup newest = take("c", "lost");
+    store.delete("files/" + newest.files().get(0).sha256());
+
+    assertThat(new Retention(1, Duration.ZERO).expired(catalog, List.of()))
+        .containsExactly(older.id());
+  }
+
+  @Test
+  void aDownloadOutlastsAnOutageUntilItsPatienceEnds() {
+    Backup.File file = take("c", "content").files().get(0);
+    Instant back = now.plusSeconds(2);
+    Catalog failing =
+        through(
+            (method, arguments) -> {
+              if (method.getName().equals("open") && now.isBefore(back)) {
+                now = now.plusSeconds(1);
+                throw new OutageException("the store answers 503", new IOException());
+              }
+              return method.invoke(store, arguments);
+            });
+    Path target = dir.resolve("target");
+
+    assertThatThrownBy(() -> failing.download(file, target, Duration.ofSeconds(1)))
+        .hasMessageContaining("503");
+    failing.download(file, target, Duration.ofSeconds(2));
+    assertThat(target).hasContent("content");
+  }
+
+  @Test
+  void aBackupDoesNotCountOnArchivedFiles() {
+    Backup.File file = take("c", "frozen").files().get(0);
+    ObjectStore.Item frozen = new ObjectStore.Item(file.sha256(), file.bytes(), now, true);
+    catalog =
+        through(
+            (method, arguments) ->
+                method.getName().equals("list") && arguments[0].equals("files")
+                    ? List.of(frozen)
+                    : method.invoke(store, arguments));
+
+    try (BackupWriter writer = begin()) {
+      assertThat(writer.has(file)).isFalse();
+    }
   }
 
   @Test
@@ -117,16 +168,28 @@ class CatalogTest extends CatalogContract {
 
   private Catalog intercepted(Consumer<String> before) {
     Thread test = Thread.currentThread();
+    return through(
+        (method, arguments) -> {
+          if (Thread.currentThread().equals(test)) {
+            before.accept(method.getName() + Arrays.toString(arguments));
+          }
+          return method.invoke(store, arguments);
+        });
+  }
+
+  private interface Calls {
+    Object answer(Method method, Object[] arguments)
+        throws IOException, ReflectiveOperationException;
+  }
+
+  private Catalog through(Calls calls) {
     Object proxy =
         Proxy.newProxyInstance(
             getClass().getClassLoader(),
             new Class<?>[] {ObjectStore.class},
             (self, method, arguments) -> {
-              if (Thread.currentThread().equals(test)) {
-                before.accept(method.getName() + Arrays.toString(arguments));
-              }
               try {
-                return method.invoke(store, arguments);
+                return calls.answer(method, arguments);
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }

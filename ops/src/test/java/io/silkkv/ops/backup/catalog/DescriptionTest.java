@@ -20,6 +20,7 @@ class DescriptionTest {
           "b",
           Instant.EPOCH,
           "c",
+          "c",
           3,
           List.of(
               new Backup.Shard(
@@ -39,6 +40,15 @@ class DescriptionTest {
   void theFormatStays() throws IOException {
     assertThat(Description.encode(BACKUP)).isEqualTo(sealed(GOLDEN));
     assertThat(Description.decode("d", sealed(GOLDEN))).isEqualTo(BACKUP);
+  }
+
+  @Test
+  void aFoundingIdIsOneMoreField() throws IOException {
+    Backup founded = new Backup("b", Instant.EPOCH, "c", "f", 3, BACKUP.shards(), BACKUP.access());
+    byte[] golden = sealed(GOLDEN.replace("\"featureLevel", "\"founding\":\"f\",\"featureLevel"));
+
+    assertThat(Description.encode(founded)).isEqualTo(golden);
+    assertThat(Description.decode("d", golden)).isEqualTo(founded);
   }
 
   @Test

@@ -140,7 +140,7 @@ public final class BackupCheck implements AutoCloseable {
     Taken taken = new Taken(result.backup(), began, acknowledged);
     Map<String, Long> content = new HashMap<>();
     try {
-      new BackupReader(catalog, taken.backup(), directory)
+      new BackupReader(catalog, taken.backup(), directory, Duration.ZERO)
           .read(
               ByteString.EMPTY,
               ByteString.EMPTY,

@@ -63,6 +63,9 @@ public interface ChaosCluster extends AutoCloseable {
   /** How the last process of a node ended, and the end of its log. */
   String lastWords(String node) throws IOException;
 
+  /** The lines of a node's log that contain a text, of all its processes. */
+  List<String> logged(String node, String text) throws IOException, InterruptedException;
+
   /** What the threads of a running node are doing, as its JVM tells it. */
   String threads(String node) throws IOException, InterruptedException;
 
@@ -77,6 +80,9 @@ public interface ChaosCluster extends AutoCloseable {
 
   /** Disks of the nodes' own, which can fail and be filled. */
   Optional<Disks> disks();
+
+  /** Starts of nodes that have lost their data. */
+  Optional<Joins> joins();
 
   /** Wall clocks that can be wrong. */
   Optional<Clocks> clocks();

@@ -339,6 +339,11 @@ public final class DockerCluster implements ChaosCluster {
   }
 
   @Override
+  public List<String> logged(String node, String text) throws IOException, InterruptedException {
+    return Docker.run("logs", container(node)).lines().filter(line -> line.contains(text)).toList();
+  }
+
+  @Override
   public String threads(String node) throws IOException, InterruptedException {
     String unused = Docker.run("kill", "--signal", "QUIT", container(node));
     return ThreadDump.await(() -> Docker.run("logs", "--since", "1m", container(node)), nanoClock);
@@ -363,6 +368,12 @@ public final class DockerCluster implements ChaosCluster {
   @Override
   public Optional<Disks> disks() {
     return Optional.of(new RamDisks(disks));
+  }
+
+  /** The settings of a container are fixed. */
+  @Override
+  public Optional<Joins> joins() {
+    return Optional.empty();
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Nodes as processes of this machine. They say that they are at 127.0.0.1, where a proxy stands;
@@ -229,6 +231,15 @@ public final class ProcessCluster implements ChaosCluster {
   }
 
   @Override
+  public List<String> logged(String node, String text) throws IOException {
+    // Every byte is a character of this set, also one of a line that a kill has torn.
+    try (Stream<String> lines =
+        Files.lines(cluster.node(node).logFile(), StandardCharsets.ISO_8859_1)) {
+      return lines.filter(line -> line.contains(text)).toList();
+    }
+  }
+
+  @Override
   public String threads(String node) throws IOException, InterruptedException {
     return cluster.node(node).threads();
   }
@@ -251,6 +262,13 @@ public final class ProcessCluster implements ChaosCluster {
   @Override
   public Optional<Disks> disks() {
     return disks.isEmpty() ? Optional.empty() : Optional.of(new RamDisks(disks));
+  }
+
+  @Override
+  public Optional<Joins> joins() {
+    List<String> joining = new ArrayList<>(settings);
+    joining.add("cluster.join=true");
+    return Optional.of(node -> cluster.node(node).start(joining));
   }
 
   @Override

@@ -127,10 +127,18 @@ public final class Crew implements AutoCloseable {
 
   /** Starts a claimed node. */
   void begin(String node) throws IOException, InterruptedException {
-    synchronized (this) {
-      starts.merge(node, 1, Integer::sum);
-    }
+    countStart(node);
     cluster.begin(node);
+  }
+
+  /** Starts a claimed node that has no data. */
+  void join(String node) throws IOException {
+    countStart(node);
+    cluster.joins().orElseThrow().join(node);
+  }
+
+  private synchronized void countStart(String node) {
+    starts.merge(node, 1, Integer::sum);
   }
 
   /** Waits until a claimed node is ready; that it does not come is a finding. */
@@ -192,8 +200,7 @@ public final class Crew implements AutoCloseable {
                   NAME,
                   node + " ended though nobody asked it to",
                   List.of(cluster.lastWords(node))));
-          starts.merge(node, 1, Integer::sum);
-          cluster.begin(node);
+          begin(node);
         } catch (IOException | RuntimeException e) {
           LOG.warn("{} could not be started again", node, e);
         } catch (InterruptedException e) {

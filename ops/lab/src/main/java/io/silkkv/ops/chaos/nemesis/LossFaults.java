@@ -5,6 +5,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.router.ReplicaRef;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -138,7 +139,7 @@ final class LossFaults {
   }
 
   /** Under the planner, some move is under way most of the time. */
-  private static boolean becomesRedundant(Scene scene) throws InterruptedException {
+  static boolean becomesRedundant(Scene scene) throws InterruptedException {
     long end = scene.now() + MOVES_LIMIT.toNanos();
     while (!isRedundant(scene)) {
       if (scene.now() - end > 0) {
@@ -164,11 +165,16 @@ final class LossFaults {
     }
   }
 
-  private static void copy(Path from, Path to) throws IOException {
+  static void copy(Path from, Path to) throws IOException {
     Files.createDirectories(to.getParent());
     try (Stream<Path> all = Files.walk(from)) {
       for (Path path : all.toList()) {
-        Files.copy(path, to.resolve(from.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
+        Path copy = to.resolve(from.relativize(path));
+        Files.copy(path, copy, StandardCopyOption.COPY_ATTRIBUTES);
+        // What was durable must outlive the next power cut too.
+        try (FileChannel written = FileChannel.open(copy)) {
+          written.force(true);
+        }
       }
     }
   }

@@ -121,8 +121,18 @@ public final class Nemeses {
     add("corrupt-log", "a bit of a log file is flipped", DataFaults::log, Nemeses::hasData);
     add("lost-files", "a node loses logs or tables", LossFaults::lost, Nemeses::hasData);
     add("old-files", "logs or tables of a node are rolled back", LossFaults::old, Nemeses::hasData);
+    add(
+        "returning-volumes",
+        "nodes ask to join without their volumes, which then come back",
+        ReturningVolumes::strike,
+        c -> c.joins().isPresent());
     add("dead-disk", "a node's disk fails for good", DiskFaults::dead, Nemeses::hasDisks);
     add("full-disk", "a node's disk is full", DiskFaults::full, Nemeses::hasDisks);
+    add(
+        "filled-disk",
+        "clients write until a disk is full",
+        FillingClient::strike,
+        Nemeses::hasDisks);
     add("slow-cpu", "a node has little processor time", LimitFaults::cpu, Nemeses::hasLimits);
     add("slow-disk", "a node's disk is slow", LimitFaults::disk, Nemeses::hasLimits);
     add(
@@ -141,13 +151,22 @@ public final class Nemeses {
           "lost-files",
           "old-files",
           "dead-disk",
-          "full-disk");
+          "full-disk",
+          "filled-disk",
+          "returning-volumes");
+
+  private static final Set<String> BREAK_DISKS = Set.of("power-cut", "dead-disk", "full-disk");
 
   private Nemeses() {}
 
   /** Whether one of some kinds destroys files, or keeps a node from writing them. */
   public static boolean loseFiles(List<Kind> kinds) {
     return kinds.stream().map(Kind::name).anyMatch(LOSE_FILES::contains);
+  }
+
+  /** Whether one of some kinds makes the writes of a node fail, whatever the node does. */
+  public static boolean breakDisks(List<Kind> kinds) {
+    return kinds.stream().map(Kind::name).anyMatch(BREAK_DISKS::contains);
   }
 
   private static void add(

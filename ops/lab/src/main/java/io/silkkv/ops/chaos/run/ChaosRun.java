@@ -126,6 +126,7 @@ public final class ChaosRun {
       others.addAll(LeakCheck.baseline(samples));
       others.addAll(plan.goal() == ChaosPlan.Goal.SOAK ? LeakCheck.growth(samples) : List.of());
       watch.end();
+      others.addAll(TaskCheck.of(cluster, Nemeses.breakDisks(plan.kinds())));
       // From here on nodes end because they are asked to.
       crew.end();
       others.addAll(stopAll());

@@ -1,0 +1,143 @@
+package io.silkkv.engine.volume;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.engine.api.EngineIoException;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Shares out the free space of a node's volumes. Memtables come first, because their flush lets the
+ * log go. A compaction leases what is left before it starts, and is stopped when the space turns
+ * out not to be there. Thread-safe; the monitor is a leaf.
+ */
+public final class TableRoom {
+  /** What no compaction takes, at most: logs and manifests go on beside it. */
+  private static final long MOST_FLOOR_BYTES = 32 << 20;
+
+  /** What no flush takes, at most. */
+  private static final long FLUSH_FLOOR_BYTES = 1 << 20;
+
+  private static final Space UNLIMITED =
+      new Space(Long.MAX_VALUE / 2, Long.MAX_VALUE / 2, 0, false);
+
+  private final LongSupplier unflushedBytes;
+
+  /** Set before the first engine opens. */
+  private volatile Supplier<Space> space = () -> UNLIMITED;
+
+  /** Leased and not written yet. */
+  @GuardedBy("this")
+  private long leased;
+
+  /**
+   * What a compaction may write.
+   *
+   * @param bytes without bringing the node much nearer to refusing writes
+   * @param atMost if nothing smaller is possible; may be negative
+   */
+  public record Offer(long bytes, long atMost) {}
+
+  /**
+   * @param unflushedBytes of all memtables
+   */
+  public TableRoom(LongSupplier unflushedBytes) {
+    this.unflushedBytes = unflushedBytes;
+  }
+
+  /** Until this is called there is no limit. The supplier may ask the file system. */
+  public void watch(Supplier<Space> volumes) {
+    space = volumes;
+  }
+
+  /** Whether a flush of so many bytes may begin. */
+  public boolean takesFlush(long bytes) {
+    Space now = space.get();
+    return now.freeBytes() - bytes >= Math.min(FLUSH_FLOOR_BYTES, floor(now));
+  }
+
+  public Offer offer() {
+    Space now = space.get();
+    long usable = beyondFloor(now);
+    synchronized (this) {
+      usable -= leased;
+    }
+    return new Offer(Math.min(usable, (usable + floor(now) - now.reserveBytes()) / 2), usable);
+  }
+
+  private long beyondFloor(Space now) {
+    return now.freeBytes() - unflushedBytes.getAsLong() - floor(now);
+  }
+
+  private static long floor(Space now) {
+    return Math.min(MOST_FLOOR_BYTES, now.reserveBytes() / 4);
+  }
+
+  /**
+   * Whether the write of a table failed because something else has filled the volume. The table can
+   * be written anew, to another file.
+   */
+  public boolean isCauseOf(Throwable failure) {
+    Space now = space.get();
+    if (now.equals(UNLIMITED) || !(failure instanceof EngineIoException)) {
+      return false;
+    }
+    // The message depends on the locale, and the space may be free again.
+    return now.freeBytes() < FLUSH_FLOOR_BYTES
+        || String.valueOf(failure.getCause()).contains("No space left on device");
+  }
+
+  /** Keeps bytes from further offers until they are written, or the lease is closed. */
+  public synchronized Lease lease(long bytes) {
+    leased += bytes;
+    return new Lease(bytes);
+  }
+
+  /** The room of one job. */
+  public final class Lease implements AutoCloseable {
+    /** Guarded by the room. */
+    private long left;
+
+    /** Guarded by the room. */
+    private long written;
+
+    /** Never false again. */
+    private volatile boolean exhausted;
+
+    private Lease(long bytes) {
+      this.left = bytes;
+    }
+
+    /** Takes note of written bytes. More than was leased is fine while nobody else needs it. */
+    public void wrote(long bytes) {
+      long usable = beyondFloor(space.get());
+      synchronized (TableRoom.this) {
+        long own = Math.min(left, bytes);
+        written += bytes;
+        left -= own;
+        leased -= own;
+        if (usable < (own == bytes ? 0 : leased)) {
+          exhausted = true;
+        }
+      }
+    }
+
+    public long written() {
+      synchronized (TableRoom.this) {
+        return written;
+      }
+    }
+
+    /** Whether the job must stop and delete what it wrote. */
+    public boolean isExhausted() {
+      return exhausted;
+    }
+
+    @Override
+    public void close() {
+      synchronized (TableRoom.this) {
+        leased -= left;
+        left = 0;
+      }
+    }
+  }
+}

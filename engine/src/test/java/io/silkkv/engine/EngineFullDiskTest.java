@@ -1,0 +1,142 @@
+package io.silkkv.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.Compression;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.engine.volume.Space;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** An engine on a volume of 8 MiB, whose owner takes puts as a node does. */
+class EngineFullDiskTest {
+  private static final long TOTAL = 8 << 20;
+  private static final long RESERVE = TOTAL / 20;
+  private static final EngineOptions OPTIONS =
+      EngineOptions.DEFAULTS.toBuilder()
+          .memtableBytes(TOTAL / 128)
+          .targetFileBytes(TOTAL / 128)
+          .levelBaseBytes(TOTAL / 32)
+          .compression(TierCompression.all(Compression.NONE))
+          .build();
+
+  @RegisterExtension final Seeded seeded = new Seeded();
+
+  private final MemFileSystem files = new MemFileSystem();
+  private final EngineFixture fixture = new EngineFixture(files, OPTIONS);
+  private final NavigableMap<String, String> model = new TreeMap<>();
+  private long otherData;
+  private long leastFree = TOTAL;
+
+  EngineFullDiskTest() {
+    fixture.resources.keepWithin(() -> new Space(TOTAL, free(), RESERVE, false));
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private long free() {
+    long free = TOTAL - otherData;
+    try {
+      for (String name : files.list(EngineFixture.DIRECTORY)) {
+        free -= files.size(EngineFixture.DIRECTORY.resolve(name));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    leastFree = Math.min(leastFree, free);
+    return free;
+  }
+
+  private void fill() {
+    while (free() - fixture.resources.unflushedBytes() > RESERVE) {
+      String key = String.format(Locale.ROOT, "%08x", seeded.random().nextInt());
+      model.put(key, key.repeat(250));
+      fixture.put(key, key.repeat(250));
+      if (fixture.engine.wantsRotation()) {
+        fixture.rotate("");
+      }
+    }
+    fixture.rotate("");
+  }
+
+  private void idle(int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      fixture.nanoTime.addAndGet(1_000_000_000);
+      fixture.wallSeconds.incrementAndGet();
+      fixture.resources.heartbeat().beat();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void randomPutsFillTheVolumeAndDeletesFreeItAgain(boolean byRange) {
+    fill();
+    assertThat(model.size() * 2_000L).isGreaterThan(TOTAL * 3 / 4);
+    assertThat(fixture.engine.acceptsWrites()).isTrue();
+
+    List<String> deleted = new ArrayList<>(model.keySet());
+    deleted.removeIf(key -> byRange ? key.compareTo("8") < 0 : key.hashCode() % 2 == 0);
+    if (byRange) {
+      fixture.write(new WriteBatch().deleteRange(Slice.utf8("8"), Slice.utf8("g")));
+    } else {
+      deleted.forEach(fixture::delete);
+    }
+    deleted.forEach(model::remove);
+    fixture.rotate("");
+    idle(60);
+
+    assertThat(free()).isGreaterThan(TOTAL / 3);
+    assertThat(leastFree).isPositive();
+    assertThat(fixture.told.failures).isEmpty();
+    fixture.reopen();
+    model.forEach((key, value) -> assertThat(fixture.get(key)).isEqualTo(value));
+    assertThat(deleted).allMatch(key -> fixture.get(key) == null);
+  }
+
+  @Test
+  void deletesAreTakenThoughLevelZeroCannotGoDown() {
+    fill();
+    otherData = free() - RESERVE / 4 - (80 << 10);
+
+    for (String key : model.keySet().stream().limit(3L * OPTIONS.l0StopWrites()).toList()) {
+      assertThat(fixture.engine.acceptsWrites()).isTrue();
+      fixture.delete(key);
+      assertThat(fixture.rotate("")).isCompleted();
+    }
+    assertThat(leastFree).isPositive();
+  }
+
+  @Test
+  void aFlushWaitsForRoom() {
+    fixture.put("key", "value");
+    otherData = free();
+
+    CompletableFuture<LogPosition> flush = fixture.rotate("");
+    idle(3);
+    assertThat(flush).isNotDone();
+    assertThat(fixture.get("key")).isEqualTo("value");
+
+    otherData = 0;
+    idle(1);
+    assertThat(flush).isCompleted();
+    assertThat(fixture.told.failures).isEmpty();
+  }
+}

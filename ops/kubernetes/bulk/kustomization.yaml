@@ -1,0 +1,10 @@
+# One run of load, backup or restore, beside a cluster. Set the image and the namespace as in ../base.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: silkkv
+resources:
+  - job.yaml
+images:
+  - name: silkkv
+    newName: silkkv
+    newTag: 0.1.0

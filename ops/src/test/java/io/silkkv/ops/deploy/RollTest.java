@@ -1,0 +1,62 @@
+package io.silkkv.ops.deploy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The script that restarts pods, against a kubectl that plays three of them. */
+class RollTest {
+  /** A pod that is down comes up after three listings; a deleted one is down and current. */
+  private static final String KUBECTL =
+      """
+      #!/usr/bin/env bash
+      cd "$(dirname "$0")"
+      case "$3 $4" in
+        "get statefulset") echo "3 2 2 new" ;;
+        "get pods")
+          for pod in silkkv-?; do
+            read -r revision wait <"$pod"
+            echo "$pod $revision ready=$( ((wait == 0)) && echo True || echo False)"
+            echo "$revision $((wait > 0 ? wait - 1 : wait))" >"$pod"
+          done ;;
+        "delete pod")
+          echo "$5, with $(grep -L ' 0$' silkkv-? | grep -cv "$5") others down" >>deleted
+          echo "new 3" >"$5" ;;
+      esac
+      """;
+
+  @TempDir private Path bin;
+
+  private void program(String name, String text) throws IOException {
+    assertThat(Files.writeString(bin.resolve(name), text).toFile().setExecutable(true)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"old 0, 2 1 0", "new 5, 2 1", "old -1, 0 2 1"})
+  void aPodIsRestartedOnlyWhileAllOthersAreReady(String first, String order) throws Exception {
+    program("kubectl", KUBECTL);
+    program("sleep", "#!/bin/sh\n");
+    Files.writeString(bin.resolve("silkkv-0"), first + "\n");
+    Files.writeString(bin.resolve("silkkv-1"), "old 0\n");
+    Files.writeString(bin.resolve("silkkv-2"), "old 0\n");
+    ProcessBuilder roll = new ProcessBuilder("kubernetes/roll").redirectErrorStream(true);
+    roll.environment().merge("PATH", bin.toString(), (path, own) -> own + ":" + path);
+
+    Process process = roll.start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+    assertThat(process.waitFor()).as(output).isZero();
+    assertThat(Files.readAllLines(bin.resolve("deleted")))
+        .containsExactlyElementsOf(
+            Stream.of(order.split(" ", -1))
+                .map(pod -> "silkkv-" + pod + ", with 0 others down")
+                .toList());
+  }
+}

@@ -224,7 +224,7 @@ public final class GroupRepair {
               none ->
                   member.leads()
                       ? handOver(shardId, peer)
-                      : CompletableFuture.completedFuture(none));
+                      : CompletableFuture.completedFuture(null));
     }
     return done;
   }

@@ -70,7 +70,7 @@ public final class Newcomers {
         change.whenComplete(
             (done, failure) -> {
               if (failure == null) {
-                next.change().complete(done);
+                next.change().complete(null);
               } else {
                 next.change().completeExceptionally(failure);
               }

@@ -80,7 +80,7 @@ final class FillingClient {
   private void fillAndEmpty(List<String> victims) throws IOException, InterruptedException {
     boolean refused = fill();
     scene.note(
-        (stored * VALUE_BYTES >> 20)
+        ((stored * VALUE_BYTES) >> 20)
             + " MiB written to the small disks of "
             + victims
             + (refused ? ", then puts were refused" : ", and no put was refused"));

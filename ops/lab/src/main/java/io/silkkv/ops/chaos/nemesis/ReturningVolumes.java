@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * that the cluster counts as the member; the other one is thrown away. For one thread.
  */
 final class ReturningVolumes {
+  private static final Duration JOIN_LIMIT = Duration.ofSeconds(40);
   private static final Duration DECISION_LIMIT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -58,14 +59,24 @@ final class ReturningVolumes {
       scene.crew().join(victim);
     }
     try {
-      scene.hold(8_000, 15_000);
-      scene.hold(0, 15_000);
+      awaitJoins(victims);
+      scene.hold(0, 10_000);
     } finally {
       for (String victim : victims) {
         swap(victim, "new", "old");
       }
     }
     keepMembers(victims);
+  }
+
+  /** The cluster may refuse one, or have no majority to decide. */
+  private void awaitJoins(List<String> victims) throws IOException, InterruptedException {
+    long end = scene.now() + JOIN_LIMIT.toNanos();
+    for (String victim : victims) {
+      while (!isMember(victim, data(victim)) && scene.now() - end < 0) {
+        Scene.sleep(POLL.toNanos());
+      }
+    }
   }
 
   /** A join that one node has appended may be committed only now, with the returned votes. */
@@ -88,7 +99,11 @@ final class ReturningVolumes {
   }
 
   private boolean isReplaced(String node) throws IOException {
-    Path identity = shelved("new", node).resolve("IDENTITY");
+    return isMember(node, shelved("new", node));
+  }
+
+  private boolean isMember(String node, Path directory) throws IOException {
+    Path identity = directory.resolve("IDENTITY");
     List<String> lines = Files.exists(identity) ? Files.readAllLines(identity) : List.of();
     return scene
         .crew()

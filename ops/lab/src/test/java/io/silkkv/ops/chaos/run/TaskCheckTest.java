@@ -15,11 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 class TaskCheckTest {
-  private static final RuntimeException BUG = new IllegalStateException("of the test");
-
   @Test
   void aTaskThatKeepsFailingIsAFindingAndFillsNoLog() {
-    List<String> lines = logOf(run -> true, BUG);
+    List<String> lines = logOf(run -> true, new IllegalStateException("of the test"));
 
     assertThat(lines).hasSizeLessThan(10);
     assertThat(TaskCheck.judge("n1", persistent(lines), true))
@@ -29,7 +27,8 @@ class TaskCheckTest {
 
   @Test
   void aTaskThatSucceedsNowAndThenIsNone() {
-    assertThat(persistent(logOf(run -> run % 16 != 0, BUG))).isEmpty();
+    assertThat(persistent(logOf(run -> run % 16 != 0, new IllegalStateException("of the test"))))
+        .isEmpty();
   }
 
   @Test

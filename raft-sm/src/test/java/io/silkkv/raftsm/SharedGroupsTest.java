@@ -605,11 +605,15 @@ class SharedGroupsTest {
   private void interruptCatchUp(long group) throws IOException {
     fetchLimit = 1;
     restart();
-    await().until(() -> fetched.size() == 1 && happened("n3 INSTALL_FAILED " + group));
+    await().until(() -> fetched.size() == 1 && aFetchFailed(group));
     cluster.stop("n3");
     fetchLimit = Integer.MAX_VALUE;
     restart();
     awaitApplied(group);
+  }
+
+  private boolean aFetchFailed(long group) {
+    return leader(group).held().stream().anyMatch(shard -> happened("n3 REPAIR_FAILED " + shard));
   }
 
   /** Stops n3 and deletes files of it. */

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KubernetesScaleIT {
   private static final Path MANIFESTS = Path.of("kubernetes");
   private static final String CONTAINER = "spec.template.spec.containers.0";
+  private static final String JAVA_OPTS = "SILKKV_JAVA_OPTS";
   private static final String DOMAIN = ".silkkv-nodes.silkkv.svc";
 
   @TempDir private Path root;
@@ -113,8 +114,8 @@ class KubernetesScaleIT {
     environment.put("SILKKV_NODE_DATA_DIR", root.resolve("data-" + pod).toString());
     environment.put("SILKKV_NODE_LISTEN_HOST", address(pod));
     environment.put("SILKKV_MEMORY_MIB", "512");
-    environment.merge(
-        "SILKKV_JAVA_OPTS", "-Djdk.net.hosts.file=" + root.resolve("hosts"), (a, b) -> a + " " + b);
+    String options =
+        environment.getOrDefault(JAVA_OPTS, "") + " -Djdk.net.hosts.file=" + root.resolve("hosts");
     // Kubernetes would restart a pod that gives up.
     environment.put("SILKKV_CLUSTER_SEED_WAIT_MILLIS", "3m");
     for (JsonElement layer : layers) {
@@ -122,6 +123,7 @@ class KubernetesScaleIT {
         environment.put(at(variable, "name").getAsString(), value(variable, pod, environment));
       }
     }
+    environment.merge(JAVA_OPTS, options, (ofPod, ofTest) -> ofPod + " " + ofTest);
     process.redirectOutput(root.resolve(pod + ".out").toFile());
     pods.put(pod, process.redirectError(root.resolve(pod + ".err").toFile()).start());
   }

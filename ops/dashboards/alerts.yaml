@@ -11,11 +11,11 @@ groups:
           summary: "{{ $labels.instance }} does not answer"
           runbook: docs/runbooks.md#nodedown
       - alert: NodeMissing
-        expr: (count(up{job="silkkv"}) or vector(0)) < max_over_time(count(up{job="silkkv"})[1h:1m])
+        expr: max_over_time(count(up{job="silkkv"})[1h:1m]) - (count(up{job="silkkv"}) or vector(0)) > 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "only {{ $value }} nodes are left to scrape"
+          summary: "{{ $value }} nodes have vanished from the scrape targets"
           runbook: docs/runbooks.md#nodemissing
       - alert: NodeNotReady
         expr: silkkv_node_ready == 0

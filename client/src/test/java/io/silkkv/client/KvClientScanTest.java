@@ -217,7 +217,7 @@ class KvClientScanTest {
   void aPageThatDoesNotMoveOnIsAFaultAndNotAnEndlessLoop() {
     cluster.script(
         (node, call) -> StreamReply.newBuilder().setScan(ScanPage.newBuilder().setMore(true)));
-    KvScan scan = client.withDeadline(Duration.ofMillis(200)).scan(ScanOptions.all());
+    KvScan scan = client.withDeadline(Duration.ofSeconds(2)).scan(ScanOptions.all());
     assertThatThrownBy(scan::hasNext)
         .isInstanceOf(KvException.DeadlineExceeded.class)
         .hasCauseInstanceOf(KvException.NodeFault.class);

@@ -322,6 +322,7 @@ class SharedGroupsTest {
 
     interruptCatchUp(50);
 
+    await().until(() -> replicas(50).stream().allMatch(GroupReplica::whole));
     assertThat(fetched).containsExactlyInAnyOrder(50L, 52L, 53L);
     write(53, "y");
     awaitKeys(51, "a");

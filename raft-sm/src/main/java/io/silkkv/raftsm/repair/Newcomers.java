@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.repair;
 
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.transfer.Progress;
 import java.util.List;
@@ -44,9 +45,15 @@ public final class Newcomers {
     List<String> peers =
         voters.stream().map(PeerSpec::peerId).filter(id -> !expected.contains(id)).toList();
     Trial next = new Trial(peers, index, new CompletableFuture<>());
-    // Raft refuses a second change while one is under way.
-    if (peers.isEmpty() || !next.equals(trial.updateAndGet(now -> isOpen(now) ? now : next))) {
+    if (peers.isEmpty()) {
       return member.changeMembers(expected, voters);
+    }
+    // Raft may not know of the first change yet, and would make this one without a trial.
+    if (!next.equals(trial.updateAndGet(now -> isOpen(now) ? now : next))) {
+      return CompletableFuture.failedFuture(
+          ProposalException.of(
+              ProposalException.Reason.NOT_READY,
+              "group " + group + ": another change of its members is under way"));
     }
     Map<String, Long> followed = new ConcurrentHashMap<>();
     var unused =

@@ -47,9 +47,6 @@ final class ChaosCommand implements Callable<Integer> {
   private static final int FIRST_PORT = 23_800;
   private static final int PORTS = 60;
 
-  /** Of the containers' network: 172.29.238.0/24. */
-  private static final String SUBNET = "29.238";
-
   private static final long DISK_BYTES = 1L << 30;
 
   /** How long an interrupted run may take to judge what happened so far. */
@@ -361,7 +358,7 @@ final class ChaosCommand implements Callable<Integer> {
     all.addAll(settings);
     if (image != null) {
       return new DockerCluster(
-          root, new DockerCluster.Options(image, nodes, shards, all, SUBNET), console.nanoClock());
+          root, new DockerCluster.Options(image, nodes, shards, all), console.nanoClock());
     }
     return ProcessCluster.open(
         root,

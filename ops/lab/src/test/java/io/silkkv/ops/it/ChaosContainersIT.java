@@ -39,7 +39,7 @@ class ChaosContainersIT {
     try (DockerCluster cluster =
         new DockerCluster(
             dir.resolve("cluster"),
-            new DockerCluster.Options(image, 3, 4, ChaosIT.SETTINGS, "29.239"),
+            new DockerCluster.Options(image, 3, 4, ChaosIT.SETTINGS),
             System::nanoTime)) {
       ChaosIT.run(cluster, NEMESES, SECONDS_EACH, seed, Path.of("target/chaos-containers.html"));
     }

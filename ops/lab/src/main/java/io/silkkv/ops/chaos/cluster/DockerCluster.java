@@ -56,9 +56,8 @@ public final class DockerCluster implements ChaosCluster {
    * @param nodes how many
    * @param shards of the cluster
    * @param settings {@code key=value} for all nodes
-   * @param subnet second and third number of the network's addresses, {@code 172.x.y.0/24}
    */
-  public record Options(String image, int nodes, int shards, List<String> settings, String subnet) {
+  public record Options(String image, int nodes, int shards, List<String> settings) {
     public Options {
       settings = List.copyOf(settings);
     }
@@ -77,6 +76,9 @@ public final class DockerCluster implements ChaosCluster {
   private final Map<String, Long> pids = new ConcurrentHashMap<>();
   private final DockerNetwork network;
   private final DockerLimits limits;
+
+  /** Written by {@link #start}, before anybody needs an address. */
+  private volatile Subnet subnet = Subnet.FIRST;
 
   /**
    * Makes nothing yet.
@@ -104,12 +106,12 @@ public final class DockerCluster implements ChaosCluster {
 
   /** The fixed address of a node. */
   String ip(String node) {
-    return "172." + options.subnet() + "." + (10 + Integer.parseInt(node.substring(1)));
+    return subnet.address(10 + Integer.parseInt(node.substring(1)));
   }
 
   /** Where this machine is in the network. */
   String gateway() {
-    return "172." + options.subnet() + ".1";
+    return subnet.address(1);
   }
 
   @Override
@@ -144,10 +146,9 @@ public final class DockerCluster implements ChaosCluster {
   @Override
   public void start() throws IOException, InterruptedException {
     Files.createDirectories(root);
-    Files.writeString(root.resolve("node.yaml"), configuration());
-    String unused =
-        Docker.run("network", "create", "--subnet", "172." + options.subnet() + ".0/24", name);
+    subnet = Subnet.firstFree(range -> Docker.run("network", "create", "--subnet", range, name));
     undo.push(() -> Docker.run("network", "rm", name));
+    Files.writeString(root.resolve("node.yaml"), configuration());
     for (Map.Entry<String, RamDisk> disk : disks.entrySet()) {
       Files.createDirectories(root.resolve(disk.getKey()));
       undo.push(

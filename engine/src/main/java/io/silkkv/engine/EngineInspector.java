@@ -14,8 +14,11 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletion;
+import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
+import io.silkkv.engine.version.BlobCensus;
+import io.silkkv.engine.version.BlobShare;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.StoredState;
@@ -95,20 +98,22 @@ public final class EngineInspector {
   public Summary summary(Path directory, EngineOptions options) throws IOException {
     StoredState state = StoredState.read(files, directory);
     LevelTargets targets = LevelTargets.of(state.levels(), options);
-    List<EngineStats.Level> levels = new ArrayList<>();
-    for (int level = 0; level < Levels.COUNT; level++) {
-      levels.add(LevelFigures.of(state.levels(), targets, level, EngineStats.Written.NONE));
-    }
+    BlobCensus blobs = BlobCensus.of(state.levels());
     return new Summary(
         state.manifest(),
         state.flushed().position(),
         state.flushed().attachment().length(),
         targets.baseLevel(),
-        levels);
+        LevelFigures.of(state.levels(), targets, blobs, level -> EngineStats.Written.NONE));
+  }
+
+  /** The blob files of a directory, as its manifest says. Fails as {@link #summary} does. */
+  public EngineStats.Blobs blobs(Path directory) throws IOException {
+    return LevelFigures.of(BlobCensus.of(StoredState.read(files, directory).levels()));
   }
 
   /**
-   * Reads every byte of every table that the manifest names, and compares both.
+   * Reads every byte of every table and blob file that the manifest names, and compares both.
    *
    * @param progress told after each table
    * @return what is wrong; empty when all is well
@@ -121,59 +126,89 @@ public final class EngineInspector {
       return List.of(new Problem(FileNames.CURRENT, String.valueOf(e.getMessage())));
     }
     List<Problem> problems = new ArrayList<>();
-    List<TableMetadata> tables = new ArrayList<>();
-    state.levels().byLevel().forEach(tables::addAll);
-    long allBytes = Levels.bytes(tables);
+    List<Check> checks = checks(directory, state.levels());
+    long allBytes = checks.stream().mapToLong(Check::bytes).sum();
     long bytes = 0;
-    for (int i = 0; i < tables.size(); i++) {
-      TableMetadata table = tables.get(i);
-      String name = FileNames.table(table.number());
+    for (int i = 0; i < checks.size(); i++) {
+      Check check = checks.get(i);
+      String name = String.valueOf(check.file().getFileName());
       try {
-        verify(directory.resolve(name), table);
+        verify(check);
       } catch (EngineException e) {
         problems.add(new Problem(name, String.valueOf(e.getMessage())));
       } catch (IOException e) {
         problems.add(new Problem(name, "it cannot be read: " + e));
       }
-      bytes += table.fileBytes();
-      progress.accept(new Progress(name, i + 1, tables.size(), bytes, allBytes));
+      bytes += check.bytes();
+      progress.accept(new Progress(name, i + 1, checks.size(), bytes, allBytes));
     }
     return List.copyOf(problems);
   }
 
-  private void verify(Path path, TableMetadata expected) throws IOException {
-    if (!files.exists(path)) {
-      throw new CorruptionException(
-          path.toString(), -1, "the manifest names this table but the file is missing");
+  /** A file to verify; {@code table} is null for a blob file. */
+  private record Check(Path file, long bytes, @Nullable TableMetadata table) {}
+
+  private static List<Check> checks(Path directory, Levels levels) {
+    List<Check> checks = new ArrayList<>();
+    for (List<TableMetadata> level : levels.byLevel()) {
+      for (TableMetadata table : level) {
+        Path file = directory.resolve(FileNames.table(table.number()));
+        checks.add(new Check(file, table.fileBytes(), table));
+      }
     }
-    try (SSTableReader reader = open(path, expected.largestSequence())) {
-      TableMetadata found =
-          TableMetadata.of(
-              expected.number(),
-              reader.properties(),
-              expected.createdSeconds(),
-              expected.ranges().coveredBytes());
-      boolean same =
-          found.fileBytes() == expected.fileBytes()
-              && found.entries() == expected.entries()
-              && found.deletions() == expected.deletions()
-              && found.smallestSequence() == expected.smallestSequence()
-              && found.largestSequence() == expected.largestSequence()
-              && found.smallest().compareTo(expected.smallest()) <= 0
-              && found.largest().equals(expected.largest())
-              && found.ranges().equals(expected.ranges());
-      if (!same) {
+    for (BlobShare blobs : BlobCensus.of(levels).files().values()) {
+      Path file = directory.resolve(FileNames.table(blobs.number()));
+      checks.add(new Check(file, blobs.fileBytes(), null));
+    }
+    return checks;
+  }
+
+  private void verify(Check check) throws IOException {
+    String name = check.file().toString();
+    if (!files.exists(check.file())) {
+      throw new CorruptionException(
+          name, -1, "the manifest names this table but the file is missing");
+    }
+    TableMetadata table = check.table();
+    try (SSTableReader reader =
+        open(check.file(), table == null ? SSTableReader.Listing.NONE : table.listing())) {
+      long bytes = reader.properties().fileBytes();
+      if (table != null) {
+        compare(reader, table);
+      } else if (bytes != check.bytes()) {
         throw new CorruptionException(
-            path.toString(), -1, "it holds " + found + ", the manifest says " + expected);
+            name, -1, "it has " + bytes + " bytes, the manifest says " + check.bytes());
       }
       reader.verify(() -> false);
     }
   }
 
-  private SSTableReader open(Path path, long sequence) throws IOException {
+  private static void compare(SSTableReader reader, TableMetadata expected) {
+    TableMetadata found =
+        TableMetadata.of(
+            expected.number(),
+            reader.properties(),
+            expected.createdSeconds(),
+            expected.ranges().coveredBytes());
+    boolean same =
+        found.fileBytes() == expected.fileBytes()
+            && found.entries() == expected.entries()
+            && found.deletions() == expected.deletions()
+            && found.smallestSequence() == expected.smallestSequence()
+            && found.largestSequence() == expected.largestSequence()
+            && found.smallest().compareTo(expected.smallest()) <= 0
+            && found.largest().equals(expected.largest())
+            && found.ranges().equals(expected.ranges());
+    if (!same) {
+      throw new CorruptionException(
+          reader.name(), -1, "it holds " + found + ", the manifest says " + expected);
+    }
+  }
+
+  private SSTableReader open(Path path, SSTableReader.Listing listing) throws IOException {
     BlockCache cache = new BlockCache(0);
     return SSTableReader.open(
-        files.open(path), path.toString(), cache.newId(), cache, IoClass.SCRUB, sequence);
+        files.open(path), path.toString(), cache.newId(), cache, IoClass.SCRUB, listing);
   }
 
   /**
@@ -182,7 +217,7 @@ public final class EngineInspector {
    * @param limit most entries to write
    */
   public void dumpTable(Path table, long limit, Consumer<String> lines) throws IOException {
-    try (SSTableReader reader = open(table, 0);
+    try (SSTableReader reader = open(table, SSTableReader.Listing.NONE);
         InternalIterator entries = reader.iterator(IoClass.SCRUB, false)) {
       SSTableProperties properties = reader.properties();
       lines.accept("file bytes        " + properties.fileBytes());
@@ -223,6 +258,7 @@ public final class EngineInspector {
                       + " bytes, until "
                       + ExpiringValue.expiresAt(entries.value())
                       + " ms";
+              case REFERENCE -> text(BlobReference.decode(entries.value()));
             };
         lines.accept(
             text(entries.key()) + " @" + entries.sequence() + " " + entries.kind() + value);
@@ -275,7 +311,27 @@ public final class EngineInspector {
               + text(table.smallest())
               + " to "
               + text(table.largest()));
+      for (BlobShare share : table.blobs()) {
+        lines.accept(
+            "    blob file "
+                + FileNames.table(share.number())
+                + ", "
+                + share.liveBytes()
+                + " of "
+                + share.valueBytes()
+                + " bytes");
+      }
     }
+  }
+
+  private static String text(BlobReference reference) {
+    return " "
+        + reference.valueBytes()
+        + " bytes, in slot "
+        + reference.file()
+        + " at "
+        + reference.offset()
+        + (reference.expiresAt() == 0 ? "" : ", until " + reference.expiresAt() + " ms");
   }
 
   /** Printable ASCII as it is, all else as {@code \xNN}. */

@@ -10,9 +10,12 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.sstable.SSTableWriter;
+import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.BlobSlots;
 import io.silkkv.engine.version.DirectoryImage;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.Levels;
@@ -23,13 +26,16 @@ import io.silkkv.engine.version.VersionEdit;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 
 /**
  * Makes one engine directory from checkpoints of disjoint key ranges. Tables inside their part's
  * range are linked, those outside are dropped, and those that cross a bound are rewritten, as are
  * those whose lifetimes move to another clock. No range tombstone reaches into another part, so the
- * unrelated sequences of two parts never meet at a key.
+ * unrelated sequences of two parts never meet at a key. Blob files are only linked.
  *
  * <p>Every table keeps its level. Level 0 is ordered by largest sequence, which stays right: an
  * entry there is newer than all entries of any older table that has its key.
@@ -43,6 +49,11 @@ public final class EngineMerge {
   private final EngineOptions options;
   private final Path target;
   private final List<VersionEdit.Added> tables = new ArrayList<>();
+
+  /** The new numbers of the blob files that the part at hand has brought so far. */
+  private final Map<Long, Long> blobNumbers = new HashMap<>();
+
+  private long lastNumber;
 
   /**
    * The keys of {@code [start, end)} in a checkpoint.
@@ -118,6 +129,7 @@ public final class EngineMerge {
 
   private DirectoryImage fill(List<Part> parts, VersionEdit.Flushed flushed) throws IOException {
     for (Part part : parts) {
+      blobNumbers.clear();
       StoredState state = StoredState.read(files, part.checkpoint());
       LogPosition own = state.flushed().position();
       if (own.sequence() > flushed.position().sequence()) {
@@ -130,7 +142,7 @@ public final class EngineMerge {
         }
       }
     }
-    return new DirectoryImage(flushed, Levels.of(tables), nextNumber());
+    return new DirectoryImage(flushed, Levels.of(tables), ++lastNumber);
   }
 
   private void take(Part part, Levels shape, int level, TableMetadata table) throws IOException {
@@ -140,44 +152,63 @@ public final class EngineMerge {
     Path source = part.checkpoint().resolve(FileNames.table(table.number()));
     boolean startsInside = table.smallest().compareTo(part.start()) >= 0;
     if (startsInside && table.endsBefore(part.end()) && !needsShift(part, source, table)) {
-      files.link(source, nextPath());
-      tables.add(new VersionEdit.Added(level, table.withNumber(nextNumber())));
+      files.link(source, path(++lastNumber));
+      add(part, level, table, lastNumber);
       return;
     }
     // The file may hold stale entries before the first key that the manifest states.
     Slice from = startsInside ? table.smallest() : part.start();
-    try (SSTableReader reader = open(source, table.largestSequence());
+    try (SSTableReader reader = open(source, table);
         InternalIterator entries = reader.iterator(WHY, false)) {
       RangeDeletions ranges = reader.properties().ranges().within(from, part.end());
       entries.seek(from, Long.MAX_VALUE);
       if (isBefore(entries, part.end()) || !ranges.isEmpty()) {
-        SSTableProperties written = copy(entries, part, ranges);
+        long number = ++lastNumber;
+        BlobSlots slots = new BlobSlots();
+        SSTableProperties written = copy(entries, part, ranges, slots, path(number));
         long covered = shape.bytesCovered(level, ranges);
-        tables.add(
-            new VersionEdit.Added(
-                level, TableMetadata.of(nextNumber(), written, table.createdSeconds(), covered)));
+        TableMetadata plain = TableMetadata.of(number, written, table.createdSeconds(), covered);
+        add(part, level, slots.listIn(plain, table::share), number);
       }
     }
+  }
+
+  /** Lists a table under its new number, and brings its blob files along. */
+  private void add(Part part, int level, TableMetadata table, long number) throws IOException {
+    for (BlobShare share : table.blobs()) {
+      if (!blobNumbers.containsKey(share.number())) {
+        files.link(part.checkpoint().resolve(FileNames.table(share.number())), path(++lastNumber));
+        blobNumbers.put(share.number(), lastNumber);
+      }
+    }
+    TableMetadata listed =
+        table.renumbered(number, old -> Objects.requireNonNull(blobNumbers.get(old)));
+    tables.add(new VersionEdit.Added(level, listed));
   }
 
   private boolean needsShift(Part part, Path source, TableMetadata table) throws IOException {
     if (part.clockShift() == 0) {
       return false;
     }
-    try (SSTableReader reader = open(source, table.largestSequence())) {
+    try (SSTableReader reader = open(source, table)) {
       return reader.hasExpiring();
     }
   }
 
-  private SSTableReader open(Path table, long sequence) throws IOException {
+  private SSTableReader open(Path path, TableMetadata table) throws IOException {
     long cacheId = resources.cache().newId();
     return SSTableReader.open(
-        files.openUncached(table), table.toString(), cacheId, resources.cache(), WHY, sequence);
+        files.openUncached(path),
+        path.toString(),
+        cacheId,
+        resources.cache(),
+        WHY,
+        table.listing());
   }
 
-  private SSTableProperties copy(InternalIterator entries, Part part, RangeDeletions ranges)
+  private SSTableProperties copy(
+      InternalIterator entries, Part part, RangeDeletions ranges, BlobSlots slots, Path path)
       throws IOException {
-    Path path = nextPath();
     // The layout of flushes is the quickest to write.
     var writer =
         new SSTableWriter(
@@ -189,6 +220,10 @@ public final class EngineMerge {
           value =
               ExpiringValue.encode(
                   ExpiringValue.expiresAt(value) + part.clockShift(), ExpiringValue.value(value));
+        } else if (entries.kind() == ValueKind.REFERENCE) {
+          BlobReference reference = BlobReference.decode(value);
+          long until = reference.expiresAt();
+          value = slots.store(reference.expiringAt(until == 0 ? 0 : until + part.clockShift()));
         }
         writer.add(entries.key(), entries.sequence(), entries.kind(), value);
       }
@@ -202,11 +237,7 @@ public final class EngineMerge {
     return entries.valid() && entries.key().compareTo(end) < 0;
   }
 
-  private long nextNumber() {
-    return tables.size() + 1L;
-  }
-
-  private Path nextPath() {
-    return target.resolve(FileNames.table(nextNumber()));
+  private Path path(long number) {
+    return target.resolve(FileNames.table(number));
   }
 }

@@ -140,7 +140,12 @@ public enum EngineOption {
       bytes(1 << 10, Integer.MAX_VALUE),
       "4MiB",
       Live.YES,
-      "size at which a new manifest is started");
+      "size at which a new manifest is started"),
+  BLOB_MIN_BYTES(
+      bytes(0, UNLIMITED),
+      "4KiB",
+      Live.YES,
+      "size from which a value is kept in a blob file, and compactions do not copy it; 0 for never");
 
   private enum Live {
     YES,

@@ -1,9 +1,11 @@
 package io.silkkv.engine;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.compaction.CompactionOptions;
 import io.silkkv.engine.sstable.SSTableOptions;
+import io.silkkv.engine.version.TableLayout;
 import io.silkkv.engine.version.Tier;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -243,6 +245,10 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
     return number(EngineOption.MANIFEST_ROLL_BYTES);
   }
 
+  public long blobMinBytes() {
+    return number(EngineOption.BLOB_MIN_BYTES);
+  }
+
   Object value(EngineOption option) {
     return Objects.requireNonNull(values.get(option));
   }
@@ -260,6 +266,16 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
         compression().of(tier),
         tier == Tier.LAST ? dictionaryBytes() : 0,
         prefixes());
+  }
+
+  /** The same with blob files, if they are allowed. */
+  TableLayout layout(Tier tier, boolean blobs) {
+    // What a flush puts into a blob file may stay there for good, unlike the rest of level 0.
+    Compression packing = compression().of(tier == Tier.UPPER ? Tier.MIDDLE : tier);
+    return new TableLayout(
+        tableOptions(tier),
+        new SSTableOptions(blockBytes(), restartInterval(), 0, packing, 0, PrefixRule.NONE),
+        blobs ? blobMinBytes() : 0);
   }
 
   /** Names the options as their accessors do. */
@@ -403,6 +419,10 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
 
     public Builder manifestRollBytes(long value) {
       return set(EngineOption.MANIFEST_ROLL_BYTES, value);
+    }
+
+    public Builder blobMinBytes(long value) {
+      return set(EngineOption.BLOB_MIN_BYTES, value);
     }
 
     /**

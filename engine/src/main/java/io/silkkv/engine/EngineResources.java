@@ -23,6 +23,7 @@ import io.silkkv.engine.volume.Volumes;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -59,6 +60,9 @@ public final class EngineResources implements AutoCloseable {
 
   /** Written by whoever gives turns. */
   private volatile double firstMemtableShare = 1;
+
+  /** Set before the first engine opens. */
+  private volatile BooleanSupplier blobsAllowed = () -> true;
 
   /** Null with one volume. Set before the first engine opens. */
   private volatile @Nullable Volumes volumes;
@@ -299,6 +303,18 @@ public final class EngineResources implements AutoCloseable {
    */
   public void keepWithin(Supplier<Space> space) {
     room.watch(space);
+  }
+
+  /**
+   * From now on jobs write blob files only while this holds, whatever {@code blob-min-bytes} says.
+   * For an owner whose files an older release may have to read.
+   */
+  public void writeBlobsOnlyIf(BooleanSupplier allowed) {
+    blobsAllowed = allowed;
+  }
+
+  boolean allowsBlobs() {
+    return blobsAllowed.getAsBoolean();
   }
 
   /** Memory of all memtables: the disk needs about as much room for their flushes. */

@@ -11,6 +11,8 @@ import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.StoredState;
@@ -30,7 +32,8 @@ import java.util.stream.Collectors;
 /**
  * Scans an engine directory that is stored elsewhere, such as in a backup. A table is fetched when
  * the scan reaches its first key, and dropped behind its last. So the local disk holds level 0 and
- * one table of each other level at most, whatever the size of the image. Not thread-safe.
+ * one table of each other level at most, and the blob files that these refer to, whatever the size
+ * of the image. Not thread-safe.
  */
 public final class ImageReader {
   private static final long CACHE_BYTES = 4L << 20;
@@ -60,6 +63,58 @@ public final class ImageReader {
     }
   }
 
+  /** Takes the entries that are alive, as they are stored. */
+  private interface Entries {
+    void accept(Slice key, ValueKind kind, Slice stored) throws IOException, InterruptedException;
+  }
+
+  /** The blob files of a scan: each is fetched for its first value, and kept to its last key. */
+  private final class Blobs {
+    private final Image image;
+    private final Map<Long, SSTableReader> open = new HashMap<>();
+
+    Blobs(Image image) {
+      this.image = image;
+    }
+
+    Entries before(Sink sink) {
+      return (key, kind, stored) -> {
+        if (kind == ValueKind.PUT) {
+          sink.accept(key, stored);
+        } else if (kind == ValueKind.EXPIRING) {
+          sink.acceptExpiring(key, ExpiringValue.value(stored), ExpiringValue.expiresAt(stored));
+        } else {
+          follow(key, BlobReference.decode(stored), sink);
+        }
+      };
+    }
+
+    private void follow(Slice key, BlobReference reference, Sink sink)
+        throws IOException, InterruptedException {
+      SSTableReader file = open.get(reference.file());
+      if (file == null) {
+        file = fetch(image, reference.file(), SSTableReader.Listing.NONE);
+        open.put(reference.file(), file);
+      }
+      Slice value = Objects.requireNonNull(file.blob(key, reference, BlobAccess.PAST_CACHE, WHY));
+      if (reference.expiresAt() == 0) {
+        sink.accept(key, value);
+      } else {
+        sink.acceptExpiring(key, value, reference.expiresAt());
+      }
+    }
+
+    void dropBefore(Slice key) throws IOException {
+      for (var file : Map.copyOf(open).entrySet()) {
+        if (file.getValue().properties().largest().compareTo(key) < 0) {
+          open.remove(file.getKey());
+          file.getValue().close();
+          files.delete(scratch.resolve(FileNames.table(file.getKey())));
+        }
+      }
+    }
+  }
+
   /** Fetches into an empty directory, which every scan leaves empty. */
   public ImageReader(Path scratch) {
     this(new LocalFileSystem(new IoCounters()), scratch);
@@ -78,25 +133,28 @@ public final class ImageReader {
   public void scan(Image image, long sequence, Slice start, Slice end, Sink sink)
       throws IOException, InterruptedException {
     Map<TableMetadata, SSTableReader> open = new HashMap<>();
+    Blobs blobs = new Blobs(image);
     try {
       Queue<TableMetadata> ahead = tables(image, start, end);
       while (!ahead.isEmpty()) {
         Slice first = ahead.element().smallest();
         Slice from = first.compareTo(start) > 0 ? first : start;
         dropBefore(from, open);
+        blobs.dropBefore(from);
         while (!ahead.isEmpty() && ahead.element().smallest().compareTo(from) <= 0) {
           TableMetadata table = ahead.remove();
-          open.put(table, fetch(image, table));
+          open.put(table, fetch(image, table.number(), table.listing()));
         }
         merge(
             open.values(),
             sequence,
             from,
             ahead.isEmpty() ? end : ahead.element().smallest(),
-            sink);
+            blobs.before(sink));
       }
     } finally {
       open.values().forEach(SSTableReader::close);
+      blobs.open.values().forEach(SSTableReader::close);
       for (String name : files.list(scratch)) {
         files.delete(scratch.resolve(name));
       }
@@ -117,12 +175,12 @@ public final class ImageReader {
         .collect(Collectors.toCollection(ArrayDeque::new));
   }
 
-  private SSTableReader fetch(Image image, TableMetadata table) throws IOException {
-    String name = FileNames.table(table.number());
+  private SSTableReader fetch(Image image, long number, SSTableReader.Listing listing)
+      throws IOException {
+    String name = FileNames.table(number);
     Path path = scratch.resolve(name);
     image.fetch(name, path);
-    return SSTableReader.open(
-        files.open(path), name, cache.newId(), cache, WHY, table.largestSequence());
+    return SSTableReader.open(files.open(path), name, cache.newId(), cache, WHY, listing);
   }
 
   private void dropBefore(Slice key, Map<TableMetadata, SSTableReader> open) throws IOException {
@@ -138,7 +196,7 @@ public final class ImageReader {
    * No table begins after {@code from}, so stale entries before a table's first key stay unseen.
    */
   private static void merge(
-      Collection<SSTableReader> tables, long sequence, Slice from, Slice to, Sink sink)
+      Collection<SSTableReader> tables, long sequence, Slice from, Slice to, Entries live)
       throws IOException, InterruptedException {
     RangeDeletions deleted =
         RangeDeletions.merged(
@@ -152,17 +210,9 @@ public final class ImageReader {
           continue;
         }
         decided = entries.key().copy();
-        boolean live =
-            switch (entries.kind()) {
-              case PUT, EXPIRING -> deleted.newestOf(decided, sequence) <= entries.sequence();
-              case DELETE -> false;
-            };
-        if (live && entries.kind() == ValueKind.EXPIRING) {
-          Slice stored = entries.value();
-          sink.acceptExpiring(
-              decided, ExpiringValue.value(stored), ExpiringValue.expiresAt(stored));
-        } else if (live) {
-          sink.accept(decided, entries.value());
+        if (!entries.kind().isTombstone()
+            && deleted.newestOf(decided, sequence) <= entries.sequence()) {
+          live.accept(decided, entries.kind(), entries.value());
         }
       }
     }

@@ -27,6 +27,7 @@ import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.EngineLoad;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.scrub.Scrubber;
+import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.ObsoleteFiles;
@@ -38,7 +39,6 @@ import io.silkkv.engine.version.VersionRecovery;
 import io.silkkv.engine.version.VersionSet;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -113,7 +113,7 @@ public final class LsmEngine implements StorageEngine {
         new TableStore(
             resources.files(),
             directory,
-            tier -> options.get().tableOptions(tier),
+            tier -> options.get().layout(tier, resources.allowsBlobs()),
             resources.cache(),
             obsoleteFiles,
             resources.tableMemory());
@@ -445,12 +445,9 @@ public final class LsmEngine implements StorageEngine {
     Levels levels = versions.durable().version().levels();
     LevelTargets targets = compactions.targets(levels);
     List<EngineStats.Written> written = compactions.written();
-    List<EngineStats.Level> figures = new ArrayList<>();
-    for (int level = 0; level < Levels.COUNT; level++) {
-      figures.add(LevelFigures.of(levels, targets, level, written.get(level)));
-    }
+    BlobCensus blobs = BlobCensus.of(levels);
     return new EngineStats(
-        List.copyOf(figures),
+        LevelFigures.of(levels, targets, blobs, written::get),
         writer.active().heldBytes() + flushQueue.waitingBytes(),
         flushQueue.waitingMemtables(),
         flushes.count(),
@@ -463,7 +460,8 @@ public final class LsmEngine implements StorageEngine {
         damaged.count(),
         scrubber.scrubbedBytes(),
         stalls.figures(),
-        sources.figures());
+        sources.figures(),
+        LevelFigures.of(blobs));
   }
 
   private void flushed(LogPosition position) {

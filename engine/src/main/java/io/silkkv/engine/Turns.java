@@ -81,7 +81,9 @@ public final class Turns {
    * Empty while its debt can wait, or costs clients less than the transfers would.
    *
    * @param followers the other voters of that group
+   * @deprecated nodes keep their leads: a transfer costs clients more than compactions do
    */
+  @Deprecated
   public static Optional<Standing> successor(Standing self, List<Standing> followers) {
     if (self.fill() < TIRED_FILL || self.harmSeconds() <= self.leads() * TRANSFER_SECONDS) {
       return Optional.empty();

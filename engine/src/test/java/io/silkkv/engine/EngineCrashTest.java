@@ -32,10 +32,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The same run of writes, ingests, rotations, flushes, compactions, checkpoints and restarts, ended
- * by a crash before each of its file operations in turn. What the next start finds has to be the
- * state at the flushed position, no more and no less, and the flushed position has to be one that
- * was rotated to, not before the last one that was confirmed.
+ * With values in tables and in blob files. The same run of writes, ingests, rotations, flushes,
+ * compactions, checkpoints and restarts, ended by a crash before each of its file operations in
+ * turn. What the next start finds has to be the state at the flushed position, no more and no less,
+ * and the flushed position has to be one that was rotated to, not before the last one that was
+ * confirmed.
  */
 class EngineCrashTest {
   private static final int STEPS = 320;
@@ -61,7 +62,7 @@ class EngineCrashTest {
   private static EngineFixture open(FileSystem files, long seed, TestVolumes.Layout volumes) {
     long cacheBytes = seed % 2 == 0 ? 16 << 10 : 1 << 20;
     return new EngineFixture(
-        files, EngineFixture.TINY, BackgroundJobs.manual(), seed, cacheBytes, volumes);
+        files, EngineFixture.BLOBS, BackgroundJobs.manual(), seed, cacheBytes, volumes);
   }
 
   @ParameterizedTest
@@ -115,7 +116,11 @@ class EngineCrashTest {
       assertThat(left.list(EngineFixture.DIRECTORY))
           .as("orphans are removed")
           .hasSize(
-              2 + fixture.engine.stats().levels().stream().mapToInt(level -> level.files()).sum());
+              2
+                  + fixture.engine.stats().blobs().files()
+                  + fixture.engine.stats().levels().stream()
+                      .mapToInt(level -> level.files())
+                      .sum());
 
       for (EngineModel.Entry entry : run.model.after(index)) {
         fixture.apply(entry);
@@ -146,7 +151,7 @@ class EngineCrashTest {
     try (EngineFixture resources = open(left, 7, volumes)) {
       StorageEngine copy =
           LsmEngine.open(
-              Run.CHECKPOINT, EngineFixture.TINY, resources.resources, new EngineFixture.Told());
+              Run.CHECKPOINT, EngineFixture.BLOBS, resources.resources, new EngineFixture.Told());
       verifyState(copy, run.model, run.checkpoint.index());
       copy.close();
     }

@@ -18,7 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
+@ParameterizedClass
+@ValueSource(ints = {0, 1})
 class EngineExpiryTest {
   private static final Slice A = Slice.utf8("a");
   private static final Slice B = Slice.utf8("b");
@@ -27,7 +31,13 @@ class EngineExpiryTest {
   private final MemFileSystem files = new MemFileSystem();
   private final EngineResources resources =
       EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, 1);
-  private final StorageEngine engine = open("/engine");
+  private final EngineOptions options;
+  private final StorageEngine engine;
+
+  EngineExpiryTest(int blobMinBytes) {
+    options = EngineOptions.DEFAULTS.toBuilder().blobMinBytes(blobMinBytes).build();
+    engine = open("/engine");
+  }
 
   private record Deaf() implements EngineListener {
     @Override
@@ -41,7 +51,7 @@ class EngineExpiryTest {
   }
 
   private StorageEngine open(String directory) {
-    return LsmEngine.open(Path.of(directory), EngineOptions.DEFAULTS, resources, new Deaf());
+    return LsmEngine.open(Path.of(directory), options, resources, new Deaf());
   }
 
   private void write(WriteBatch batch) {

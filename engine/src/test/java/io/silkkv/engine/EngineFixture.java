@@ -45,6 +45,9 @@ final class EngineFixture implements AutoCloseable {
           .manifestRollBytes(4 << 10)
           .build();
 
+  /** The same with most values of the {@link EngineModel} in blob files. */
+  static final EngineOptions BLOBS = TINY.toBuilder().blobMinBytes(30).build();
+
   /** Remembers what it was told. */
   static final class Told implements EngineListener {
     final List<LogPosition> flushed = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An engine on a volume of 8 MiB, whose owner takes puts as a node does. */
 class EngineFullDiskTest {
@@ -86,8 +87,9 @@ class EngineFullDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void randomPutsFillTheVolumeAndDeletesFreeItAgain(boolean byRange) {
+  @CsvSource({"true, 0", "false, 0", "true, 1000", "false, 1000"})
+  void randomPutsFillTheVolumeAndDeletesFreeItAgain(boolean byRange, String blobMinBytes) {
+    fixture.settings.change(Map.of("blob-min-bytes", blobMinBytes));
     fill();
     assertThat(model.size() * 2_000L).isGreaterThan(TOTAL * 3 / 4);
     assertThat(fixture.engine.acceptsWrites()).isTrue();

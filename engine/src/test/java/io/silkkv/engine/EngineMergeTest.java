@@ -170,7 +170,7 @@ class EngineMergeTest {
   }
 
   private static EngineFixture nodeOn(FileSystem files) {
-    return new EngineFixture(files, EngineFixture.TINY, BackgroundJobs.manual(), 1);
+    return new EngineFixture(files, EngineFixture.BLOBS, BackgroundJobs.manual(), 1);
   }
 
   private Path newDirectory() {

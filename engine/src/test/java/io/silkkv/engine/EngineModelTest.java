@@ -48,6 +48,12 @@ class EngineModelTest {
     EngineOptions tiny = EngineFixture.TINY;
     return Stream.of(
         tiny,
+        EngineFixture.BLOBS,
+        EngineFixture.BLOBS.toBuilder()
+            .compression(TierCompression.DEFAULTS)
+            .targetFileBytes(64 << 10)
+            .dictionaryBytes(256)
+            .build(),
         tiny.toBuilder().memtableBytes(1 << 10).blockBytes(64).bloomBitsPerKey(0).build(),
         tiny.toBuilder().targetFileBytes(1 << 10).levelBaseBytes(1 << 10).build(),
         tiny.toBuilder()

@@ -31,7 +31,7 @@ class ImageReaderTest {
 
   private final MemFileSystem files = new MemFileSystem();
   private final EngineFixture node =
-      new EngineFixture(files, EngineFixture.TINY, BackgroundJobs.manual(), 1);
+      new EngineFixture(files, EngineFixture.BLOBS, BackgroundJobs.manual(), 1);
   private final StorageEngine engine = node.engine;
   private final EngineModel model = new EngineModel();
   private final List<String> fetched = new ArrayList<>();
@@ -76,6 +76,21 @@ class ImageReaderTest {
     assertThat(scan(image, sequence, Slice.utf8("c"), Slice.utf8("g"))).hasSize(4);
     assertThat(fetched).filteredOn(name -> name.endsWith(".sst")).hasSize(4);
     assertThat(mostFiles).as("CURRENT, the manifest and one table").isEqualTo(3);
+  }
+
+  @Test
+  void fetchesEachBlobFileOnceAndDropsThoseBehindIt() throws Exception {
+    for (char key = 'a'; key <= 'h'; key++) {
+      Slice value = Slice.utf8("v".repeat(100));
+      write(new WriteBatch().put(Slice.utf8(key + "1"), value).put(Slice.utf8(key + "2"), value));
+      flush();
+    }
+    Path image = Path.of("/data/image");
+    long sequence = engine.checkpoint(image).sequence();
+
+    assertThat(scan(image, sequence, Slice.utf8("c"), Slice.utf8("g"))).hasSize(8);
+    assertThat(fetched).filteredOn(name -> name.endsWith(".sst")).hasSize(8);
+    assertThat(mostFiles).as("CURRENT, the manifest, a table and its blob file").isEqualTo(4);
   }
 
   private List<Map.Entry<Slice, Slice>> scan(Path directory, long sequence, Slice start, Slice end)

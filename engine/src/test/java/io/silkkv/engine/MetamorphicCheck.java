@@ -122,6 +122,7 @@ final class MetamorphicCheck {
             .scrubPeriodSeconds(pick(random, 0, 10))
             .flushAgeSeconds(pick(random, 0, 30))
             .deleteBytesPerSecond(pick(random, 0, 1 << 10))
+            .blobMinBytes(pick(random, 0, 1, 30, 500))
             .keyVersions(random.nextBoolean())
             .manifestRollBytes(pick(random, 1 << 10, 64 << 10))
             .build();

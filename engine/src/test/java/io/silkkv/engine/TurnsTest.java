@@ -58,6 +58,7 @@ class TurnsTest {
   }
 
   @Test
+  @SuppressWarnings("deprecation")
   void aLeaderHandsOverToARestedFollowerOnlyIfThatPays() {
     Standing rested = follower("b", DEFER, 5, 0);
     Standing working = follower("a", COMPACT, 5, DUE);

@@ -34,10 +34,12 @@ public enum Feature {
   /** Every replica keeps the changes of watched shards. */
   WATCH(4),
   /** Zones and the placement policy in the map. */
-  PLACEMENT(4);
+  PLACEMENT(4),
+  /** Blob files: in the engines, and so in checkpoints and backups. */
+  BLOB_FILES(5);
 
   /** The highest level that this build understands. */
-  public static final int SUPPORTED_LEVEL = 4;
+  public static final int SUPPORTED_LEVEL = 5;
 
   private final int level;
 

@@ -21,6 +21,7 @@ import java.util.List;
  * @param scrubbedBytes bytes verified in the background since the engine was opened
  * @param stalls how often and for how long new writes were refused since then, for each cause
  * @param reads where lookups found their answer since then
+ * @param blobs the files that hold large values
  */
 public record EngineStats(
     List<Level> levels,
@@ -36,7 +37,8 @@ public record EngineStats(
     int damagedTables,
     long scrubbedBytes,
     List<Stall> stalls,
-    Reads reads) {
+    Reads reads,
+    Blobs blobs) {
 
   /** Why an engine asks its owner to admit no new writes. */
   public enum StallCause {
@@ -74,9 +76,54 @@ public record EngineStats(
     }
   }
 
+  /**
+   * The blob files.
+   *
+   * @param bytes their size on disk, which the levels include
+   * @param garbageBytes values in them that no table refers to
+   */
+  public record Blobs(int files, long bytes, long garbageBytes) {
+    public static final Blobs NONE = new Blobs(0, 0, 0);
+  }
+
   public EngineStats {
     levels = List.copyOf(levels);
     stalls = List.copyOf(stalls);
+  }
+
+  /** Of an engine without blob files. */
+  @SuppressWarnings("checkstyle:ParameterNumber")
+  public EngineStats(
+      List<Level> levels,
+      long memtableBytes,
+      int waitingMemtables,
+      long flushes,
+      long flushedBytes,
+      int openViews,
+      long obsoleteBytes,
+      int baseLevel,
+      long debtBytes,
+      long idleDebtBytes,
+      int damagedTables,
+      long scrubbedBytes,
+      List<Stall> stalls,
+      Reads reads) {
+    this(
+        levels,
+        memtableBytes,
+        waitingMemtables,
+        flushes,
+        flushedBytes,
+        openViews,
+        obsoleteBytes,
+        baseLevel,
+        debtBytes,
+        idleDebtBytes,
+        damagedTables,
+        scrubbedBytes,
+        stalls,
+        reads,
+        Blobs.NONE);
   }
 
   /** Compactions completed since the engine was opened. */
@@ -136,10 +183,10 @@ public record EngineStats(
    * One level.
    *
    * @param level 0 for L0
-   * @param files number of files
-   * @param bytes their size on disk
-   * @param targetBytes size that the level may have; 0 for L0, for the last level, which may have
-   *     any, and for a level that is to be emptied
+   * @param files number of tables
+   * @param bytes their size on disk, with their part of the blob files
+   * @param targetBytes size that its tables alone may have; 0 for L0, for the last level, which may
+   *     have any, and for a level that is to be emptied
    * @param entries entries in them, all versions of a key counted
    * @param deletions how many of these are deletions
    * @param rawBytes bytes of their keys and values before compression; files that an older release

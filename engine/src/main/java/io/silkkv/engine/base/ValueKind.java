@@ -6,7 +6,9 @@ public enum ValueKind {
   PUT(1),
 
   /** A put with an {@link ExpiringValue}. Like any put, it stays until it is deleted. */
-  EXPIRING(2);
+  EXPIRING(2),
+  /** A put, with or without a lifetime, whose value is in a blob file. Only tables hold these. */
+  REFERENCE(3);
 
   private final int code;
 
@@ -22,7 +24,7 @@ public enum ValueKind {
   public boolean isTombstone() {
     return switch (this) {
       case DELETE -> true;
-      case PUT, EXPIRING -> false;
+      case PUT, EXPIRING, REFERENCE -> false;
     };
   }
 
@@ -34,6 +36,7 @@ public enum ValueKind {
       case 0 -> DELETE;
       case 1 -> PUT;
       case 2 -> EXPIRING;
+      case 3 -> REFERENCE;
       default -> throw new IllegalArgumentException("unknown value kind " + code);
     };
   }

@@ -6,7 +6,6 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.version.DirectoryImage;
 import io.silkkv.engine.version.FileNames;
-import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.VersionSet;
 import java.io.IOException;
@@ -49,10 +48,8 @@ public final class CheckpointWriter {
 
   private DirectoryImage link(Path target, VersionSet.Durable state, VersionSet versions)
       throws IOException {
-    for (int level = 0; level < Levels.COUNT; level++) {
-      for (TableFile table : state.version().tables(level)) {
-        files.link(table.path(), target.resolve(FileNames.table(table.metadata().number())));
-      }
+    for (TableFile table : state.version().files()) {
+      files.link(table.path(), target.resolve(FileNames.table(table.metadata().number())));
     }
     checkOpen(versions, target);
     return new DirectoryImage(state.flushed(), state.version().levels(), versions.newFileNumber());

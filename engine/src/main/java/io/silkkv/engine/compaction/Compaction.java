@@ -1,10 +1,12 @@
 package io.silkkv.engine.compaction;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.version.BlobShare;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableMetadata;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Tables to merge, and where the result goes: into a deeper level, or back to the same one (a merge
@@ -17,6 +19,7 @@ import java.util.List;
  * @param between tables of each level between those two; only a merge of {@link Runs} has any
  * @param overlapped tables of a deeper output level whose range the inputs meet; merged with them
  * @param reason why it was picked
+ * @param drained numbers of the blob files whose values move to new ones
  */
 public record Compaction(
     Levels shape,
@@ -25,7 +28,8 @@ public record Compaction(
     List<TableMetadata> inputs,
     List<List<TableMetadata>> between,
     List<TableMetadata> overlapped,
-    Reason reason) {
+    Reason reason,
+    Set<Long> drained) {
 
   /** What makes a compaction worth its cost. */
   public enum Reason {
@@ -33,7 +37,7 @@ public record Compaction(
     SIZE,
     /** Too many tables on level 0, and the base level cannot or should not take them yet. */
     L0_COUNT,
-    /** The tombstones of a table are many, or hide much. */
+    /** The tombstones of a table are many, or its entries may hide much. */
     TOMBSTONES,
     /** A table holds old data. */
     AGE,
@@ -42,13 +46,16 @@ public record Compaction(
     /** Tables of a run have nothing right below them, and make room for the next run. */
     SINK,
     /** Range tombstones have deleted all keys of the tables, so they go without a successor. */
-    COVERED
+    COVERED,
+    /** Blob files are mostly garbage, or a table refers to too many. */
+    BLOBS
   }
 
   public Compaction {
     inputs = List.copyOf(inputs);
     between = between.stream().map(List::copyOf).toList();
     overlapped = List.copyOf(overlapped);
+    drained = Set.copyOf(drained);
     if (inputs.isEmpty()) {
       throw new IllegalArgumentException("a compaction needs a table to start from");
     }
@@ -62,7 +69,13 @@ public record Compaction(
       List<TableMetadata> inputs,
       List<TableMetadata> overlapped,
       Reason reason) {
-    this(shape, level, outputLevel, inputs, List.of(), overlapped, reason);
+    this(shape, level, outputLevel, inputs, List.of(), overlapped, reason, Set.of());
+  }
+
+  /** Writes a table anew on its level, with its values of some blob files in a new one. */
+  static Compaction draining(Levels shape, int level, TableMetadata table, Set<Long> files) {
+    return new Compaction(
+        shape, level, level, List.of(table), List.of(), List.of(), Reason.BLOBS, files);
   }
 
   /** Whether the result goes back to the level of the inputs. */
@@ -94,9 +107,14 @@ public record Compaction(
     return all;
   }
 
-  /** Their size. */
+  /** Their size, and that of the values that move. */
   long bytes() {
-    return Levels.bytes(tables());
+    return Levels.bytes(tables())
+        + inputs.stream()
+            .flatMap(table -> table.blobs().stream())
+            .filter(share -> drained.contains(share.number()))
+            .mapToLong(BlobShare::liveBytes)
+            .sum();
   }
 
   /** The first key that the result may have. */

@@ -3,13 +3,18 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReference;
+import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.KeySketch;
-import io.silkkv.engine.sstable.SSTableOptions;
+import io.silkkv.engine.version.BlobShare;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.Overlap;
 import io.silkkv.engine.version.ShadowFilter;
 import io.silkkv.engine.version.TableFile;
+import io.silkkv.engine.version.TableLayout;
 import io.silkkv.engine.version.TableMetadata;
+import io.silkkv.engine.version.TableOutput;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Tier;
 import io.silkkv.engine.version.Version;
@@ -21,6 +26,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,13 +54,18 @@ final class CompactionJob {
 
   private final Place place;
   private final Map<Long, TableFile> tables = new HashMap<>();
+
+  /** The blob files of the inputs, which hold them, and a share of each. */
+  private final Map<Long, TableFile> blobs = new HashMap<>();
+
+  private final Map<Long, BlobShare> shares = new HashMap<>();
   private final Compaction compaction;
   private final @Nullable Slice end;
   private final CompactionOptions options;
   private final LiveSequences live;
   private final long createdSeconds;
   private final Tier tier;
-  private final SSTableOptions layout;
+  private final TableLayout layout;
   private final RangeDeletions allRanges;
   private final RangeDeletions keptRanges;
 
@@ -116,7 +127,7 @@ final class CompactionJob {
   }
 
   /** Layout of the outputs. */
-  SSTableOptions layout() {
+  TableLayout layout() {
     return layout;
   }
 
@@ -147,6 +158,21 @@ final class CompactionJob {
       TableFile table = version.table(level, input.number());
       table.retain();
       tables.put(input.number(), table);
+      blobs.putAll(table.blobs());
+      input.blobs().forEach(share -> shares.put(share.number(), share));
+    }
+  }
+
+  /** Adds an entry of kind {@code REFERENCE} to an output: as it is, or with its value moved. */
+  void pass(Slice key, long sequence, BlobReference reference, TableOutput output) {
+    TableFile file = Objects.requireNonNull(blobs.get(reference.file()));
+    if (compaction.drained().contains(reference.file())) {
+      Slice value = file.reader().blob(key, reference, BlobAccess.PAST_CACHE, place.why);
+      Found put = Found.put(sequence, Objects.requireNonNull(value), reference.expiresAt());
+      output.add(key, sequence, put.kind(), put.value());
+    } else {
+      BlobShare share = Objects.requireNonNull(shares.get(reference.file()));
+      output.refer(key, sequence, reference, file, share);
     }
   }
 
@@ -313,9 +339,9 @@ final class CompactionJob {
         .toList();
   }
 
-  /** The input whose file an error names; null when it is none of them. */
+  /** The input or blob file that an error names; null when it is none of them. */
   @Nullable TableMetadata input(String file) {
-    return open(compaction.tables()).stream()
+    return Stream.concat(tables.values().stream(), blobs.values().stream())
         .filter(table -> table.path().toString().equals(file))
         .map(TableFile::metadata)
         .findFirst()

@@ -11,6 +11,7 @@ import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.IoJob;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.sstable.KeySketch;
+import io.silkkv.engine.version.BlobCensus;
 import io.silkkv.engine.version.DamagedTables;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
@@ -44,6 +45,9 @@ import org.jspecify.annotations.Nullable;
  * table out of a base level that is {@value DeepPicker#RELIEF_AT} times too large, in turns with
  * its own jobs, and out of one that is {@value DeepPicker#RELIEF_FIRST_AT} times too large before
  * them.
+ *
+ * <p>Blob files are drained by deeper jobs when nothing else is due, and on the lane of level 0, in
+ * turns with its jobs, when that is urgent ({@link BlobPicker}).
  *
  * <p>A job leases its room on the disk first. One that does not fit becomes a {@link Portion}, or
  * waits ({@link Shortage}).
@@ -86,6 +90,10 @@ public final class CompactionScheduler {
   /** The last job of the level 0 lane made the base level larger. */
   @GuardedBy("lock")
   private boolean reliefIsNext;
+
+  /** The last job of the level 0 lane drained no blob file. */
+  @GuardedBy("lock")
+  private boolean drainIsNext;
 
   /** Level 0 has stopped to wait without a job of its own: nobody else would wake the others. */
   @GuardedBy("lock")
@@ -199,10 +207,13 @@ public final class CompactionScheduler {
     if (levels.equals(Levels.EMPTY)) {
       return true;
     }
+    TableRoom.Offer room = callbacks.room().offer();
     synchronized (lock) {
       Situation now = situation(levels, callbacks.live().get());
       CompactionOptions use = options.get();
+      BlobPicker blobs = new BlobPicker(now, use);
       return running.isEmpty()
+          && blobs.urgent(room).or(() -> blobs.pick(room)).isEmpty()
           && CoveredTables.pick(now, version.ranges()).isEmpty()
           && new LevelZeroPicker(use).pick(now, waitsForOverlap(version)).job().isEmpty()
           && new DeepPicker(use).pick(now, false).isEmpty();
@@ -267,7 +278,7 @@ public final class CompactionScheduler {
     return known(levels).debtBytes;
   }
 
-  /** Size of all tables of a tree. */
+  /** Size of all files of a tree. */
   public long treeBytes(Levels levels) {
     return known(levels).treeBytes;
   }
@@ -281,7 +292,7 @@ public final class CompactionScheduler {
               levels,
               now,
               Debt.bytes(levels, LevelTargets.of(levels, now), now),
-              levels.byLevel().stream().mapToLong(Levels::bytes).sum());
+              levels.tableBytes() + BlobCensus.of(levels).fileBytes());
       known = last;
     }
     return last;
@@ -501,6 +512,9 @@ public final class CompactionScheduler {
       if (next != null && portion == null) {
         portion = shortage.mergeNewest(now, room);
       }
+      if (choice.inTheWay().isEmpty()) {
+        portion = orDrain(portion, now, version, room);
+      }
       picked = start(version, portion, use, live, true);
       waits = levelZeroWaits;
     }
@@ -509,6 +523,19 @@ public final class CompactionScheduler {
       callbacks.io().wakeStopped();
     }
     return picked;
+  }
+
+  /** The lane's own job, or an urgent drain if there is none or it is its turn. */
+  @GuardedBy("lock")
+  private @Nullable Portion orDrain(
+      @Nullable Portion own, Situation now, Version version, TableRoom.Offer room) {
+    Portion drain = null;
+    if (own == null || drainIsNext) {
+      BlobPicker blobs = new BlobPicker(shortage.shownIn(now), options.get());
+      drain = fit(blobs.urgent(room).orElse(null), version, room);
+    }
+    drainIsNext = drain == null && (own != null || drainIsNext);
+    return drain == null ? own : drain;
   }
 
   /** Whether nothing but deeper jobs keeps level 0 waiting; they are told to give up. */
@@ -541,8 +568,24 @@ public final class CompactionScheduler {
         choice.passedOver().forEach(reason -> passedOver[reason]++);
         portion = fit(choice.compaction(), version, room);
       }
+      Situation now = situation(version.levels(), live);
+      if (portion == null && !isLevelZeroNext(now, version)) {
+        BlobPicker blobs = new BlobPicker(shortage.shownIn(now), use);
+        portion = fit(blobs.pick(room).orElse(null), version, room);
+      }
       return start(version, portion, use, live, false);
     }
+  }
+
+  /** A drain would hold tables that level 0 needs, and could move values that it replaces. */
+  @GuardedBy("lock")
+  private boolean isLevelZeroNext(Situation now, Version version) {
+    return levelZeroWaits
+        || new LevelZeroPicker(options.get())
+            .pick(now, waitsForOverlap(version))
+            .job()
+            .filter(job -> !shortage.concerns(job))
+            .isPresent();
   }
 
   /** Null when there is no job, or no room for it. */

@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * How many bytes compaction still has to write to bring a tree into its target shape: what is too
  * much on a level moves to the next and rewrites what it meets there, and what is then too much
- * there moves on. 0 means that no level is due for its size.
+ * there moves on. Garbage in blob files adds to it. 0 means that no level is due for its size.
  *
  * <p>An estimate for controllers and people. It has no steps where decisions have them: each table
  * of level 0 beyond those that may wait counts by itself, and a new base level, whose target starts
@@ -35,7 +35,7 @@ public final class Debt {
         debt += carried * (1 + levels.bytes(level + 1) / size);
       }
     }
-    return (long) debt;
+    return (long) debt + BlobPicker.debtBytes(levels);
   }
 
   /** Bytes of the tables that are more than may wait: beyond the newest few that start no merge. */

@@ -13,11 +13,11 @@ import java.util.stream.Stream;
 
 /**
  * Chooses what to compact below level 0. What may be due: a level that is larger than its target, a
- * table of deletions, an old table; and when nothing is written, a level that makes the tree take
- * too much space. A level's priority is how many times over its target it is, divided by the same
- * of the next level when that is too large too: what moves into a full level rewrites more of it
- * and has to move on again. Whoever is due and passed over gains priority each time, so nothing
- * waits for ever.
+ * table of deletions or of large values, an old table; and when nothing is written, a level that
+ * makes the tree take too much space. A level's priority is how many times over its target it is,
+ * divided by the same of the next level when that is too large too: what moves into a full level
+ * rewrites more of it and has to move on again. Whoever is due and passed over gains priority each
+ * time, so nothing waits for ever.
  *
  * <p>Of a level the table is chosen that meets the fewest bytes of the next one for its own size,
  * because that moves the most for the least work. Each deletion makes a table count as larger, by
@@ -169,6 +169,7 @@ public final class DeepPicker {
     TableMetadata table = start.table;
     return start.level < Levels.LAST
         ? now.deletesMuch(table, options.tombstonePercent())
+            || now.refersToMuch(start.level, table, options)
         : table.hasDeletions() && now.live().noneBelow(table.largestSequence());
   }
 
@@ -224,7 +225,7 @@ public final class DeepPicker {
     TableMetadata table = start.table;
     double perEntry = (double) table.fileBytes() / Math.max(1, table.entries());
     double worth =
-        table.fileBytes() + 2 * perEntry * table.deletions() + table.ranges().coveredBytes();
+        table.dataBytes() + 2 * perEntry * table.deletions() + table.ranges().coveredBytes();
     return start.level == Levels.LAST
         ? 0
         : Levels.bytes(levels.overlapping(start.level + 1, table.smallest(), table.largest()))

@@ -114,11 +114,14 @@ public final class LevelZeroPicker {
 
   private boolean isWorthItAlone(Situation now, TableMetadata table) {
     return now.deletesMuch(table, options.tombstonePercent())
+        || now.refersToMuch(0, table, options)
         || now.isOld(table, options.fileTtlSeconds());
   }
 
   private Reason reasonOf(Situation now, TableMetadata table) {
-    return now.deletesMuch(table, options.tombstonePercent()) ? Reason.TOMBSTONES : Reason.AGE;
+    return now.deletesMuch(table, options.tombstonePercent()) || now.refersToMuch(0, table, options)
+        ? Reason.TOMBSTONES
+        : Reason.AGE;
   }
 
   /**

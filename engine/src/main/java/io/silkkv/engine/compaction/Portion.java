@@ -25,7 +25,7 @@ record Portion(Compaction compaction, @Nullable Slice end, long bytes) {
     if (whole.isFree() || whole.bytes() <= room.bytes()) {
       return new Portion(whole, null, whole.isFree() ? 0 : whole.bytes());
     }
-    if (whole.level() == 0 && whole.isRewrite()) {
+    if ((whole.level() == 0 && whole.isRewrite()) || whole.reason() == Compaction.Reason.BLOBS) {
       return whole.bytes() <= room.atMost() ? new Portion(whole, null, whole.bytes()) : null;
     }
     // An input that spans many portions stays until the last, while its entries are on disk twice.

@@ -6,13 +6,14 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.range.RangeDeletions;
-import io.silkkv.engine.sstable.SSTableWriter;
+import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.version.LevelIterator;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.ShadowFilter;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.TableMetadata;
+import io.silkkv.engine.version.TableOutput;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Tier;
 import java.util.ArrayDeque;
@@ -41,6 +42,12 @@ final class RangeMerge {
   /** Between two looks at the free space. */
   private static final long REPORT_BYTES = 256 << 10;
 
+  /**
+   * So many bytes that stay in their blob files count as one towards the size of an output. The
+   * table is cheap to write, but draining all that it refers to must remain a bounded job.
+   */
+  private static final int INHERITED_PER_BYTE = 8;
+
   private final CompactionJob job;
   private final Compaction compaction;
   private final TableStore store;
@@ -52,8 +59,7 @@ final class RangeMerge {
   private final boolean zeroes;
 
   private final List<TableFile> outputs = new ArrayList<>();
-  private @Nullable SSTableWriter writer;
-  private long writerNumber;
+  private @Nullable TableOutput writer;
 
   /** From where on no output holds the range deletions yet. */
   private @Nullable Slice rangesFrom;
@@ -103,7 +109,7 @@ final class RangeMerge {
 
   /** Bytes that it wrote, by where they came from. */
   Written written() {
-    long bytes = outputs.stream().mapToLong(output -> output.metadata().fileBytes()).sum();
+    long bytes = outputs.stream().mapToLong(output -> output.metadata().writtenBytes()).sum();
     return origins.scaledTo(bytes);
   }
 
@@ -144,10 +150,15 @@ final class RangeMerge {
     if (!sameKey) {
       finishFullOutput(all.key());
     }
-    long sequence = all.sequence();
-    output().add(all.key(), isZeroed(all, sequence) ? 0 : sequence, all.kind(), all.value());
-    origins.kept(all.key().length() + all.value().length());
-    long bytes = output().estimatedSize();
+    long sequence = isZeroed(all, all.sequence()) ? 0 : all.sequence();
+    Slice value = all.value();
+    if (all.kind() == ValueKind.REFERENCE) {
+      job.pass(all.key(), sequence, BlobReference.decode(value), output());
+    } else {
+      output().add(all.key(), sequence, all.kind(), value);
+    }
+    origins.kept(all.key().length() + value.length());
+    long bytes = output().writtenBytes();
     if (bytes - reportedBytes >= REPORT_BYTES) {
       report(bytes);
     }
@@ -174,7 +185,7 @@ final class RangeMerge {
   private boolean isZeroed(MergingIterator all, long sequence) {
     boolean standsAlone =
         switch (all.kind()) {
-          case PUT, EXPIRING -> true;
+          case PUT, EXPIRING, REFERENCE -> true;
           case DELETE -> false;
         };
     return zeroes
@@ -202,7 +213,7 @@ final class RangeMerge {
 
   private void giveUpOpenOutput() {
     if (writer != null) {
-      store.abandon(writerNumber, writer);
+      writer.abandon();
       writer = null;
     }
   }
@@ -287,13 +298,16 @@ final class RangeMerge {
         && !compaction.shape().mayHoldDeeper(compaction.outputLevel(), all.key());
   }
 
-  private SSTableWriter output() {
-    SSTableWriter current = writer;
+  private TableOutput output() {
+    TableOutput current = writer;
     if (current == null) {
-      writerNumber = job.place().versions().newFileNumber();
       current =
-          store.create(
-              writerNumber, job.layout(), job.place().why(), () -> job.overlapFrom(rangesFrom));
+          new TableOutput(
+              store,
+              job.place().versions()::newFileNumber,
+              job.layout(),
+              job.place().why(),
+              () -> job.overlapFrom(rangesFrom));
       writer = current;
     }
     return current;
@@ -301,8 +315,12 @@ final class RangeMerge {
 
   /** Ends the output at hand before a key, if it should. */
   private void finishFullOutput(Slice next) {
-    SSTableWriter current = writer;
-    if (cuts.before(next, current == null ? 0 : current.estimatedSize()) && current != null) {
+    TableOutput current = writer;
+    long bytes =
+        current == null
+            ? 0
+            : current.writtenBytes() + current.inheritedBytes() / INHERITED_PER_BYTE;
+    if (cuts.before(next, bytes) && current != null) {
       finishOutput(current, next.copy());
     }
   }
@@ -310,12 +328,11 @@ final class RangeMerge {
   /**
    * @param next first key of the output after it; null when there is none
    */
-  private void finishOutput(SSTableWriter full, @Nullable Slice next) {
+  private void finishOutput(TableOutput full, @Nullable Slice next) {
     RangeDeletions own = ranges.within(rangesFrom, next);
     long covered = compaction.shape().bytesCovered(compaction.outputLevel(), own);
-    outputs.add(
-        store.finish(writerNumber, full, own, covered, job.createdSeconds(), job.place().why()));
-    report(outputs.get(outputs.size() - 1).metadata().fileBytes());
+    outputs.add(full.finish(own, covered, job.createdSeconds()));
+    report(outputs.get(outputs.size() - 1).metadata().writtenBytes());
     reportedBytes = 0;
     rangesFrom = next;
     writer = null;

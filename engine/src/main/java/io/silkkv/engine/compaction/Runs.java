@@ -145,7 +145,8 @@ final class Runs {
         byLevel.get(0),
         byLevel.subList(1, byLevel.size()),
         met(bottom + 1, taken),
-        Reason.SIZE);
+        Reason.SIZE,
+        Set.of());
   }
 
   private static boolean isWithin(TableMetadata table, Slice from, Slice to) {

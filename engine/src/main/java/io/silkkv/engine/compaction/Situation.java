@@ -1,5 +1,6 @@
 package io.silkkv.engine.compaction;
 
+import io.silkkv.engine.version.BlobShare;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.TableMetadata;
@@ -30,6 +31,11 @@ public record Situation(
     boolean quiet,
     boolean peak,
     Set<Long> reclaimable) {
+
+  private static final int REFERRED_PER_REWRITTEN = 4;
+
+  /** A job has its fsyncs however small it is: it counts as this part of a table at least. */
+  private static final int LEAST_COST_ONE_IN = 32;
 
   public Situation {
     running = List.copyOf(running);
@@ -75,6 +81,27 @@ public record Situation(
   boolean deletesMuch(TableMetadata table, int tombstonePercent) {
     return table.isDense(tombstonePercent)
         || (reclaimable.contains(table.number()) && live.noneBelow(table.largestSequence()));
+  }
+
+  /**
+   * Whether a table should move down for its large values. They may replace as many bytes below,
+   * which count as garbage only when the keys have met; and that costs next to nothing.
+   */
+  boolean refersToMuch(int level, TableMetadata table, CompactionOptions options) {
+    if (table.blobs().isEmpty()) {
+      return false;
+    }
+    long below = 0;
+    for (int deeper = level + 1; deeper < Levels.COUNT && below == 0; deeper++) {
+      below = Levels.bytes(levels.overlapping(deeper, table.smallest(), table.largest()));
+    }
+    // No blob file is drained while level 0 refers to it, so there its garbage counts too.
+    long referred =
+        table.blobs().stream()
+            .mapToLong(level == 0 ? BlobShare::valueBytes : BlobShare::liveBytes)
+            .sum();
+    long cost = Math.max(table.fileBytes() + below, options.targetFileBytes() / LEAST_COST_ONE_IN);
+    return referred >= REFERRED_PER_REWRITTEN * cost;
   }
 
   /** Whether the oldest data of a table is older than an age. */

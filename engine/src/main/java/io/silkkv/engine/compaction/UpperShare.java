@@ -23,13 +23,13 @@ final class UpperShare {
     int deepest = deepest(levels);
     if (deepest == 0) {
       // One table alone has each key once.
-      return levels.tables(0).size() < 2 ? 0 : levels.bytes(0);
+      return levels.tables(0).size() < 2 ? 0 : levels.dataBytes(0);
     }
     long upper = 0;
     for (int level = 0; level < deepest; level++) {
-      upper += levels.bytes(level);
+      upper += levels.dataBytes(level);
     }
-    return Math.max(0, upper - levels.bytes(deepest) / ONE_IN);
+    return Math.max(0, upper - levels.dataBytes(deepest) / ONE_IN);
   }
 
   /** The level to move down from, or {@link #NONE}. */
@@ -40,7 +40,7 @@ final class UpperShare {
     }
     int fullest = 0;
     for (int level = 1; level < deepest(levels); level++) {
-      fullest = levels.bytes(level) > levels.bytes(fullest) ? level : fullest;
+      fullest = levels.dataBytes(level) > levels.dataBytes(fullest) ? level : fullest;
     }
     return fullest;
   }

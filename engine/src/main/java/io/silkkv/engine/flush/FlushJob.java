@@ -7,11 +7,11 @@ import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.KeySketch;
-import io.silkkv.engine.sstable.SSTableWriter;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.Overlap;
 import io.silkkv.engine.version.ShadowFilter;
 import io.silkkv.engine.version.TableFile;
+import io.silkkv.engine.version.TableOutput;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.Tier;
 import io.silkkv.engine.version.Version;
@@ -73,7 +73,7 @@ public final class FlushJob {
         return -1;
       }
       tables.add(table);
-      written = table.metadata().fileBytes();
+      written = table.metadata().writtenBytes();
     }
     try {
       if (flush.ingested() != null) {
@@ -111,10 +111,10 @@ public final class FlushJob {
 
   /** Null when stopped. */
   private @Nullable TableFile write(MemTable memtable, LiveSequences live) {
-    long number = versions.newFileNumber();
-    SSTableWriter writer =
-        store.create(
-            number,
+    TableOutput output =
+        new TableOutput(
+            store,
+            versions::newFileNumber,
             store.layout(Tier.UPPER),
             IoClass.FLUSH,
             () -> Overlap.ofFlush(versions.durable().version(), memtable.iterator()));
@@ -128,20 +128,20 @@ public final class FlushJob {
           return null;
         }
         if (!shadows.hides(entries.key(), entries.sequence())) {
-          writer.add(entries.key(), entries.sequence(), entries.kind(), entries.value());
+          output.add(entries.key(), entries.sequence(), entries.kind(), entries.value());
           keys.add(entries.key());
         }
       }
       RangeDeletions kept = ShadowFilter.visible(ranges, live);
       long covered = versions.durable().version().levels().bytesCovered(0, kept);
       long now = clock.instant().getEpochSecond();
-      TableFile table = store.finish(number, writer, kept, covered, now, IoClass.FLUSH);
+      TableFile table = output.finish(kept, covered, now);
       table.keep(keys);
       finished = true;
       return table;
     } finally {
       if (!finished) {
-        store.abandon(number, writer);
+        output.abandon();
       }
     }
   }

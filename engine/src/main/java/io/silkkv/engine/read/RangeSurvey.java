@@ -7,6 +7,7 @@ import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.sstable.TableMarks;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableFile;
+import io.silkkv.engine.version.TableMetadata;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -50,7 +51,7 @@ final class RangeSurvey {
     if (table.metadata().entries() > 0 && from.compareTo(end) < 0) {
       double share = table.reader().shareOf(from, end, WHY);
       if (share > 0) {
-        parts.add(new Part(table, from, Math.round(share * table.metadata().fileBytes())));
+        parts.add(new Part(table, from, Math.round(share * table.metadata().dataBytes())));
       }
     }
   }
@@ -65,7 +66,9 @@ final class RangeSurvey {
     long step = Math.max(1, bytes() / ((long) count * MARKS_PER_KEY));
     List<Mark> marks = new ArrayList<>();
     for (Part part : parts) {
-      List<Slice> keys = TableMarks.of(part.table.reader(), part.start, end, step, WHY);
+      TableMetadata table = part.table.metadata();
+      long fileStep = Math.round((double) step * table.fileBytes() / table.dataBytes());
+      List<Slice> keys = TableMarks.of(part.table.reader(), part.start, end, fileStep, WHY);
       spread(keys.isEmpty() ? List.of(part.start) : keys, part.bytes, marks);
     }
     memtables.forEach(memtable -> spread(marks(memtable, step), memtable.sizeBytes(), marks));

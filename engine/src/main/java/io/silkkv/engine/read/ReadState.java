@@ -152,6 +152,7 @@ final class ReadState {
             : new VersionedValue(ExpiringValue.value(found.value()), written, expiresAt);
       }
       case DELETE -> null;
+      case REFERENCE -> throw new IllegalStateException("a lookup follows references");
     };
   }
 

@@ -7,6 +7,8 @@ import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +29,9 @@ final class UserCursor implements Cursor {
   /** Behind every version of a key: sequences start at 1. */
   private static final long OLDEST = 0;
 
+  /** Whoever reads more from blob files hardly comes back for it: the rest is not cached. */
+  private static final long CACHED_BLOB_BYTES = 256 << 10;
+
   private final InternalIterator entries;
   private final List<RangeDeletions> ranges;
   private final ReadState state;
@@ -44,7 +49,12 @@ final class UserCursor implements Cursor {
 
   private @Nullable Slice value;
   private long version;
-  private boolean expiring;
+  private ValueKind kind = ValueKind.PUT;
+
+  /** The value behind a reference, once somebody has asked for it. */
+  private @Nullable Slice blob;
+
+  private long blobBytes;
 
   /**
    * @param state what to read; its reference goes over when this returns
@@ -176,7 +186,7 @@ final class UserCursor implements Cursor {
       } else {
         key = at.copy();
         version = entries.sequence();
-        expiring = entries.kind() == ValueKind.EXPIRING;
+        kind = entries.kind();
         valid = true;
         return;
       }
@@ -208,7 +218,7 @@ final class UserCursor implements Cursor {
         entries.seek(candidate, sequence);
         newest = isLive(candidate) ? entries.value().copy() : null;
         newestVersion = entries.sequence();
-        expiring = entries.kind() == ValueKind.EXPIRING;
+        kind = entries.kind();
         entries.seekForPrev(candidate, NEWEST);
         break;
       }
@@ -218,7 +228,7 @@ final class UserCursor implements Cursor {
       }
       newest = isLive(candidate) ? entries.value().copy() : null;
       newestVersion = entries.sequence();
-      expiring = entries.kind() == ValueKind.EXPIRING;
+      kind = entries.kind();
       entries.prev();
     }
     if (newest != null) {
@@ -237,13 +247,33 @@ final class UserCursor implements Cursor {
 
   @Override
   public Slice value() {
-    return expiring ? ExpiringValue.value(stored()) : stored();
+    return switch (kind) {
+      case PUT, DELETE -> stored();
+      case EXPIRING -> ExpiringValue.value(stored());
+      case REFERENCE -> blob();
+    };
+  }
+
+  private Slice blob() {
+    Slice known = blob;
+    if (known == null) {
+      BlobAccess access =
+          blobBytes < CACHED_BLOB_BYTES ? BlobAccess.CACHING : BlobAccess.PAST_CACHE;
+      known = state.version().blob(key, BlobReference.decode(stored()), access);
+      blobBytes += known.length();
+      blob = known;
+    }
+    return known;
   }
 
   @Override
   public long expiresAt() {
     checkValid();
-    return expiring ? ExpiringValue.expiresAt(stored()) : 0;
+    return switch (kind) {
+      case PUT, DELETE -> 0;
+      case EXPIRING -> ExpiringValue.expiresAt(stored());
+      case REFERENCE -> BlobReference.decode(stored()).expiresAt();
+    };
   }
 
   private Slice stored() {
@@ -268,6 +298,7 @@ final class UserCursor implements Cursor {
     if (!closed) {
       closed = true;
       valid = false;
+      blob = null;
       try {
         entries.close();
       } finally {
@@ -282,6 +313,9 @@ final class UserCursor implements Cursor {
       case PUT -> survivesRanges(at);
       case EXPIRING ->
           !VersionedValue.isOver(ExpiringValue.expiresAt(entries.value()), clock)
+              && survivesRanges(at);
+      case REFERENCE ->
+          !VersionedValue.isOver(BlobReference.decode(entries.value()).expiresAt(), clock)
               && survivesRanges(at);
       case DELETE -> false;
     };
@@ -302,6 +336,7 @@ final class UserCursor implements Cursor {
       throw new IllegalStateException("the cursor is closed");
     }
     valid = false;
+    blob = null;
   }
 
   private void checkValid() {

@@ -90,7 +90,7 @@ final class GarbageSurvey {
     for (RangeDeletion range : ShadowFilter.visible(ranges, LiveSequences.NONE).deletions()) {
       for (TableMetadata table : met(level, range.start(), range.end())) {
         double share = table.smallestSequence() < range.sequence() ? share(table, range) : 0;
-        garbage = garbage.plus(new Garbage(share * table.entries(), share * table.fileBytes()));
+        garbage = garbage.plus(new Garbage(share * table.entries(), share * table.dataBytes()));
       }
     }
     return garbage;
@@ -108,10 +108,12 @@ final class GarbageSurvey {
   /** Mean size of an entry, weighted by bytes: many small keys must not hide a few large values. */
   private static double entryBytes(List<TableMetadata> tables) {
     double sum = 0;
+    long bytes = 0;
     for (TableMetadata table : tables) {
-      sum += (double) table.fileBytes() * table.fileBytes() / Math.max(1, table.entries());
+      sum += (double) table.dataBytes() * table.dataBytes() / Math.max(1, table.entries());
+      bytes += table.dataBytes();
     }
-    return sum / Math.max(1, Levels.bytes(tables));
+    return sum / Math.max(1, bytes);
   }
 
   /** The cost for the key range of a memtable, which is not empty. */

@@ -10,9 +10,10 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Looks at the load once in a period and sets the limiter's rates by what {@link
  * BandwidthController} makes of it. One thread looks; it waits for nothing but its period and the
- * limiter's lock. Other methods may be called by any thread.
+ * limiter's lock, and rests for longer while no internal work runs or is due. Other methods may be
+ * called by any thread.
  */
 final class SilkControl implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilkControl.class);
@@ -42,6 +44,9 @@ final class SilkControl implements AutoCloseable {
   /** A turn that is not renewed ends: whoever gave it may hang. */
   private static final long TURN_NANOS = 5_000_000_000L;
 
+  /** Periods between two looks while no internal work runs or is due. */
+  private static final int RESTING_PERIODS = 10;
+
   private record Given(Turn turn, long at) {}
 
   private final SilkSettings settings;
@@ -54,8 +59,16 @@ final class SilkControl implements AutoCloseable {
   private final ProcessorWaits processorWaits;
   private final ClientWaits waits;
   private final NodeDemand demand = new NodeDemand();
-  private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread thread = new Thread(this::run, "silkkv-io-control");
+
+  /** Written by {@link #close}. */
+  private volatile boolean closed;
+
+  /** Whether the thread takes a long pause; who ends that clears it. */
+  private final AtomicBoolean resting = new AtomicBoolean();
+
+  /** Internal I/O as of the last look. Confined to the thread. */
+  private BandwidthController.Moved moved = BandwidthController.Moved.NOTHING;
 
   /** Totals that are counted elsewhere: bytes written to logs, bytes sent to followers. */
   private volatile LongSupplier logged = () -> 0;
@@ -132,7 +145,14 @@ final class SilkControl implements AutoCloseable {
 
   /** The calling thread is about to read or write. */
   void requestBegins() {
+    wake();
     processorWaits.begin();
+  }
+
+  private void wake() {
+    if (resting.get() && resting.getAndSet(false)) {
+      LockSupport.unpark(thread);
+    }
   }
 
   /** Its request has taken so long. */
@@ -163,6 +183,7 @@ final class SilkControl implements AutoCloseable {
 
   void changed(EngineIo engine) {
     demand.changed(engine);
+    wake();
   }
 
   void countTraffic(LongSupplier loggedBytes, LongSupplier replicatedBytes) {
@@ -204,12 +225,15 @@ final class SilkControl implements AutoCloseable {
   }
 
   private boolean awaitClose() {
-    try {
-      return closed.await(options.periodMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      // Nobody interrupts this thread but a stopping process.
-      return true;
-    }
+    BandwidthController.Moved before = moved;
+    moved = moved(true, 0);
+    boolean rests = moved.equals(before) && needs.due() == 0 && needs.flush() == 0;
+    resting.set(rests);
+    long period = TimeUnit.MILLISECONDS.toNanos(options.periodMillis());
+    LockSupport.parkNanos(this, rests ? RESTING_PERIODS * period : period);
+    resting.set(false);
+    // Nobody interrupts this thread but a stopping process.
+    return closed || thread.isInterrupted();
   }
 
   /** One period's work. */
@@ -322,7 +346,8 @@ final class SilkControl implements AutoCloseable {
   /** Ends the thread. Idempotent. */
   @Override
   public void close() {
-    closed.countDown();
+    closed = true;
+    LockSupport.unpark(thread);
     boolean interrupted = false;
     while (thread.isAlive() && thread != Thread.currentThread()) {
       try {

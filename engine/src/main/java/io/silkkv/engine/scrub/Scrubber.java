@@ -3,7 +3,6 @@ package io.silkkv.engine.scrub;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.version.DamagedTables;
-import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionSet;
@@ -74,11 +73,10 @@ public final class Scrubber {
       }
       return false;
     }
-    Levels levels = versions.durable().version().levels();
-    long all = 0;
-    for (int level = 0; level < Levels.COUNT; level++) {
-      all += levels.bytes(level);
-    }
+    long all =
+        versions.durable().version().files().stream()
+            .mapToLong(file -> file.metadata().fileBytes())
+            .sum();
     synchronized (lock) {
       double share = Math.min(1, (double) (nowNanos - lastNanos) / period);
       lastNanos = nowNanos;
@@ -118,12 +116,9 @@ public final class Scrubber {
     TableFile first = null;
     TableFile after = null;
     synchronized (lock) {
-      for (int level = 0; level < Levels.COUNT; level++) {
-        for (TableFile table : version.tables(level)) {
-          long number = table.metadata().number();
-          if (skipped.contains(number)) {
-            continue;
-          }
+      for (TableFile table : version.files()) {
+        long number = table.metadata().number();
+        if (!skipped.contains(number)) {
           first = lower(first, table);
           after = number > lastNumber ? lower(after, table) : after;
         }

@@ -1,5 +1,6 @@
 package io.silkkv.engine.sstable;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,12 @@ final class BodyWriter {
   /** Where the parts behind the data begin. */
   record Parts(long dictionary, long filters, long indexes, long top) {}
 
+  /**
+   * A block ends when the values that it refers to would fill so many blocks. Otherwise the index,
+   * which splits are planned by, could not tell where the bytes of a range are.
+   */
+  private static final int MOST_REFERRED_BLOCKS = 256;
+
   private final ChunkedOutput output;
   private final BlockPacker packer;
   private final int blockBytes;
@@ -23,6 +30,7 @@ final class BodyWriter {
 
   private Slice pendingKey = Slice.EMPTY;
   private long pendingSequence;
+  private long referredBytes;
 
   BodyWriter(ChunkedOutput output, BlockPacker packer, SSTableOptions options) {
     this.output = output;
@@ -39,13 +47,19 @@ final class BodyWriter {
    */
   void append(Slice key, long sequence, ValueKind kind, Slice value, boolean newKey) {
     if (!data.isEmpty() && isFull((long) data.sizeBytes() + key.length() + value.length())) {
-      writeDataBlock();
+      endBlock();
     }
     if (pendingBlock != null) {
       addIndexEntry(pendingBlock, key);
     }
     partitions.addKey(key, newKey);
     data.add(key, sequence, kind, value);
+    if (kind == ValueKind.REFERENCE) {
+      referredBytes += BlobReference.decode(value).blockBytes();
+      if (referredBytes >= (long) MOST_REFERRED_BLOCKS * blockBytes) {
+        endBlock();
+      }
+    }
   }
 
   /**
@@ -65,7 +79,9 @@ final class BodyWriter {
 
   /** Writes what waits. There was at least one entry. */
   Parts finish() {
-    writeDataBlock();
+    if (!data.isEmpty()) {
+      endBlock();
+    }
     if (pendingBlock != null) {
       addIndexEntry(pendingBlock, null);
     }
@@ -81,12 +97,17 @@ final class BodyWriter {
     return new Parts(dictionaryAt, parts.filters(), parts.indexes(), parts.top());
   }
 
-  private void writeDataBlock() {
+  /** Writes the data block at hand, which has an entry. */
+  @CanIgnoreReturnValue
+  BlockHandle endBlock() {
     pendingKey = data.lastKey().copy();
     pendingSequence = data.lastSequence();
     packer.pack(data.finish());
-    pendingBlock = packer.writeTo(output);
+    BlockHandle written = packer.writeTo(output);
+    pendingBlock = written;
+    referredBytes = 0;
     data.reset();
+    return written;
   }
 
   /**

@@ -86,8 +86,8 @@ record Footer(
       throw new CorruptionException(file, at, "checksum of the footer does not match");
     }
     int version = LittleEndian.getInt(bytes, VERSION_AT);
-    if (Integer.compareUnsigned(version, SSTableFormat.EXPIRING_VERSION) > 0) {
-      throw new FormatTooNewException(file, version, SSTableFormat.EXPIRING_VERSION);
+    if (Integer.compareUnsigned(version, SSTableFormat.EXPIRING_REFERRING_VERSION) > 0) {
+      throw new FormatTooNewException(file, version, SSTableFormat.EXPIRING_REFERRING_VERSION);
     }
     if (version < SSTableFormat.OLDEST_VERSION) {
       throw new FormatTooOldException(file, version, SSTableFormat.OLDEST_VERSION);

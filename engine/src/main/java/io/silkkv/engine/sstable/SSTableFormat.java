@@ -3,7 +3,7 @@ package io.silkkv.engine.sstable;
 import io.silkkv.engine.api.Compression;
 
 /**
- * The bytes of a table file, format versions 2 to 4. Fixed-width integers ({@code u8}, {@code u32},
+ * The bytes of a table file, format versions 2 to 6. Fixed-width integers ({@code u8}, {@code u32},
  * {@code u64}) are little-endian; {@code varint} is {@link io.silkkv.engine.base.Varint}; {@code
  * x{n}} is n times x; {@code len(x)} is the size of x in bytes.
  *
@@ -33,7 +33,8 @@ import io.silkkv.engine.api.Compression;
  *               ; shared: leading bytes of the key taken over from the entry before, as many as
  * ;         both have in common; 0 at a restart
  *               ; tag: zigzag(sequence - base) << 3 | kind; kind: 0 = deletion, 1 = put,
- *               ;      2 = put with a lifetime, whose value is an ExpiringValue
+ *               ;      2 = put with a lifetime, whose value is an ExpiringValue,
+ *               ;      3 = put whose value is a reference
  *               ; of data:  suffix completes the user key, value is the user's
  *               ; of index: the key, with its sequence, is at or after the last entry of the data
  *               ;           block and before the first entry of the next; kind is put;
@@ -42,6 +43,9 @@ import io.silkkv.engine.api.Compression;
  *               ;           kind is put; value = handle of the index partition, and if there are
  *               ;           filters, handle of the filter partition
  * handle      = offset:varint length:varint    ; of stored(x); the 5 bytes behind it not counted
+ * reference   = slot:varint handle value_len:varint expires_at:varint
+ *               ; slot: index in the blob files that the manifest lists for this table;
+ *               ; handle: of a data block of that file; expires_at: 0 without a lifetime
  *
  * dictionary  = u8{1..}                        ; of Zstandard, trained on blocks of this table
  * filter      = line{64 bytes}{1..} probes:u8  ; see BloomFilter; of all user keys of a partition
@@ -71,7 +75,12 @@ import io.silkkv.engine.api.Compression;
  * Readers add the sequence that the manifest states for the table. The layout is that of version 2;
  * the number keeps a release that would not add the sequence from opening the table.
  *
- * <p>Version 4 is version 2 with at least one entry of kind 2. No other table has such an entry.
+ * <p>Version 4 is version 2 with at least one entry of kind 2.
+ *
+ * <p>Version 5 has at least one entry of kind 3. Version 6 has that and a lifetime, in either kind.
+ *
+ * <p>A <em>blob file</em> is a table of version 2 that is on no level. Each of its data blocks
+ * holds one put, with the key of the entry that refers to it.
  *
  * <p>Later versions may change everything but this: a table ends with version, checksum of the 52
  * bytes before it, and magic. So a file of a newer release is told apart from a damaged one.
@@ -83,8 +92,14 @@ final class SSTableFormat {
   /** The version of tables for an ingest. */
   static final int INGEST_VERSION = 3;
 
-  /** The version of tables with expiring entries, and the newest that is read. */
+  /** The version of tables with expiring entries. */
   static final int EXPIRING_VERSION = 4;
+
+  /** The version of tables that refer to blob files. */
+  static final int REFERRING_VERSION = 5;
+
+  /** The version of tables with both, and the newest that is read. */
+  static final int EXPIRING_REFERRING_VERSION = 6;
 
   /** Oldest version that is read; version 1 had no compression and was never released. */
   static final int OLDEST_VERSION = 2;

@@ -43,10 +43,22 @@ public final class SSTableReader implements AutoCloseable {
   private final SSTableProperties properties;
   private final TableBlocks blocks;
   private final long sequenceShift;
+  private final List<Long> blobFiles;
+
+  /**
+   * What the manifest adds to a file.
+   *
+   * @param sequence its largest sequence; all entries of an ingested table have it
+   * @param blobFiles the number for each slot; empty to see references as they are stored
+   */
+  public record Listing(long sequence, List<Long> blobFiles) {
+    public static final Listing NONE = new Listing(0, List.of());
+  }
 
   private SSTableReader(
-      BlockFile file, long cacheId, BlockCache cache, IoClass why, long sequence) {
+      BlockFile file, long cacheId, BlockCache cache, IoClass why, Listing listing) {
     this.file = file;
+    this.blobFiles = listing.blobFiles();
     this.cacheId = cacheId;
     this.cache = cache;
     BlockFile opening = file.withTailInMemory(why);
@@ -54,7 +66,7 @@ public final class SSTableReader implements AutoCloseable {
     if (footer.hasDictionary()) {
       file.useDictionary(this::dictionary);
     }
-    this.sequenceShift = isForIngest() ? sequence : 0;
+    this.sequenceShift = isForIngest() ? listing.sequence() : 0;
     this.properties =
         readProperties(opening, footer.propertiesHandle(), why).shifted(sequenceShift);
     this.top = TopIndex.decode(opening.readBlock(footer.topHandle(), why), footer, file.name());
@@ -80,19 +92,20 @@ public final class SSTableReader implements AutoCloseable {
    */
   public static SSTableReader open(
       ReadableFile file, String name, long cacheId, BlockCache cache, IoClass why) {
-    return open(file, name, cacheId, cache, why, 0);
+    return open(file, name, cacheId, cache, why, Listing.NONE);
   }
 
-  /**
-   * Opens a table of a tree.
-   *
-   * @param sequence its largest sequence in the manifest; all entries of an ingested table have it
-   */
+  /** Opens a table of a tree. */
   public static SSTableReader open(
-      ReadableFile file, String name, long cacheId, BlockCache cache, IoClass why, long sequence) {
+      ReadableFile file,
+      String name,
+      long cacheId,
+      BlockCache cache,
+      IoClass why,
+      Listing listing) {
     BlockFile blocks = new BlockFile(file, name);
     try {
-      return new SSTableReader(blocks, cacheId, cache, why, sequence);
+      return new SSTableReader(blocks, cacheId, cache, why, listing);
     } catch (EngineException e) {
       try {
         blocks.close();
@@ -110,7 +123,8 @@ public final class SSTableReader implements AutoCloseable {
 
   /** Whether an entry has a lifetime. */
   public boolean hasExpiring() {
-    return footer.version() == SSTableFormat.EXPIRING_VERSION;
+    return footer.version() == SSTableFormat.EXPIRING_VERSION
+        || footer.version() == SSTableFormat.EXPIRING_REFERRING_VERSION;
   }
 
   /** Whether it was written by {@link SSTableWriter#forIngest}. */
@@ -185,6 +199,39 @@ public final class SSTableReader implements AutoCloseable {
   public @Nullable Found probe(Slice key, long sequence) {
     try (TableLookup lookup = new TableLookup(this, IoClass.CLIENT_READ, true)) {
       return lookup.find(key, sequence);
+    }
+  }
+
+  /**
+   * A value of this blob file, for the caller to keep.
+   *
+   * @param key of the entry that holds the reference
+   * @return null when only the file has it and must not be read
+   */
+  public @Nullable Slice blob(Slice key, BlobReference reference, BlobAccess access, IoClass why) {
+    BlockHandle handle = new BlockHandle(reference.offset(), reference.blockBytes());
+    if (handle.offset() < 0 || handle.end() > footer.dataEnd()) {
+      throw file.corrupt(-1, "the value of " + key + " cannot be at " + handle);
+    }
+    Block cached =
+        access == BlobAccess.CACHING ? blocks.get(handle, Kind.DATA, why) : blocks.cached(handle);
+    if (cached == null && access == BlobAccess.MEMORY_ONLY) {
+      return null;
+    }
+    BlockIterator entry = new BlockIterator(file.name());
+    try {
+      if (cached == null) {
+        entry.open(file.readBlock(handle, why), handle.offset());
+      } else {
+        entry.open(cached, handle.offset());
+      }
+      entry.seekToFirst();
+      if (!entry.keyEquals(key) || entry.value().length() != reference.valueBytes()) {
+        throw file.corrupt(handle.offset(), "this is not the value of " + key);
+      }
+      return cached == null ? entry.value() : entry.valueCopy();
+    } finally {
+      entry.leave();
     }
   }
 
@@ -308,6 +355,17 @@ public final class SSTableReader implements AutoCloseable {
   @SuppressWarnings("ThreadPriorityCheck")
   private static void letOthersRun() {
     Thread.yield();
+  }
+
+  /** The value of an entry of kind {@code REFERENCE}, with the number of its file. */
+  Slice referenceAt(BlockIterator entry) {
+    try {
+      BlobReference stored = BlobReference.decode(entry.value());
+      long file = blobFiles.isEmpty() ? stored.file() : blobFiles.get((int) stored.file());
+      return stored.inFile(file).encode();
+    } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+      throw entry.corruptEntry("no reference to a blob file: " + e.getMessage());
+    }
   }
 
   /** Where its blocks are. */

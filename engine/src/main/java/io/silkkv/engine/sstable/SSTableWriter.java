@@ -23,7 +23,9 @@ public final class SSTableWriter {
   private final BlockPacker packer;
   private final SSTableOptions options;
   private final BodyWriter body;
-  private int version;
+  private final int plainVersion;
+  private boolean expiring;
+  private boolean referring;
 
   /** Holds the first entries while they are few; null without a dictionary, and afterwards. */
   private @Nullable DictionarySampler sampler;
@@ -51,7 +53,7 @@ public final class SSTableWriter {
   }
 
   private SSTableWriter(WritableFile file, String name, SSTableOptions options, int version) {
-    this.version = version;
+    this.plainVersion = version;
     this.output = new ChunkedOutput(file, name);
     this.packer = new BlockPacker(options.compression());
     this.options = options;
@@ -92,6 +94,19 @@ public final class SSTableWriter {
     count(key, sequence, kind, value);
     rememberLast(key, sequence);
     state = State.OPEN;
+  }
+
+  /**
+   * {@link #add} of a put to a blob file, which has no dictionary.
+   *
+   * @param file what the result calls this file
+   */
+  public BlobReference addBlob(long file, Slice key, long sequence, Slice value) {
+    add(key, sequence, ValueKind.PUT, value);
+    state = State.FAILED;
+    BlockHandle block = body.endBlock();
+    state = State.OPEN;
+    return new BlobReference(file, block.offset(), block.length(), value.length(), 0);
   }
 
   /** From here on the file is written. */
@@ -155,7 +170,7 @@ public final class SSTableWriter {
             parts.top(),
             propertiesAt,
             output.size(),
-            version)
+            version())
         .encode(sink);
     output.write(sink.array(), sink.size());
     packer.close();
@@ -174,6 +189,14 @@ public final class SSTableWriter {
       packer.close();
       output.close();
     }
+  }
+
+  /** The oldest that can say what the table holds. */
+  private int version() {
+    if (referring) {
+      return expiring ? SSTableFormat.EXPIRING_REFERRING_VERSION : SSTableFormat.REFERRING_VERSION;
+    }
+    return expiring ? SSTableFormat.EXPIRING_VERSION : plainVersion;
   }
 
   private void checkOpen() {
@@ -240,7 +263,10 @@ public final class SSTableWriter {
       smallest = key.copy();
     }
     if (kind == ValueKind.EXPIRING) {
-      version = SSTableFormat.EXPIRING_VERSION;
+      expiring = true;
+    } else if (kind == ValueKind.REFERENCE) {
+      referring = true;
+      expiring |= BlobReference.decode(value).expiresAt() != 0;
     }
     entries++;
     deletions += kind.isTombstone() ? 1 : 0;

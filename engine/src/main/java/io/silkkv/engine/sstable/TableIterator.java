@@ -122,7 +122,7 @@ final class TableIterator implements InternalIterator {
   @Override
   public Slice value() {
     checkValid();
-    return data.value();
+    return data.kind() == ValueKind.REFERENCE ? table.referenceAt(data) : data.value();
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.silkkv.engine.sstable;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.cache.Block;
 import io.silkkv.engine.cache.BlockCache.Kind;
 import io.silkkv.engine.io.IoClass;
@@ -69,9 +70,12 @@ public final class TableLookup implements AutoCloseable {
       return Found.UNKNOWN;
     }
     block.seek(key, stored);
-    return block.valid() && block.keyEquals(key)
-        ? new Found(block.kind(), block.sequence() + table.sequenceShift(), block.valueCopy())
-        : null;
+    if (!block.valid() || !block.keyEquals(key)) {
+      return null;
+    }
+    Slice value =
+        block.kind() == ValueKind.REFERENCE ? table.referenceAt(block) : block.valueCopy();
+    return new Found(block.kind(), block.sequence() + table.sequenceShift(), value);
   }
 
   private @Nullable Block filter(int at, BlockHandle handle) {

@@ -132,6 +132,9 @@ final class TableVerifier {
         && (!table.hasExpiring() || data.value().length() < ExpiringValue.HEADER_BYTES)) {
       throw data.corruptEntry("key " + key + " cannot have a lifetime");
     }
+    if (data.kind() == ValueKind.REFERENCE) {
+      checkReference(key);
+    }
     checkFilter(key);
     visitor.accept(key, data.value());
     if (lastKey == null) {
@@ -145,6 +148,14 @@ final class TableVerifier {
     rawValueBytes += data.value().length();
     smallestSequence = Math.min(smallestSequence, lastSequence);
     largestSequence = Math.max(largestSequence, lastSequence);
+  }
+
+  private void checkReference(Slice key) {
+    if (table.footer().version() < SSTableFormat.REFERRING_VERSION
+        || (BlobReference.decode(table.referenceAt(data)).expiresAt() != 0
+            && !table.hasExpiring())) {
+      throw data.corruptEntry("key " + key + " cannot have that reference");
+    }
   }
 
   private void checkProperties() {

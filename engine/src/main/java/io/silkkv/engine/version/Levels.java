@@ -6,8 +6,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * The shape of the tree: which tables are on which level. Level 0 holds tables as they were
@@ -71,6 +73,23 @@ public record Levels(List<List<TableMetadata>> byLevel) {
     return sum;
   }
 
+  /** Size of a level with the values that it refers to. */
+  public long dataBytes(int level) {
+    return tables(level).stream().mapToLong(TableMetadata::dataBytes).sum();
+  }
+
+  /** Size of all tables, without blob files. */
+  public long tableBytes() {
+    return byLevel.stream().mapToLong(Levels::bytes).sum();
+  }
+
+  /** Numbers of all tables and blob files. */
+  public Set<Long> fileNumbers() {
+    Set<Long> numbers = new HashSet<>(BlobCensus.of(this).files().keySet());
+    byLevel.forEach(level -> level.forEach(table -> numbers.add(table.number())));
+    return numbers;
+  }
+
   /** Number of tables on all levels. */
   public int count() {
     return byLevel.stream().mapToInt(List::size).sum();
@@ -113,7 +132,7 @@ public record Levels(List<List<TableMetadata>> byLevel) {
     for (int deeper = level + 1; deeper < COUNT && !ranges.isEmpty(); deeper++) {
       for (TableMetadata table : overlapping(deeper, ranges.start(), ranges.end())) {
         bytes +=
-            ranges.allDeletedAt(table.smallest(), table.largest(), 0) > 0 ? table.fileBytes() : 0;
+            ranges.allDeletedAt(table.smallest(), table.largest(), 0) > 0 ? table.dataBytes() : 0;
       }
     }
     return bytes;

@@ -5,10 +5,14 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.sstable.SSTableReader;
 import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +22,8 @@ import org.jspecify.annotations.Nullable;
  * the manifest states was merged into deeper tables by a job that ended early. Every version that
  * names it holds a reference. When the last one goes, the reader is closed, and a file that has
  * left the current version is deleted: both by {@link ObsoleteFiles}, so that a client's thread
- * does not pay for it. Thread-safe.
+ * does not pay for it. A blob file is one of these too, held by the tables that refer to it.
+ * Thread-safe.
  */
 public final class TableFile {
   private final TableMetadata metadata;
@@ -27,6 +32,9 @@ public final class TableFile {
   private final ObsoleteFiles obsoleteFiles;
   private final AtomicLong tableMemory;
   private final RangeDeletions ranges;
+
+  /** By number; with a reference of what opened the file. */
+  private final Map<Long, TableFile> blobs;
 
   /** Entries before this key are not part of the table any more; null when all are. */
   private final @Nullable Slice first;
@@ -50,8 +58,10 @@ public final class TableFile {
       Path path,
       SSTableReader reader,
       ObsoleteFiles obsoleteFiles,
-      AtomicLong tableMemory) {
-    this(metadata, path, reader, obsoleteFiles, tableMemory, null);
+      AtomicLong tableMemory,
+      Map<Long, TableFile> blobs) {
+    this(metadata, path, reader, obsoleteFiles, tableMemory, blobs, null);
+    blobs.values().forEach(TableFile::retain);
     tableMemory.addAndGet(reader.memoryBytes());
   }
 
@@ -61,7 +71,9 @@ public final class TableFile {
       SSTableReader reader,
       ObsoleteFiles obsoleteFiles,
       AtomicLong tableMemory,
+      Map<Long, TableFile> blobs,
       @Nullable TableFile opened) {
+    this.blobs = blobs;
     this.metadata = metadata;
     this.path = path;
     this.reader = reader;
@@ -77,7 +89,8 @@ public final class TableFile {
   public TableFile from(Slice key) {
     TableFile whole = opened == null ? this : opened;
     whole.retain();
-    return new TableFile(metadata.from(key), path, reader, obsoleteFiles, tableMemory, whole);
+    return new TableFile(
+        metadata.from(key), path, reader, obsoleteFiles, tableMemory, blobs, whole);
   }
 
   public TableMetadata metadata() {
@@ -114,18 +127,37 @@ public final class TableFile {
     sketch = keys;
   }
 
+  /** The blob files that it refers to, by number. */
+  public Map<Long, TableFile> blobs() {
+    return blobs;
+  }
+
   /** Its range deletions. */
   public RangeDeletions ranges() {
     return ranges;
   }
 
   /**
-   * What the table says about a key, its range deletions included.
+   * What the table says about a key, its range deletions included. That is never a reference.
    *
    * @param found what its entries say; null for nothing
    * @param sequence newest visible sequence
    */
-  @Nullable Found orDeleted(@Nullable Found found, Slice key, long sequence) {
+  @Nullable Found answer(
+      @Nullable Found found, Slice key, long sequence, BlobAccess access, IoClass why) {
+    Found newest = orDeleted(found, key, sequence);
+    if (newest == null || newest.kind() != ValueKind.REFERENCE) {
+      return newest;
+    }
+    BlobReference reference = BlobReference.decode(newest.value());
+    SSTableReader file = Objects.requireNonNull(blobs.get(reference.file())).reader;
+    Slice value = file.blob(key, reference, access, why);
+    return value == null
+        ? Found.UNKNOWN
+        : Found.put(newest.sequence(), value, reference.expiresAt());
+  }
+
+  private @Nullable Found orDeleted(@Nullable Found found, Slice key, long sequence) {
     if (ranges.isEmpty()) {
       return found;
     }
@@ -155,7 +187,10 @@ public final class TableFile {
   private void end() {
     if (opened != null) {
       opened.release();
-    } else if (obsolete) {
+      return;
+    }
+    blobs.values().forEach(TableFile::release);
+    if (obsolete) {
       obsoleteFiles.add(path, metadata.fileBytes(), this::closeReader);
     } else {
       closeReader();

@@ -3,6 +3,10 @@ package io.silkkv.engine.version;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.SSTableProperties;
+import io.silkkv.engine.sstable.SSTableReader;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongUnaryOperator;
 
 /**
  * What the manifest knows of a table file.
@@ -16,8 +20,10 @@ import io.silkkv.engine.sstable.SSTableProperties;
  * @param smallest first user key; what the file holds before it is not part of the table any more
  * @param largest last user key
  * @param createdSeconds when its oldest data was flushed, in seconds since 1970; 0 when unknown
- * @param rawBytes bytes of all keys and values in it, before compression; 0 when unknown
+ * @param rawBytes bytes of all its keys and values, in blob files too, before compression; 0 when
+ *     unknown
  * @param ranges its range deletions
+ * @param blobs the blob files that it refers to, by slot
  */
 public record TableMetadata(
     long number,
@@ -30,7 +36,8 @@ public record TableMetadata(
     Slice largest,
     long createdSeconds,
     long rawBytes,
-    Ranges ranges) {
+    Ranges ranges,
+    List<BlobShare> blobs) {
 
   /**
    * What the range deletions of a table mean to the tree. First and last key of the table include
@@ -46,6 +53,7 @@ public record TableMetadata(
   }
 
   public TableMetadata {
+    blobs = List.copyOf(blobs);
     if (smallest.compareTo(largest) > 0) {
       throw new IllegalArgumentException(
           "table " + number + " starts at " + smallest + ", behind its end " + largest);
@@ -78,7 +86,8 @@ public record TableMetadata(
         largest,
         createdSeconds,
         table.rawKeyBytes() + table.rawValueBytes(),
-        new Ranges(ranges.size(), behindEnd, coveredBytes));
+        new Ranges(ranges.size(), behindEnd, coveredBytes),
+        List.of());
   }
 
   /** The first key that a table with these properties says something about. */
@@ -105,11 +114,21 @@ public record TableMetadata(
         largest,
         createdSeconds,
         rawBytes,
-        ranges);
+        ranges,
+        blobs);
   }
 
-  /** The same table under another name. */
-  public TableMetadata withNumber(long other) {
+  /** The same table under another name, with its blob files under other names. */
+  public TableMetadata renumbered(long other, LongUnaryOperator blobNumbers) {
+    return with(
+        other,
+        rawBytes,
+        blobs.stream()
+            .map(each -> each.withNumber(blobNumbers.applyAsLong(each.number())))
+            .toList());
+  }
+
+  TableMetadata with(long other, long raw, List<BlobShare> shares) {
     return new TableMetadata(
         other,
         fileBytes,
@@ -120,8 +139,39 @@ public record TableMetadata(
         smallest,
         largest,
         createdSeconds,
-        rawBytes,
-        ranges);
+        raw,
+        ranges,
+        shares);
+  }
+
+  /** Its share of a blob file that it refers to. */
+  public BlobShare share(long blobFile) {
+    return blobs.stream().filter(share -> share.number() == blobFile).findFirst().orElseThrow();
+  }
+
+  /** What a reader of the file has to be told. */
+  public SSTableReader.Listing listing() {
+    return new SSTableReader.Listing(
+        largestSequence, blobs.stream().map(BlobShare::number).toList());
+  }
+
+  /** Size of the file and of the values that it refers to. */
+  public long dataBytes() {
+    long bytes = fileBytes;
+    for (BlobShare share : blobs) {
+      bytes += share.liveBytes();
+    }
+    return bytes;
+  }
+
+  /** Of a table that was just written: its own blob file, which alone is younger than it. */
+  Optional<BlobShare> ownBlobs() {
+    return blobs.stream().filter(share -> share.number() > number).findFirst();
+  }
+
+  /** Of a table that was just written: the size of its file and of its own blob file. */
+  public long writtenBytes() {
+    return fileBytes + ownBlobs().map(BlobShare::fileBytes).orElse(0L);
   }
 
   /** Whether the table deletes anything. */

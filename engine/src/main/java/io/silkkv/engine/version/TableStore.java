@@ -8,16 +8,17 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.io.WritableFile;
-import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.SSTableOptions;
-import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.sstable.SSTableWriter;
 import io.silkkv.engine.volume.SpreadFileSystem;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 public final class TableStore {
   private final FileSystem files;
   private final Path directory;
-  private final Function<Tier, SSTableOptions> options;
+  private final Function<Tier, TableLayout> options;
   private final BlockCache cache;
   private final ObsoleteFiles obsoleteFiles;
   private final AtomicLong tableMemory;
@@ -38,7 +39,7 @@ public final class TableStore {
   public TableStore(
       FileSystem files,
       Path directory,
-      Function<Tier, SSTableOptions> options,
+      Function<Tier, TableLayout> options,
       BlockCache cache,
       ObsoleteFiles obsoleteFiles,
       AtomicLong tableMemory) {
@@ -54,11 +55,11 @@ public final class TableStore {
   public boolean fits(TableFile table, Tier tier) {
     // An ingested table is compressed for the last level, and passes the others as it is.
     return (table.reader().isForIngest() && tier != Tier.LAST)
-        || table.reader().properties().compression() == layout(tier).compression();
+        || table.reader().properties().compression() == layout(tier).table().compression();
   }
 
   /** Layout of tables that are written to a place now. A job asks once, for all of its tables. */
-  public SSTableOptions layout(Tier tier) {
+  public TableLayout layout(Tier tier) {
     return options.apply(tier);
   }
 
@@ -67,7 +68,7 @@ public final class TableStore {
    *
    * @param overlap see {@link Overlap}; only asked for when there are several volumes
    */
-  public SSTableWriter create(
+  SSTableWriter create(
       long number, SSTableOptions layout, IoClass why, Supplier<Map<Path, Double>> overlap) {
     Path path = path(number);
     try {
@@ -94,36 +95,18 @@ public final class TableStore {
   }
 
   /**
-   * Completes a table and opens it for reading. Its name is durable only after {@link #syncNames}.
-   *
-   * @param ranges range deletions that belong to it
-   * @param coveredBytes size of the deeper tables that these delete
-   * @param createdSeconds when its oldest data was flushed, in seconds since 1970
-   * @param why class of the reads
-   */
-  public TableFile finish(
-      long number,
-      SSTableWriter writer,
-      RangeDeletions ranges,
-      long coveredBytes,
-      long createdSeconds,
-      IoClass why) {
-    SSTableProperties written = writer.finish(ranges);
-    return open(TableMetadata.of(number, written, createdSeconds, coveredBytes), why);
-  }
-
-  /**
    * Opens a table for an ingest where it is staged. Reads only its end, and that through the page
    * cache, where its verification has left it.
    *
    * @throws CorruptionException when the file is missing, damaged or not built for an ingest
    */
   public TableFile openStaged(Path path, long number, long sequence, long createdSeconds) {
+    var listing = new SSTableReader.Listing(sequence, List.of());
     SSTableReader reader;
     try {
       reader =
           SSTableReader.open(
-              files.open(path), path.toString(), cache.newId(), cache, IoClass.METADATA, sequence);
+              files.open(path), path.toString(), cache.newId(), cache, IoClass.METADATA, listing);
     } catch (NoSuchFileException e) {
       throw new CorruptionException(path.toString(), -1, "the staged table is missing");
     } catch (IOException e) {
@@ -134,7 +117,7 @@ public final class TableStore {
       throw new CorruptionException(path.toString(), -1, "it was not built for an ingest");
     }
     TableMetadata table = TableMetadata.of(number, reader.properties(), createdSeconds, 0);
-    return new TableFile(table, path, reader, obsoleteFiles, tableMemory);
+    return new TableFile(table, path, reader, obsoleteFiles, tableMemory, Map.of());
   }
 
   /** Links a staged table into the directory and opens it there. See {@link #syncNames}. */
@@ -145,7 +128,7 @@ public final class TableStore {
       throw new EngineIoException("link " + staged.path() + " into " + directory, e);
     }
     try {
-      return open(staged.metadata(), why);
+      return open(staged.metadata(), Map.of(), why);
     } catch (CorruptionException e) {
       if (!VolumeException.isBehind(e)) {
         throw e;
@@ -162,25 +145,27 @@ public final class TableStore {
         || damaged.count() > 0) {
       return;
     }
-    for (int level = 0; level < Levels.COUNT; level++) {
-      for (TableFile table : tree.tables(level)) {
-        String why = spread.whyLost(table.path());
-        if (why != null) {
-          damaged.add(table.metadata(), new CorruptionException(table.path().toString(), -1, why));
-          return;
-        }
+    for (TableFile table : tree.files()) {
+      String why = spread.whyLost(table.path());
+      if (why != null) {
+        damaged.add(table.metadata(), new CorruptionException(table.path().toString(), -1, why));
+        return;
       }
     }
   }
 
   /** Gives up a table that was begun; its file goes soon. */
-  public void abandon(long number, SSTableWriter writer) {
+  void abandon(long number, SSTableWriter writer) {
     writer.abandon();
     obsoleteFiles.add(path(number), 0, () -> {});
   }
 
   /** Gives up a table that was finished but that no edit names; its file goes soon. */
   public void discard(TableFile table) {
+    table
+        .metadata()
+        .ownBlobs()
+        .ifPresent(own -> Objects.requireNonNull(table.blobs().get(own.number())).markObsolete());
     table.markObsolete();
     table.release();
   }
@@ -188,11 +173,29 @@ public final class TableStore {
   /**
    * Opens a table that the manifest names, or will.
    *
+   * @param blobFiles open ones by number, among them all that it refers to
    * @param why class of the reads
    * @throws CorruptionException when the file is missing, damaged, or not the one that was written
    */
-  TableFile open(TableMetadata table, IoClass why) {
+  TableFile open(TableMetadata table, Map<Long, TableFile> blobFiles, IoClass why) {
+    Map<Long, TableFile> blobs = new HashMap<>();
+    for (BlobShare share : table.blobs()) {
+      blobs.put(share.number(), Objects.requireNonNull(blobFiles.get(share.number())));
+    }
     Path path = path(table.number());
+    SSTableReader reader = read(path, table.fileBytes(), table.listing(), why);
+    return new TableFile(table, path, reader, obsoleteFiles, tableMemory, Map.copyOf(blobs));
+  }
+
+  /** As {@link #open}, for a blob file. */
+  TableFile openBlobs(BlobShare file, IoClass why) {
+    Path path = path(file.number());
+    SSTableReader reader = read(path, file.fileBytes(), SSTableReader.Listing.NONE, why);
+    TableMetadata table = TableMetadata.of(file.number(), reader.properties(), 0, 0);
+    return new TableFile(table, path, reader, obsoleteFiles, tableMemory, Map.of());
+  }
+
+  private SSTableReader read(Path path, long bytes, SSTableReader.Listing listing, IoClass why) {
     ReadableFile file;
     try {
       file = files.openUncached(path);
@@ -202,17 +205,12 @@ public final class TableStore {
     } catch (IOException e) {
       throw new EngineIoException("open " + path, e);
     }
-    if (file.size() != table.fileBytes()) {
+    if (file.size() != bytes) {
       close(file, path);
       throw new CorruptionException(
-          path.toString(),
-          -1,
-          "it has " + file.size() + " bytes, the manifest says " + table.fileBytes());
+          path.toString(), -1, "it has " + file.size() + " bytes, the manifest says " + bytes);
     }
-    SSTableReader reader =
-        SSTableReader.open(
-            file, path.toString(), cache.newId(), cache, why, table.largestSequence());
-    return new TableFile(table, path, reader, obsoleteFiles, tableMemory);
+    return SSTableReader.open(file, path.toString(), cache.newId(), cache, why, listing);
   }
 
   private Path path(long number) {

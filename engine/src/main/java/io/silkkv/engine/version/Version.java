@@ -5,12 +5,16 @@ import io.silkkv.engine.base.SortedKeys;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.sstable.TableLookup;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -32,6 +36,9 @@ public final class Version {
   /** The largest key of each table of a level. Only those of deep levels are in order. */
   private final List<SortedKeys> ends;
 
+  /** By number; the tables hold them. */
+  private final Map<Long, TableFile> blobs = new HashMap<>();
+
   private final long cursorBytes;
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile @Nullable RangeDeletions ranges;
@@ -44,6 +51,7 @@ public final class Version {
             .map(files -> files.stream().map(file -> file.metadata().largest()).toList())
             .map(SortedKeys::new)
             .toList();
+    tables.forEach(level -> level.forEach(file -> blobs.putAll(file.blobs())));
     long bytes = 0;
     for (int level = 0; level < Levels.COUNT; level++) {
       LongStream entryBytes =
@@ -86,6 +94,20 @@ public final class Version {
     return tables.get(level);
   }
 
+  /** All open tables and blob files. */
+  public List<TableFile> files() {
+    List<TableFile> all = new ArrayList<>();
+    tables.forEach(all::addAll);
+    all.addAll(blobs.values());
+    return all;
+  }
+
+  /** The value behind a reference that one of its {@link #iterators} shows. */
+  public Slice blob(Slice key, BlobReference reference, BlobAccess access) {
+    SSTableReader file = Objects.requireNonNull(blobs.get(reference.file())).reader();
+    return Objects.requireNonNull(file.blob(key, reference, access, IoClass.CLIENT_READ));
+  }
+
   /** The open table of a number. */
   public TableFile table(int level, long number) {
     for (TableFile file : tables(level)) {
@@ -102,20 +124,34 @@ public final class Version {
    * @param sources told where it was
    */
   public @Nullable Found get(Slice key, long sequence, IoClass why, ReadSources sources) {
-    return find(key, sequence, table -> table.get(key, sequence, why), sources);
+    return find(
+        key,
+        table ->
+            table.answer(
+                table.reader().get(key, sequence, why), key, sequence, BlobAccess.CACHING, why),
+        sources);
   }
 
   /** {@link #get} that reads no file; {@link Found#UNKNOWN} when it would have to. */
   public @Nullable Found probe(Slice key, long sequence, ReadSources sources) {
-    return find(key, sequence, table -> table.probe(key, sequence), sources);
+    return find(
+        key,
+        table ->
+            table.answer(
+                table.reader().probe(key, sequence),
+                key,
+                sequence,
+                BlobAccess.MEMORY_ONLY,
+                IoClass.CLIENT_READ),
+        sources);
   }
 
   /** Asks the tables that may hold a key, newest first, until one of them answers. */
   private @Nullable Found find(
-      Slice key, long sequence, Function<SSTableReader, @Nullable Found> ask, ReadSources sources) {
+      Slice key, Function<TableFile, @Nullable Found> ask, ReadSources sources) {
     for (TableFile file : tables.get(0)) {
       if (file.metadata().covers(key)) {
-        Found found = file.orDeleted(ask.apply(file.reader()), key, sequence);
+        Found found = ask.apply(file);
         if (found != null) {
           sources.tables(found, 0);
           return found;
@@ -124,7 +160,7 @@ public final class Version {
     }
     for (int level = 1; level < Levels.COUNT; level++) {
       TableFile file = covering(level, key);
-      Found found = file == null ? null : file.orDeleted(ask.apply(file.reader()), key, sequence);
+      Found found = file == null ? null : ask.apply(file);
       if (found != null) {
         sources.tables(found, level);
         return found;
@@ -181,7 +217,7 @@ public final class Version {
       try (TableLookup lookup = file.reader().lookup(why)) {
         for (int i = 0; i < found.length; i++) {
           if (found[i] == null && file.metadata().covers(keys.get(i))) {
-            found[i] = file.orDeleted(lookup.find(keys.get(i), sequence), keys.get(i), sequence);
+            found[i] = lookUp(file, lookup, keys.get(i), sequence, why);
             Found.report(found[i], loaded);
           }
         }
@@ -201,6 +237,11 @@ public final class Version {
         sources.tables(null, Levels.LAST);
       }
     }
+  }
+
+  private static @Nullable Found lookUp(
+      TableFile file, TableLookup lookup, Slice key, long sequence, IoClass why) {
+    return file.answer(lookup.find(key, sequence), key, sequence, BlobAccess.CACHING, why);
   }
 
   /** Counts what a level has answered, and takes note of it. */
@@ -227,7 +268,7 @@ public final class Version {
       int at = first;
       for (; at < found.length && file.metadata().covers(keys.get(at)); at++) {
         if (found[at] == null) {
-          found[at] = file.orDeleted(lookup.find(keys.get(at), sequence), keys.get(at), sequence);
+          found[at] = lookUp(file, lookup, keys.get(at), sequence, why);
           Found.report(found[at], loaded);
         }
       }

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  *           | 0x03 level:u8 table                    a table is added; written by format 1
  *           | 0x04 level:u8 number:u64               a table is removed
  *           | 0x05 level:u8 table attributes         a table is added
+ *           | 0x06 count:u32 blobs*                  the blob files of the table that was added last
+ * blobs    := number:u64 fileBytes:u64 valueBytes:u64 liveBytes:u64
+ *                                                    one for each slot; see BlobShare
  * table    := number:u64 fileBytes:u64 entries:u64 deletions:u64
  *             smallestSequence:u64 largestSequence:u64 bytes bytes
  *                                                    smallest and largest user key
@@ -50,6 +53,7 @@ public record VersionEdit(
   private static final int ADDED = 3;
   private static final int REMOVED = 4;
   private static final int ADDED_WITH_ATTRIBUTES = 5;
+  private static final int BLOBS = 6;
   private static final int CREATED = 1;
   private static final int RAW_BYTES = 2;
   private static final int RANGES = 3;
@@ -122,6 +126,7 @@ public record VersionEdit(
         out.writeByte(ADDED_WITH_ATTRIBUTES);
         out.writeByte(add.level);
         write(out, add.table);
+        write(out, add.table.blobs());
       }
       for (Removed remove : removed) {
         out.writeByte(REMOVED);
@@ -154,6 +159,7 @@ public record VersionEdit(
                       new LogPosition(in.getLong(), in.getLong(), in.getLong()), readBytes(in));
           case ADDED -> added.add(new Added(readLevel(in), readTable(in, false)));
           case ADDED_WITH_ATTRIBUTES -> added.add(new Added(readLevel(in), readTable(in, true)));
+          case BLOBS -> readBlobs(in, added);
           case REMOVED -> removed.add(new Removed(readLevel(in), in.getLong()));
           default -> throw new IllegalArgumentException("unknown field " + field);
         }
@@ -182,6 +188,34 @@ public record VersionEdit(
       write(out, COVERED_BYTES, ranges.coveredBytes());
       write(out, BEHIND_END, ranges.behindEnd() ? 1 : 0);
     }
+  }
+
+  /** A field of its own: a release that would skip an attribute must not open such a table. */
+  private static void write(DataOutputStream out, List<BlobShare> blobs) throws IOException {
+    if (blobs.isEmpty()) {
+      return;
+    }
+    out.writeByte(BLOBS);
+    out.writeInt(blobs.size());
+    for (BlobShare share : blobs) {
+      out.writeLong(share.number());
+      out.writeLong(share.fileBytes());
+      out.writeLong(share.valueBytes());
+      out.writeLong(share.liveBytes());
+    }
+  }
+
+  private static void readBlobs(ByteBuffer in, List<Added> added) {
+    if (added.isEmpty()) {
+      throw new IllegalArgumentException("blob files are listed before any table");
+    }
+    List<BlobShare> blobs = new ArrayList<>();
+    for (int left = in.getInt(); left > 0; left--) {
+      blobs.add(new BlobShare(in.getLong(), in.getLong(), in.getLong(), in.getLong()));
+    }
+    Added last = added.remove(added.size() - 1);
+    added.add(
+        new Added(last.level, last.table.with(last.table.number(), last.table.rawBytes(), blobs)));
   }
 
   private static void write(DataOutputStream out, int tag, long value) throws IOException {
@@ -232,7 +266,8 @@ public record VersionEdit(
         largest,
         values[CREATED],
         values[RAW_BYTES],
-        new TableMetadata.Ranges(values[RANGES], values[BEHIND_END] != 0, values[COVERED_BYTES]));
+        new TableMetadata.Ranges(values[RANGES], values[BEHIND_END] != 0, values[COVERED_BYTES]),
+        List.of());
   }
 
   private static Slice readBytes(ByteBuffer in) {

@@ -115,7 +115,7 @@ public final class VersionRecovery {
    * synced before CURRENT named it; a later one may be in the page cache only.
    */
   private static boolean isUntouched(Manifest.State state, List<String> names) {
-    return state.records() == 1 && names.size() == state.levels().count() + 2;
+    return state.records() == 1 && names.size() == state.levels().fileNumbers().size() + 2;
   }
 
   /**
@@ -153,9 +153,14 @@ public final class VersionRecovery {
     List<TableFile> opened = new ArrayList<>();
     try {
       Map<Long, TableFile> open = new HashMap<>();
+      for (BlobShare blobs : BlobCensus.of(levels).files().values()) {
+        TableFile file = store.openBlobs(blobs, IoClass.RECOVERY);
+        opened.add(file);
+        open.put(blobs.number(), file);
+      }
       for (List<TableMetadata> tables : levels.byLevel()) {
         for (TableMetadata table : tables) {
-          TableFile file = store.open(table, IoClass.RECOVERY);
+          TableFile file = store.open(table, open, IoClass.RECOVERY);
           opened.add(file);
           open.put(table.number(), file);
         }
@@ -169,9 +174,7 @@ public final class VersionRecovery {
   /** Files with names that are not ours stay: somebody put them there. */
   private void removeOrphans(List<String> names, Levels levels) throws IOException {
     Set<String> live = new HashSet<>();
-    levels
-        .byLevel()
-        .forEach(level -> level.forEach(table -> live.add(FileNames.table(table.number()))));
+    levels.fileNumbers().forEach(number -> live.add(FileNames.table(number)));
     for (String name : names) {
       boolean ours =
           FileNames.tableNumber(name).isPresent() || FileNames.manifestNumber(name).isPresent();

@@ -245,9 +245,7 @@ public final class VersionSet implements AutoCloseable {
 
   private static Map<Long, TableFile> openTables(Version previous, List<TableFile> opened) {
     Map<Long, TableFile> open = new HashMap<>();
-    for (int level = 0; level < Levels.COUNT; level++) {
-      previous.tables(level).forEach(file -> open.put(file.metadata().number(), file));
-    }
+    previous.files().forEach(file -> open.put(file.metadata().number(), file));
     opened.forEach(file -> open.put(file.metadata().number(), file));
     return open;
   }

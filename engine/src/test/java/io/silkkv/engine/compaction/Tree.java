@@ -75,7 +75,8 @@ final class Tree {
             Slice.utf8(to),
             createdSeconds,
             bytes,
-            new TableMetadata.Ranges(coveredBytes > 0 ? 1 : 0, false, coveredBytes));
+            new TableMetadata.Ranges(coveredBytes > 0 ? 1 : 0, false, coveredBytes),
+            List.of());
     added.add(new VersionEdit.Added(level, table));
     return number;
   }

@@ -54,7 +54,6 @@ class VirtualDayTest {
       group.runUntil(group.now() + phase(peak) * SECOND);
     }
     assertThat(group.turns).as("turns").isGreaterThan(500);
-    assertThat(group.handOvers).as("leader transfers").isBetween(1, 24 * 30);
     assertThat(group.longestClash).as("looks with two turns at once").isLessThanOrEqualTo(1);
     assertThat(group.replicas)
         .allSatisfy(

@@ -14,20 +14,14 @@ import java.util.stream.Stream;
  */
 final class VirtualGroup {
   private static final long ROUND = 500_000_000;
-
-  /** Part of the time for which compactions hold clients up, and their bytes per second. */
-  private static final double HARM = 0.02;
-
-  private static final double RATE = 10e6;
+  private static final int LEADER = 0;
 
   final List<VirtualTree> replicas =
       Stream.generate(() -> new VirtualTree(ROUND / 2)).limit(3).toList();
   int turns;
-  int handOvers;
   int longestClash;
 
   private final long[] since = new long[3];
-  private int leader;
   private int clash;
   private boolean cutOff;
   private double reads;
@@ -52,7 +46,7 @@ final class VirtualGroup {
       takeTurns();
       long next = now() + ROUND;
       for (int i = 0; i < 3; i++) {
-        replicas.get(i).load(i == leader ? reads : 0, writes);
+        replicas.get(i).load(i == LEADER ? reads : 0, writes);
         replicas.get(i).runUntil(next);
       }
     }
@@ -70,11 +64,6 @@ final class VirtualGroup {
     }
     clash = replicas.stream().filter(tree -> tree.turn == Turn.COMPACT).count() > 1 ? clash + 1 : 0;
     longestClash = Math.max(longestClash, clash);
-    Standing successor = Turns.successor(all.get(leader), others(all, leader)).orElse(null);
-    if (successor != null && !cutOff) {
-      leader = all.indexOf(successor);
-      handOvers++;
-    }
   }
 
   private static List<Standing> others(List<Standing> all, int own) {
@@ -87,9 +76,9 @@ final class VirtualGroup {
         "n" + i,
         replicas.get(i).turn,
         (now() - since[i]) / 1_000_000,
-        i == leader ? 1 : 0,
+        i == LEADER ? 1 : 0,
         strain.fill(),
         strain.dueBytes(),
-        HARM * strain.dueBytes() / RATE);
+        strain.harmSeconds());
   }
 }

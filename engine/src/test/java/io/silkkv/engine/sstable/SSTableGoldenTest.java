@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.sstable.Tables.Entry;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +46,21 @@ final class SSTableGoldenTest {
   void theWriterStillWritesVersion2() throws IOException {
     assertThat(HexFormat.of().formatHex(Tables.bytes(OPTIONS, ENTRIES)))
         .isEqualTo(HexFormat.of().formatHex(golden(RESOURCE)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 5, 02ac02e807882700", "9, 6, 02ac02e807882709"})
+  void aReferenceKeepsItsBytesAndRaisesTheVersion(long expiresAt, int version, String hex) {
+    Slice stored = new BlobReference(2, 300, 1000, 5000, expiresAt).encode();
+    assertThat(HexFormat.of().formatHex(stored.toByteArray())).isEqualTo(hex);
+
+    List<Entry> entries = List.of(new Entry(Slice.utf8("a"), 1, ValueKind.REFERENCE, stored));
+    try (SSTableReader table = Tables.open(Tables.bytes(OPTIONS, entries))) {
+      assertThat(table.footer().version()).isEqualTo(version);
+      assertThat(table.hasExpiring()).isEqualTo(expiresAt != 0);
+      assertThat(Tables.scan(table, true)).isEqualTo(entries);
+      table.verify();
+    }
   }
 
   @Test

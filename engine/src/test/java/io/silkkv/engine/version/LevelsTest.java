@@ -20,7 +20,8 @@ class LevelsTest {
         Slice.utf8(to),
         0,
         0,
-        TableMetadata.Ranges.NONE);
+        TableMetadata.Ranges.NONE,
+        List.of());
   }
 
   private static VersionEdit add(int level, TableMetadata... tables) {

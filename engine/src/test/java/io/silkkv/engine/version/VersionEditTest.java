@@ -30,7 +30,8 @@ class VersionEditTest {
                       Slice.utf8("zz"),
                       77,
                       5000,
-                      TableMetadata.Ranges.NONE))),
+                      TableMetadata.Ranges.NONE,
+                      List.of()))),
           List.of(new VersionEdit.Removed(1, 5)));
 
   @RegisterExtension final Seeded seeded = new Seeded();
@@ -70,6 +71,18 @@ class VersionEditTest {
   }
 
   @Test
+  void blobFilesFollowTheirTableInAFieldOfTheirOwn() {
+    TableMetadata plain = EDIT.added().get(0).table();
+    TableMetadata table = plain.with(8, 5000, List.of(new BlobShare(3, 0x500, 0x400, 0x100)));
+    VersionEdit edit = VersionEdit.replace(List.of(), List.of(new VersionEdit.Added(0, table)));
+
+    assertThat(HexFormat.of().formatHex(edit.encode()))
+        .endsWith(
+            "0600000001" + "0000000000000003000000000000050000000000000004000000000000000100");
+    assertThat(VersionEdit.decode(edit.encode())).isEqualTo(edit);
+  }
+
+  @Test
   void editComesBackAsItWas() {
     assertThat(VersionEdit.decode(EDIT.encode())).isEqualTo(EDIT);
     VersionEdit nothing = new VersionEdit(0, null, List.of(), List.of());
@@ -103,7 +116,8 @@ class VersionEditTest {
             Slice.utf8("zz"),
             0,
             0,
-            TableMetadata.Ranges.NONE);
+            TableMetadata.Ranges.NONE,
+            List.of());
     VersionEdit expected = VersionEdit.replace(List.of(), List.of(new VersionEdit.Added(0, table)));
     assertThat(VersionEdit.decode(HexFormat.of().parseHex(old))).isEqualTo(expected);
     String later = "05" + old.substring(2) + "01" + "7f" + "0000000000000001";

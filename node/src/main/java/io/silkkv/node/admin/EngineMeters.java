@@ -24,6 +24,7 @@ final class EngineMeters {
   private EngineMeters(ReplicaDirectory replicas) {
     all = new Families<>("shard", () -> read(replicas));
     addStats();
+    addBlobs();
     addAmplifications();
     addReads();
     for (int level = 0; level < LEVELS; level++) {
@@ -85,6 +86,18 @@ final class EngineMeters {
         "silkkv.engine.compacted.bytes",
         "Bytes written by compactions",
         EngineStats::compactedBytes);
+  }
+
+  private void addBlobs() {
+    all.gauge("silkkv.engine.blob.files", "Blob files", stats -> stats.blobs().files());
+    all.gauge(
+        "silkkv.engine.blob.bytes",
+        "Bytes of blob files on disk, which the levels include",
+        stats -> stats.blobs().bytes());
+    all.gauge(
+        "silkkv.engine.blob.garbage.bytes",
+        "Bytes of dead values in blob files",
+        stats -> stats.blobs().garbageBytes());
   }
 
   private void addAmplifications() {

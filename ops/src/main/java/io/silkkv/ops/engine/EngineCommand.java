@@ -193,8 +193,10 @@ public final class EngineCommand implements Runnable {
     @Override
     public Integer call() throws IOException {
       EngineInspector.Summary summary;
+      EngineStats.Blobs blobs;
       try {
         summary = EngineInspector.local().summary(directory(directory), EngineOptions.DEFAULTS);
+        blobs = EngineInspector.local().blobs(directory(directory));
       } catch (EngineException e) {
         throw damaged(e);
       }
@@ -211,6 +213,18 @@ public final class EngineCommand implements Runnable {
             ratio(level));
       }
       console.out().print(table);
+      if (blobs.files() > 0) {
+        console
+            .out()
+            .println(
+                "of that in "
+                    + blobs.files()
+                    + " blob files: "
+                    + mebibytes(blobs.bytes())
+                    + " MiB, with "
+                    + mebibytes(blobs.garbageBytes())
+                    + " MiB of garbage");
+      }
       console
           .out()
           .println(

@@ -131,6 +131,9 @@ public final class StatusJson {
     item.addProperty("sessions", replica.getSessions());
     item.addProperty("flushes", replica.getFlushes());
     item.addProperty("compactions", replica.getCompactions());
+    item.addProperty("blob_files", replica.getBlobFiles());
+    item.addProperty("blob_bytes", replica.getBlobBytes());
+    item.addProperty("blob_garbage_bytes", replica.getBlobGarbageBytes());
     item.addProperty("replayed_entries", replica.getReplayedEntries());
     item.addProperty("installed_checkpoints", replica.getInstalledCheckpoints());
     JsonObject repair = new JsonObject();

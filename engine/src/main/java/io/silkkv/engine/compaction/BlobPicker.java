@@ -1,0 +1,165 @@
+package io.silkkv.engine.compaction;
+
+import io.silkkv.engine.version.BlobCensus;
+import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.TableMetadata;
+import io.silkkv.engine.volume.TableRoom;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses a table whose values should move to a new blob file: to free files with much garbage, or
+ * because it refers to too many. No other job moves a value that is in a blob file. A pure function
+ * of the {@link Situation} and the room on the disk.
+ *
+ * <p>A file goes only when no table refers to it, and one that a flush wrote may be spread over
+ * all. So the few files with most garbage are drained together, table after table. Each step makes
+ * their garbage more, which keeps the choice on them until they are gone.
+ */
+final class BlobPicker {
+  /** Percent of the engine's files that may be garbage under writes. Less would cost more I/O. */
+  private static final int DUE_PERCENT = 32;
+
+  /** The same while nothing is written, or the disk is short of room. */
+  private static final int QUIET_PERCENT = 10;
+
+  /** From here on a peak is no reason to wait. Above the half that a split leaves to each side. */
+  private static final int URGENT_PERCENT = 60;
+
+  /** The part of the engine that is drained at a time; its live values are on disk twice. */
+  private static final int ONE_IN = 16;
+
+  /** Blob files that a table may refer to: in a small engine, and in a large one. */
+  private static final int FEWEST_FILES = 8;
+
+  private static final int MOST_FILES = 64;
+
+  private final Situation now;
+  private final CompactionOptions options;
+  private final BlobCensus census;
+  private final long allBytes;
+
+  BlobPicker(Situation now, CompactionOptions options) {
+    this.now = now;
+    this.options = options;
+    this.census = BlobCensus.of(now.levels());
+    this.allBytes = census.fileBytes() + now.levels().tableBytes();
+  }
+
+  /** Garbage beyond what is tolerated. Freeing a byte takes writing about one. */
+  static long debtBytes(Levels levels) {
+    BlobCensus census = BlobCensus.of(levels);
+    long tolerated = (census.fileBytes() + levels.tableBytes()) / 100 * DUE_PERCENT;
+    return census.garbageBytes() == 0 ? 0 : Math.max(0, census.garbageBytes() - tolerated);
+  }
+
+  /** A job that may be paused and put off; none while an {@link #urgent} one is due. */
+  Optional<Compaction> pick(TableRoom.Offer room) {
+    boolean thrifty = now.quiet() || census.garbageBytes() > room.bytes();
+    return urgent(room).isPresent()
+        ? Optional.empty()
+        : job(thrifty ? QUIET_PERCENT : DUE_PERCENT, mostFiles(), room);
+  }
+
+  /** A job that keeps space or open files bounded. */
+  Optional<Compaction> urgent(TableRoom.Offer room) {
+    return job(URGENT_PERCENT, 2 * mostFiles(), room);
+  }
+
+  private int mostFiles() {
+    long byBytes = 4 * census.fileBytes() / options.targetFileBytes();
+    return (int) Math.max(FEWEST_FILES, Math.min(MOST_FILES, byBytes));
+  }
+
+  private Optional<Compaction> job(int percent, int crowd, TableRoom.Offer room) {
+    if (census.files().isEmpty()
+        || now.running().stream().anyMatch(job -> job.reason() == Compaction.Reason.BLOBS)) {
+      return Optional.empty();
+    }
+    Set<Long> wasteful = wasteful(percent, room);
+    return first(table -> wasteful)
+        .or(() -> first(table -> table.blobs().size() > crowd ? smallest(table, room) : Set.of()));
+  }
+
+  /** Level 0 is left out: a deeper job there would hold up the tables that are newer. */
+  private Optional<Compaction> first(Function<TableMetadata, Set<Long>> toDrain) {
+    Set<Long> busy = now.busy();
+    for (int level = 1; level < Levels.COUNT; level++) {
+      for (TableMetadata table : now.levels().tables(level)) {
+        Set<Long> files = toDrain.apply(table);
+        if (table.blobs().stream().anyMatch(share -> files.contains(share.number()))) {
+          Compaction job = Compaction.draining(now.levels(), level, table, files);
+          if (!now.conflicts(job, busy)) {
+            return Optional.of(job);
+          }
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Only files that fit into the room whole: one that is drained in part frees nothing. */
+  private Set<Long> wasteful(int percent, TableRoom.Offer room) {
+    Set<Long> chosen = new HashSet<>();
+    if (census.garbageBytes() * 100.0 < (double) allBytes * percent) {
+      return chosen;
+    }
+    Set<Long> held = held();
+    List<BlobShare> worstFirst =
+        census.files().values().stream()
+            .filter(file -> !held.contains(file.number()))
+            .filter(file -> file.garbageBytes() * 100.0 >= (double) file.valueBytes() * percent)
+            .sorted(
+                Comparator.comparingDouble(file -> (double) file.liveBytes() / file.valueBytes()))
+            .toList();
+    // All tables may have to be written anew, which few bytes would not pay for.
+    long wanted = Math.max(allBytes / ONE_IN, now.levels().tableBytes());
+    long moved = 0;
+    for (BlobShare file : worstFirst) {
+      long limit = chosen.isEmpty() ? room.atMost() : room.bytes();
+      if (wanted > 0 && moved + file.liveBytes() <= limit) {
+        chosen.add(file.number());
+        moved += file.liveBytes();
+        wanted -= file.fileBytes();
+      }
+    }
+    return chosen;
+  }
+
+  /** Files that cannot be drained to their end. */
+  private Set<Long> held() {
+    Set<Long> held = new HashSet<>(now.damaged());
+    for (int level = 0; level < Levels.COUNT; level++) {
+      for (TableMetadata table : now.levels().tables(level)) {
+        if (level == 0 || now.damaged().contains(table.number())) {
+          table.blobs().forEach(share -> held.add(share.number()));
+        }
+      }
+    }
+    return held;
+  }
+
+  /**
+   * The smallest shares of a table, until half of what it may have is left, and all that are about
+   * as small. Its neighbours then choose the same files, which so become free.
+   */
+  private Set<Long> smallest(TableMetadata table, TableRoom.Offer room) {
+    long[] sizes = table.blobs().stream().mapToLong(BlobShare::liveBytes).sorted().toArray();
+    long limit = 2 * sizes[sizes.length - mostFiles() / 2 - 1];
+    List<BlobShare> shares =
+        table.blobs().stream()
+            .filter(share -> share.liveBytes() <= limit && !now.damaged().contains(share.number()))
+            .toList();
+    // This frees no space by itself, so it must not take the last.
+    boolean fits = shares.stream().mapToLong(BlobShare::liveBytes).sum() <= room.bytes();
+    return fits && shares.size() > 1
+        ? shares.stream().map(BlobShare::number).collect(Collectors.toSet())
+        : Set.of();
+  }
+}

@@ -1,0 +1,47 @@
+package io.silkkv.engine.version;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The blob files of a tree. A file lives as long as a table lists it. A pure value.
+ *
+ * @param files by number, each with what all tables together refer to
+ */
+public record BlobCensus(Map<Long, BlobShare> files) {
+  public static BlobCensus of(Levels levels) {
+    Map<Long, BlobShare> files = new TreeMap<>();
+    for (List<TableMetadata> level : levels.byLevel()) {
+      for (TableMetadata table : level) {
+        for (BlobShare share : table.blobs()) {
+          files.merge(
+              share.number(),
+              share,
+              (sum, more) -> sum.withLiveBytes(sum.liveBytes() + more.liveBytes()));
+        }
+      }
+    }
+    return new BlobCensus(Collections.unmodifiableMap(files));
+  }
+
+  public long fileBytes() {
+    return files.values().stream().mapToLong(BlobShare::fileBytes).sum();
+  }
+
+  /** Values that no table refers to. Those that newer entries hide are not known yet. */
+  public long garbageBytes() {
+    return files.values().stream().mapToLong(BlobShare::garbageBytes).sum();
+  }
+
+  /** The size of a table with its part of each blob file, garbage included. */
+  public long diskBytes(TableMetadata table) {
+    double bytes = table.fileBytes();
+    for (BlobShare share : table.blobs()) {
+      long all = files.getOrDefault(share.number(), share).liveBytes();
+      bytes += (double) share.fileBytes() * share.liveBytes() / all;
+    }
+    return Math.round(bytes);
+  }
+}

@@ -7,6 +7,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What the synchronous and the asynchronous view share: admission, the I/O thread and what runs on
@@ -72,15 +73,17 @@ final class ClientCore {
     }
     CallFuture<T> future = new CallFuture<>(operation.future());
     if (operation.future().isDone()) {
-      deliver(operation, call, future);
+      deliver(
+          operation, operation.future().handle((value, failure) -> failure).join(), call, future);
       return future;
     }
-    Runnable delivery = onCallbackExecutor(() -> deliver(operation, call, future));
     var unused =
         operation
             .future()
             .whenComplete(
                 (value, failure) -> {
+                  Runnable delivery =
+                      onCallbackExecutor(() -> deliver(operation, failure, call, future));
                   if (nested) {
                     callbacks.executeFirst(delivery);
                   } else {
@@ -90,9 +93,13 @@ final class ClientCore {
     return future;
   }
 
-  private static void deliver(Operation<?> ended, CallListener.Call call, CallFuture<?> future) {
+  private static void deliver(
+      Operation<?> ended,
+      @Nullable Throwable failure,
+      CallListener.Call call,
+      CallFuture<?> future) {
     try {
-      call.ended(ended.retries(), ended.future().handle((value, failure) -> failure).join());
+      call.ended(ended.retries(), failure);
     } finally {
       future.deliver();
     }

@@ -33,7 +33,7 @@ final class InFlightLimit {
   }
 
   boolean tryAcquire(int size) {
-    for (int part = 0; part < parts.size(); part++) {
+    for (int part = firstPart(size); part < parts.size(); part++) {
       if (!parts.get(part).tryAcquire(permits(part, size))) {
         release(part, size);
         return false;
@@ -48,7 +48,7 @@ final class InFlightLimit {
    * @param remainingNanos how long it may still wait, asked before each wait
    */
   boolean acquire(int size, LongSupplier remainingNanos) throws InterruptedException {
-    int acquired = 0;
+    int acquired = firstPart(size);
     try {
       while (acquired < parts.size() && waitFor(acquired, size, remainingNanos.getAsLong())) {
         acquired++;
@@ -75,17 +75,18 @@ final class InFlightLimit {
 
   /** Gives back the first ones of the parts. */
   private void release(int acquired, int size) {
-    for (int part = 0; part < acquired; part++) {
+    for (int part = firstPart(size); part < acquired; part++) {
       parts.get(part).release(permits(part, size));
     }
   }
 
+  /** Small calls leave {@link #largeBytes} alone: two threads would contend for it at each call. */
+  private static int firstPart(int size) {
+    return size >= Limits.ALONE_BYTES ? 0 : 1;
+  }
+
   private int permits(int part, int size) {
-    Semaphore asked = parts.get(part);
-    if (asked == largeBytes) {
-      return size >= Limits.ALONE_BYTES ? size : 0;
-    }
-    return asked == calls ? 1 : size;
+    return parts.get(part) == calls ? 1 : size;
   }
 
   @Override

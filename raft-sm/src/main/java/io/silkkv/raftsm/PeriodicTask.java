@@ -1,8 +1,10 @@
 package io.silkkv.raftsm;
 
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,20 @@ public final class PeriodicTask implements Runnable {
   public void repeat(ScheduledExecutorService timer, long delayMillis, long pauseMillis) {
     var unused =
         timer.scheduleWithFixedDelay(this, delayMillis, pauseMillis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Runs it until the timer ends, after pauses whose length is asked for each time. */
+  public void repeat(ScheduledExecutorService timer, LongSupplier pauseMillis) {
+    Runnable next =
+        () -> {
+          run();
+          repeat(timer, pauseMillis);
+        };
+    try {
+      var unused = timer.schedule(next, pauseMillis.getAsLong(), TimeUnit.MILLISECONDS);
+    } catch (RejectedExecutionException ended) {
+      LOG.debug("{} ends with its timer", name);
+    }
   }
 
   @Override

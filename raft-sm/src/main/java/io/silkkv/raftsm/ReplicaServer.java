@@ -27,6 +27,7 @@ import io.silkkv.raftsm.transfer.CheckpointFetcher;
 import io.silkkv.raftsm.transfer.CheckpointService;
 import io.silkkv.raftsm.transfer.CheckpointSource;
 import io.silkkv.raftsm.transport.RaftTransport;
+import io.silkkv.raftsm.transport.ReadGate;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -43,9 +44,11 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
@@ -80,6 +83,9 @@ public final class ReplicaServer implements AutoCloseable {
   private final LongAdder loggedBytes = new LongAdder();
 
   private final LongAdder expiredKeys = new LongAdder();
+
+  /** Set while the node starts. */
+  private volatile Supplier<@Nullable Executor> callersLoop = () -> null;
 
   /** Set right after construction, before this object is handed out. */
   private @Nullable RaftHost host;
@@ -296,18 +302,22 @@ public final class ReplicaServer implements AutoCloseable {
       KvStateMachine machine = Objects.requireNonNull(machines.get(spec.number()));
       machine.logIsOpen(division, logBudget);
       machine.member().enforce();
+      ReadGate gate = transport.gate(RaftGroupId.valueOf(spec.groupId()));
       GroupReplica group =
           new GroupReplica(
               machine,
               division,
-              transport.gate(RaftGroupId.valueOf(spec.groupId())),
+              gate,
               options.replicas().proposals(),
               InstantSource.system(),
               new ProposalThreads(
                   threads.of(ReplicaThreads.Work.PROPOSE),
                   threads::afterMicros,
                   nanoTime,
-                  sessionBytes));
+                  sessionBytes,
+                  // Appending takes Ratis' lock, under which a vote is fsynced. A lease excludes
+                  // one.
+                  () -> gate.leaseHeld() ? callersLoop.get() : null));
       open.add(group);
       return group;
     } catch (IOException e) {
@@ -465,6 +475,16 @@ public final class ReplicaServer implements AutoCloseable {
    */
   public void receiveOnlyIf(LongPredicate diskTakes) {
     transport.receiveOnlyIf(diskTakes);
+  }
+
+  /**
+   * From now on a small entry is closed on the event loop that proposed it, which saves waking a
+   * thread.
+   *
+   * @param loop that runs the calling thread; null for any other thread
+   */
+  public void closeEntriesOn(Supplier<@Nullable Executor> loop) {
+    callersLoop = loop;
   }
 
   /** The replica of a group; null unless it was opened. */

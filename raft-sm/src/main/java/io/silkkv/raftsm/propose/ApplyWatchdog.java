@@ -22,7 +22,11 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe. The lock is a leaf.
  */
 public final class ApplyWatchdog implements ProposalSink {
-  private static final int PERIOD_MICROS = 5_000;
+  /** The timer wakes a thread, and nearly always in vain. */
+  private static final int PERIOD_MICROS = 15_000;
+
+  /** From a suspicion to the look that confirms it. */
+  private static final int CONFIRM_MICROS = 2_000;
 
   private final ProposalSink log;
   private final LongSupplier committedIndex;
@@ -68,13 +72,14 @@ public final class ApplyWatchdog implements ProposalSink {
       }
       armed = true;
     }
-    schedule(false);
+    schedule(PERIOD_MICROS, false);
   }
 
   private void check() {
     long committed = committedIndex.getAsLong();
     long applied = appliedIndex.getAsLong();
     boolean wake;
+    boolean suspects;
     synchronized (lock) {
       // Before ended entries are dropped: steady writes keep the timer armed.
       if (watched.isEmpty()) {
@@ -91,13 +96,14 @@ public final class ApplyWatchdog implements ProposalSink {
               && !watched.isEmpty()
               && watched.stream().noneMatch(Proposal::applying);
       wake = stalled && ++stalledChecks == 2;
+      suspects = stalled && stalledChecks == 1;
     }
-    schedule(wake);
+    schedule(suspects ? CONFIRM_MICROS : PERIOD_MICROS, wake);
   }
 
-  private void schedule(boolean wake) {
+  private void schedule(int micros, boolean wake) {
     try {
-      threads.after(PERIOD_MICROS, this::check);
+      threads.after(micros, this::check);
       if (wake) {
         // Appending may block, and all groups share the timer.
         threads.execute(this::appendEmptyEntry);

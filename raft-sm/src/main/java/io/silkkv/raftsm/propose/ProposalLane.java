@@ -15,6 +15,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,9 +32,12 @@ import org.slf4j.LoggerFactory;
  * ReturnWait}. That wait needs a timer; one is armed at a time, and while entries follow each other
  * it stays armed instead of being started, and its thread being woken, for each of them.
  *
- * <p>Entries are closed and handed over by one task at a time on a shared executor, not by the
- * callers: waking that task takes a moment in which other callers join the batch, and a caller
- * never waits for the log.
+ * <p>Under a light load there is nobody to share an entry with, so nobody waits: up to {@value
+ * #FEW} commands travel in entries of their own.
+ *
+ * <p>Entries are closed and handed over by one task at a time, not by the callers: until that task
+ * runs, other callers join the batch. It runs on a shared executor. Under a light load that wakeup
+ * would gather nobody, so it runs on the caller's event loop, after what that has read.
  *
  * <p>Thread-safe. The lock is a leaf: nothing is called while it is held, but the clock.
  */
@@ -41,6 +45,15 @@ final class ProposalLane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalLane.class);
 
   private static final long NANOS_PER_MICRO = 1_000;
+
+  /** Commands under way at a time that are a light load. */
+  private static final int FEW = 3;
+
+  /** So many entries in a row must have ended under such a load. */
+  private static final int LIGHT_ENTRIES = 32;
+
+  /** More is not copied on an event loop, where gets would wait for it. */
+  private static final int MOST_LOOP_BYTES = 128 << 10;
 
   private final long group;
   private final LaneOptions options;
@@ -61,6 +74,13 @@ final class ProposalLane implements AutoCloseable {
 
   @GuardedBy("lock")
   private int inFlight;
+
+  @GuardedBy("lock")
+  private int commandsInFlight;
+
+  /** Up to {@link #LIGHT_ENTRIES}. */
+  @GuardedBy("lock")
+  private int lightEntries;
 
   @GuardedBy("lock")
   private final ReturnWait wait = new ReturnWait();
@@ -129,6 +149,7 @@ final class ProposalLane implements AutoCloseable {
   CompletableFuture<CommandResult> propose(ShardCommand command, byte[] encoded) {
     Waiting caller = new Waiting(command, encoded, threads.now());
     boolean wake;
+    boolean onLoop;
     synchronized (lock) {
       if (closed) {
         return refused(
@@ -153,9 +174,11 @@ final class ProposalLane implements AutoCloseable {
       queuedBytes += encoded.length;
       wake = !draining && mayLeave();
       draining |= wake;
+      onLoop = isLight() && queuedBytes <= MOST_LOOP_BYTES;
     }
     if (wake) {
-      schedule();
+      Executor loop = onLoop ? threads.callersLoop().get() : null;
+      schedule(loop == null ? threads.executor() : loop);
     }
     return caller.future;
   }
@@ -198,8 +221,12 @@ final class ProposalLane implements AutoCloseable {
   }
 
   private void schedule() {
+    schedule(threads.executor());
+  }
+
+  private void schedule(Executor executor) {
     try {
-      threads.execute(this::drain);
+      executor.execute(this::drain);
     } catch (RejectedExecutionException shutDown) {
       close();
     }
@@ -270,6 +297,7 @@ final class ProposalLane implements AutoCloseable {
       queuedBytes -= bytes;
       wait.end();
       inFlight++;
+      commandsInFlight += batch.size();
       proposedCommands += batch.size();
       proposedEntries++;
       return batch;
@@ -282,10 +310,16 @@ final class ProposalLane implements AutoCloseable {
     if (queue.isEmpty()) {
       return false;
     }
-    if (queuedBytes >= options.entryBytes()) {
+    if (queuedBytes >= options.entryBytes()
+        || (isLight() && commandsInFlight + queue.size() <= FEW)) {
       return inFlight < options.entriesInFlight();
     }
     return inFlight == 0 && !wait.holds(queue.size());
+  }
+
+  @GuardedBy("lock")
+  private boolean isLight() {
+    return lightEntries == LIGHT_ENTRIES;
   }
 
   /**
@@ -295,8 +329,12 @@ final class ProposalLane implements AutoCloseable {
     boolean wake;
     boolean arm = false;
     synchronized (lock) {
+      boolean few = commandsInFlight + queue.size() <= 2 * FEW;
+      lightEntries = few && answered <= FEW ? Math.min(LIGHT_ENTRIES, lightEntries + 1) : 0;
       inFlight--;
+      commandsInFlight -= answered;
       if (options.returnWaitMicros() > 0
+          && !isLight()
           && inFlight == 0
           && !closed
           && wait.begin(answered, queue.size())) {

@@ -3,6 +3,8 @@ package io.silkkv.raftsm.propose;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who works for the batchers of a node, and what the node tells them.
@@ -13,9 +15,21 @@ import java.util.function.LongSupplier;
  * @param nanoTime a clock that never goes back
  * @param sessionBytes what a shard's session table may take now, see {@link
  *     io.silkkv.raftsm.command.ShardEntry}
+ * @param callersLoop the event loop of the calling thread, if it has one and appending cannot block
+ *     it now; else null
  */
 public record ProposalThreads(
-    Executor executor, Timer timer, LongSupplier nanoTime, LongSupplier sessionBytes) {
+    Executor executor,
+    Timer timer,
+    LongSupplier nanoTime,
+    LongSupplier sessionBytes,
+    Supplier<@Nullable Executor> callersLoop) {
+  /** For callers without an event loop. */
+  public ProposalThreads(
+      Executor executor, Timer timer, LongSupplier nanoTime, LongSupplier sessionBytes) {
+    this(executor, timer, nanoTime, sessionBytes, () -> null);
+  }
+
   /** Runs a short task later. */
   public interface Timer {
     /**

@@ -30,6 +30,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   private final SilentPeers silentPeers;
   private final LongSupplier nanoTime;
   private final AwaitForSignal signal = new KeptSignal(this);
+  private final CommitNews news = new CommitNews();
 
   /** Whether the last attempt found nothing to send; used by the appender's own thread only. */
   private boolean nothingToSend;
@@ -134,8 +135,9 @@ final class SilkLogAppender extends GrpcLogAppender {
    * Announces no more as committed than this leader has applied. It answers reads from what it has
    * applied, so a follower that ran ahead would show a write that a later read here does not.
    */
-  private AppendEntriesRequestProto appliedOnly(AppendEntriesRequestProto request) {
-    long applied = appliedIndex();
+  private AppendEntriesRequestProto appliedOnly(AppendEntriesRequestProto request, long now) {
+    long awaited = request.getEntriesCount() == 0 ? Long.MAX_VALUE : owedCommit.get();
+    long applied = news.limit(appliedIndex(), awaited, now);
     if (request.hasPreviousLog()) {
       toldCommit = Math.min(applied, request.getLeaderCommit());
     } else if (!hasPendingDataRequests()) {
@@ -155,7 +157,7 @@ final class SilkLogAppender extends GrpcLogAppender {
     AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
     nothingToSend = request == null;
     if (request != null) {
-      request = appliedOnly(request);
+      request = appliedOnly(request, createdAt);
       acks.sending(callId, createdAt);
       silentPeers.asked(getFollowerId(), createdAt);
       meter.appendSent(request.getSerializedSize());

@@ -82,7 +82,7 @@ public final class GuestNode implements AutoCloseable {
   private void awaitReadyOrClose() throws InterruptedException {
     try {
       long polls = TimeUnit.SECONDS.toMillis(START_SECONDS) / POLL_MILLIS;
-      while (!node.ready().isDone() || node.featureLevel() < Feature.SUPPORTED_LEVEL) {
+      while (!node.ready().isDone() || node.map().featureLevel() < Feature.SUPPORTED_LEVEL) {
         if (failed.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
           throw new IllegalStateException("the node stopped while it started: " + faults.fault());
         }

@@ -103,10 +103,18 @@ public final class KvNode implements AutoCloseable {
    * @throws StartException when it cannot start, with what to do about it
    */
   public static KvNode start(NodeConfig config, FaultHandler faults, LongSupplier nanoTime) {
+    return start(config, faults, nanoTime, 0);
+  }
+
+  /** For a node that has its process to itself, and so may warm up first. */
+  static KvNode start(
+      NodeConfig config, FaultHandler faults, LongSupplier nanoTime, int warmUpMillis) {
     Closers closers = new Closers();
     boolean started = false;
     try {
-      KvNode node = new KvNode(Introduction.complete(config, nanoTime), faults, nanoTime, closers);
+      KvNode node =
+          new KvNode(
+              Introduction.complete(config, nanoTime), faults, nanoTime, warmUpMillis, closers);
       started = true;
       return node;
     } catch (IOException | RuntimeException e) {
@@ -118,7 +126,12 @@ public final class KvNode implements AutoCloseable {
     }
   }
 
-  private KvNode(NodeConfig config, FaultHandler faults, LongSupplier nanoTime, Closers closers)
+  private KvNode(
+      NodeConfig config,
+      FaultHandler faults,
+      LongSupplier nanoTime,
+      int warmUpMillis,
+      Closers closers)
       throws IOException {
     this.config = config;
     this.closers = closers;
@@ -138,6 +151,7 @@ public final class KvNode implements AutoCloseable {
     String peerId = directory.identity().peerId();
     maps = loadMap();
     AddressCheck.run(config, files, directory, logs.root(), maps);
+    Warming.run(config, maps, tls, warmUpMillis, nanoTime);
     resources = closers.add("engine resources", resources(files, firstIo, nanoTime));
     volumes.calibrate(resources);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
@@ -161,7 +175,7 @@ public final class KvNode implements AutoCloseable {
     keeper.start(StartedGroups.of(peerId, maps, peers));
     CatchUp catchUp = new CatchUp(peerId, maps, replicas, new PeerCommits(channels));
     DiskRoom room = new DiskRoom(self.id(), disks::figures, peers, maps, replicas, nanoTime);
-    turns = turns(maps, replicas, peers, nanoTime);
+    turns = turns(maps, peers, nanoTime);
     state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes());
     services =
         closers.add(
@@ -201,12 +215,10 @@ public final class KvNode implements AutoCloseable {
         config.capacity().processors());
   }
 
-  private TurnTaker turns(
-      ShardMapHolder maps, ReplicaDirectory replicas, Peers peers, LongSupplier nanoTime) {
+  private TurnTaker turns(ShardMapHolder maps, Peers peers, LongSupplier nanoTime) {
     return new TurnTaker(
         directory.identity().peerId(),
         maps,
-        replicas,
         peers,
         new TurnTaker.Scheduler(resources::strain, resources::take, resources::staggerFlushes),
         config.get(Setting.IO_TURNS) && config.ioPolicy() instanceof IoPolicy.Silk,
@@ -248,16 +260,19 @@ public final class KvNode implements AutoCloseable {
   }
 
   private EngineResources resources(LocalFileSystem files, IoCounters io, LongSupplier nanoTime) {
-    return EngineResources.create(
-        files,
-        io,
-        new EngineResources.Options(
-            config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES),
-            config.get(Setting.ENGINE_BLOCK_CACHE_BYTES),
-            config.ioPolicy()),
-        nanoTime,
-        // Names of tables come from it, and a clock that starts at boot can repeat.
-        new SecureRandom().nextLong());
+    EngineResources made =
+        EngineResources.create(
+            files,
+            io,
+            new EngineResources.Options(
+                config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES),
+                config.get(Setting.ENGINE_BLOCK_CACHE_BYTES),
+                config.ioPolicy()),
+            nanoTime,
+            // Names of tables come from it, and a clock that starts at boot can repeat.
+            new SecureRandom().nextLong());
+    made.writeBlobsOnlyIf(() -> maps.map().allows(Feature.BLOB_FILES));
+    return made;
   }
 
   private void logStart(NodeConfig.Member self) {
@@ -354,6 +369,7 @@ public final class KvNode implements AutoCloseable {
       VitalsService vitals,
       List<BindableService> more)
       throws IOException {
+    server.closeEntriesOn(threads::own);
     NodeConfig.Member listen = config.listen();
     List<BindableService> all = new ArrayList<>(services.services());
     all.addAll(more);
@@ -496,9 +512,9 @@ public final class KvNode implements AutoCloseable {
     return readiness.ready();
   }
 
-  /** The feature level of the cluster, as far as this node knows. */
-  int featureLevel() {
-    return maps.map().featureLevel();
+  /** The shard map, as far as this node knows it. */
+  ShardMap map() {
+    return maps.map();
   }
 
   /** Completes when the node learns that it was taken out of its cluster: it will not be ready. */

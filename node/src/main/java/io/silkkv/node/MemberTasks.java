@@ -34,7 +34,7 @@ final class MemberTasks implements AutoCloseable {
   private final Task look;
   private final Task roster;
   private final Task room;
-  private final Runnable hurry;
+  private final Task hurry;
 
   /**
    * @param rosters makes the changer from its executor for flushes and its way to ask for a tick
@@ -66,12 +66,7 @@ final class MemberTasks implements AutoCloseable {
                 unused = turns.tick();
               }
             });
-    this.hurry =
-        () -> {
-          if (joiner.joined()) {
-            var unused = coordinator.hurry();
-          }
-        };
+    this.hurry = new Task("operations", () -> hurry(joiner, coordinator), look.thread);
     this.roster = new Task("rosters", rosters.apply(look.thread, this::retryRosters)::tick);
     this.room = new Task("disks", room::tick);
   }
@@ -79,12 +74,21 @@ final class MemberTasks implements AutoCloseable {
   void start() {
     List.of(keep, look, roster).forEach(task -> task.every(PERIOD_MILLIS));
     room.every(ROOM_MILLIS);
-    new PeriodicTask("hurrying operations", hurry).repeat(look.thread, 0, HURRY_MILLIS);
+    hurry.every(PERIOD_MILLIS);
+  }
+
+  private void hurry(Joiner joiner, Coordinator coordinator) {
+    if (coordinator.isAwaited()) {
+      hurry.soon();
+      if (joiner.joined()) {
+        var unused = coordinator.hurry();
+      }
+    }
   }
 
   /** The shard map, a roster or a leader has changed. Returns at once. */
   void wake() {
-    List.of(roster, keep, look).forEach(Task::now);
+    List.of(roster, keep, look, hurry).forEach(Task::now);
   }
 
   /** A disk of this node has become full, or has room again. Returns at once. */
@@ -110,9 +114,7 @@ final class MemberTasks implements AutoCloseable {
     }
   }
 
-  /**
-   * Work on a thread of its own. Requests that wait are one run, and a failure ends no later run.
-   */
+  /** Work on one thread. Requests that wait are one run, and a failure ends no later run. */
   private static final class Task {
     private final PeriodicTask work;
     private final ScheduledThreadPoolExecutor thread;
@@ -120,8 +122,9 @@ final class MemberTasks implements AutoCloseable {
     private final AtomicBoolean dueSoon = new AtomicBoolean();
 
     Task(String name, Runnable work) {
-      this.work = new PeriodicTask("looking after the " + name, work);
-      this.thread =
+      this(
+          name,
+          work,
           new ScheduledThreadPoolExecutor(
               1,
               task -> {
@@ -130,7 +133,12 @@ final class MemberTasks implements AutoCloseable {
                 return made;
               },
               // Only refused when the node stops.
-              new ThreadPoolExecutor.DiscardPolicy());
+              new ThreadPoolExecutor.DiscardPolicy()));
+    }
+
+    Task(String name, Runnable work, ScheduledThreadPoolExecutor thread) {
+      this.work = new PeriodicTask("looking after the " + name, work);
+      this.thread = thread;
     }
 
     void every(long millis) {

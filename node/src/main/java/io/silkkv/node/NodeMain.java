@@ -55,7 +55,8 @@ public final class NodeMain {
           NodeConfigLoader.load(
               arguments.config(), System.getenv(), arguments.overrides(), Capacity.ofThisProcess());
       FaultHandler faults = new FaultHandler(Runtime.getRuntime()::halt);
-      KvNode node = KvNode.start(config, faults, System::nanoTime);
+      KvNode node =
+          KvNode.start(config, faults, System::nanoTime, config.get(Setting.NODE_WARM_UP_MILLIS));
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, config), "silkkv-stop"));
       var unused = node.ready().thenRun(() -> System.out.println(readyLine(node.self())));
       unused =

@@ -52,6 +52,8 @@ final class ArchiveCommand implements Callable<Integer> {
   private static final int REIGN = 4;
 
   private static final String VALUE = "v".repeat(200);
+  private static final String LARGE_VALUE = "v".repeat(16 << 10);
+  private static final int LARGE_EVERY = 4;
 
   /** Puts and gets one after the other, once as the leader and once as a follower. */
   private static final int LONE_CALLS = 700;
@@ -158,7 +160,8 @@ final class ArchiveCommand implements Callable<Integer> {
               "-XX:" + making + "=" + draft + (hasProfiles() ? EAGER_JIT : ""),
               "SILKKV_NODE_SHUTDOWN_MILLIS",
               String.valueOf(LIMIT.toMillis())));
-      cluster.start(List.of(), LIMIT);
+      // The archive is for a node that skips its warm-up too, and must not learn from a trial.
+      cluster.start(List.of("node.warm-up-millis=0"), LIMIT);
       use(cluster);
       kv(
           "-XX:DumpLoadedClassList=" + clientClasses,
@@ -197,10 +200,12 @@ final class ArchiveCommand implements Callable<Integer> {
       for (int role = 0; hasProfiles() && role < 2; role++) {
         handOver(cluster, admin);
         for (int i = 0; i < LONE_CALLS; i++) {
-          client.put("lone/" + i, VALUE);
+          client.put("lone/" + i, i % LARGE_EVERY == 0 ? LARGE_VALUE : VALUE);
           var unused = client.get("lone/" + i);
         }
       }
+      client.put("large", LARGE_VALUE);
+      admin.flush(endpoints.get(0));
       client.delete("0/0");
       try (KvScan scan = client.scan(ScanOptions.all())) {
         scan.forEachRemaining(entry -> {});

@@ -138,7 +138,7 @@ final class UpCommand implements Callable<Integer> {
         .println(
             "  waiting for "
                 + node.id()
-                + " to "
+                + " to warm up, "
                 + step
                 + " and find a leader; log: "
                 + node.logFile());

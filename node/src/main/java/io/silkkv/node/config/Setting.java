@@ -231,6 +231,14 @@ public final class Setting<T> {
           "10s",
           "Time for a clean stop to move leaders away and flush. After twice this time the"
               + " process ends, and the next start replays the log.");
+  public static final Setting<Integer> NODE_WARM_UP_MILLIS =
+      auto(
+          "node.warm-up-millis",
+          millis(0),
+          config -> Sizing.warmUpMillis(config.capacity()),
+          "Longest time that a starting node rehearses calls before it opens its ports; 0 for none."
+              + " It stops when a group has no majority without it. `auto`: 20s; 0 with less than"
+              + " 256MiB of heap, or without the optimizing JIT compiler.");
   public static final Setting<Long> NODE_DISK_RESERVE_BYTES =
       auto(
           "node.disk-reserve-bytes",

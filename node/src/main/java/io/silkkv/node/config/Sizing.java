@@ -2,9 +2,11 @@ package io.silkkv.node.config;
 
 import static io.silkkv.node.config.ValueType.sizeText;
 
+import com.sun.management.HotSpotDiagnosticMXBean;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.io.DirectIo;
 import io.silkkv.node.admission.ClientLimits;
+import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
 
@@ -127,5 +129,14 @@ final class Sizing {
       }
       return Math.min(wanted, room);
     }
+  }
+
+  /** Who turns the optimizing compiler off wants a quick start, and a small heap has no room. */
+  static int warmUpMillis(Capacity capacity) {
+    String topTier =
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+            .getVMOption("TieredStopAtLevel")
+            .getValue();
+    return topTier.equals("4") && capacity.heapBytes() >= Capacity.SMALL.heapBytes() ? 20_000 : 0;
   }
 }

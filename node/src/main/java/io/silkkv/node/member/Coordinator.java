@@ -71,11 +71,16 @@ public final class Coordinator {
 
   /**
    * One quick round, which only ends pending operations. It waits neither for dead nodes nor for a
-   * leader transfer. Call it every few tens of milliseconds: it asks nobody while nothing is
-   * pending, and less and less often while an operation is stuck.
+   * leader transfer. Call it every few tens of milliseconds while {@link #isAwaited}: it asks less
+   * and less often while an operation is stuck.
    */
   public CompletableFuture<Void> hurry() {
-    return Progress.isAwaited(maps.map()) ? run(hurrying, this::quickRound) : done();
+    return isAwaited() ? run(hurrying, this::quickRound) : done();
+  }
+
+  /** Whether the map has a pending operation. */
+  public boolean isAwaited() {
+    return Progress.isAwaited(maps.map());
   }
 
   private CompletableFuture<Void> run(

@@ -4,7 +4,6 @@ import io.silkkv.engine.Turns;
 import io.silkkv.engine.Turns.Standing;
 import io.silkkv.engine.api.Strain;
 import io.silkkv.engine.api.Turn;
-import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
@@ -14,7 +13,6 @@ import io.silkkv.v1.TurnStatus;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -22,7 +20,6 @@ import java.util.function.Consumer;
 import java.util.function.DoubleConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,9 +34,6 @@ public final class TurnTaker {
   /** With fewer voters, a commit needs them all. */
   private static final int FEWEST_VOTERS = 3;
 
-  /** Between attempts to hand leads over: each holds calls up, also when it fails. */
-  private static final long HAND_OVER_NANOS = TimeUnit.SECONDS.toNanos(30);
-
   /** The node's I/O scheduler; see the methods of {@link io.silkkv.engine.EngineResources}. */
   public record Scheduler(Supplier<Strain> strain, Consumer<Turn> take, DoubleConsumer stagger) {}
 
@@ -47,17 +41,14 @@ public final class TurnTaker {
 
   private final String peerId;
   private final ShardMapHolder maps;
-  private final ReplicaDirectory replicas;
   private final Peers peers;
   private final Scheduler scheduler;
   private final boolean enabled;
   private final LongSupplier nanoTime;
   private final AtomicBoolean busy = new AtomicBoolean();
 
-  /** Written by one round at a time, like the next. */
+  /** Written by one round at a time. */
   private volatile Taken taken;
-
-  private volatile long nextHandOver;
 
   /**
    * @param enabled false: this node takes no turns, and so none of its neighbours does
@@ -65,20 +56,17 @@ public final class TurnTaker {
   public TurnTaker(
       String peerId,
       ShardMapHolder maps,
-      ReplicaDirectory replicas,
       Peers peers,
       Scheduler scheduler,
       boolean enabled,
       LongSupplier nanoTime) {
     this.peerId = peerId;
     this.maps = maps;
-    this.replicas = replicas;
     this.peers = peers;
     this.scheduler = scheduler;
     this.enabled = enabled;
     this.nanoTime = nanoTime;
-    this.nextHandOver = nanoTime.getAsLong();
-    this.taken = new Taken(Turn.PLAIN, nextHandOver);
+    this.taken = new Taken(Turn.PLAIN, nanoTime.getAsLong());
   }
 
   /** What this node tells others. */
@@ -141,34 +129,7 @@ public final class TurnTaker {
     boolean spare =
         neighbours.size() == nodes.size() && groups.stream().allMatch(census::isHealthy);
     Standing self = neighbours.remove(nodeId);
-    if (self == null || !spare) {
-      take(Turn.PLAIN);
-      return;
-    }
-    take(Turns.next(self, List.copyOf(neighbours.values())));
-    long now = nanoTime.getAsLong();
-    if (now - nextHandOver >= 0) {
-      for (Group group : groups) {
-        ReplicaRef successor = successor(self, group, neighbours);
-        var member = replicas.group(group.number());
-        if (successor != null && member != null && member.leads()) {
-          LOG.info("handing group {} to {}, to compact", group.number(), successor.nodeId());
-          nextHandOver = now + HAND_OVER_NANOS;
-          // The group reports the outcome as an event.
-          var unused = member.transferLeadership(successor.peerId());
-        }
-      }
-    }
-  }
-
-  private static @Nullable ReplicaRef successor(
-      Standing self, Group group, Map<String, Standing> neighbours) {
-    List<Standing> followers =
-        group.replicas().stream()
-            .map(replica -> neighbours.get(replica.nodeId()))
-            .filter(Objects::nonNull)
-            .toList();
-    return Turns.successor(self, followers).map(next -> group.replicaOn(next.node())).orElse(null);
+    take(self == null || !spare ? Turn.PLAIN : Turns.next(self, List.copyOf(neighbours.values())));
   }
 
   private void take(Turn turn) {

@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event loops that serve clients and forward to other nodes. Calls are handled on the loop that
@@ -64,6 +65,11 @@ public final class GrpcThreads implements AutoCloseable {
   /** The loop that runs the calling thread; any of the loops for other threads. */
   Executor current() {
     return loopOfThread.getOrDefault(Thread.currentThread(), loops);
+  }
+
+  /** The loop that runs the calling thread; null for other threads. */
+  public @Nullable Executor own() {
+    return loopOfThread.get(Thread.currentThread());
   }
 
   EventLoopGroup loops() {

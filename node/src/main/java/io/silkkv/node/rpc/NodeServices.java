@@ -57,6 +57,11 @@ public final class NodeServices implements AutoCloseable {
   /** How exactly deadlines are kept for calls that wait. */
   private static final long SWEEP_MILLIS = 20;
 
+  /** While so few calls wait, they hold up nobody, and clients keep their deadlines themselves. */
+  private static final int FEW_CALLS = 3;
+
+  private static final long QUIET_SWEEP_MILLIS = 100;
+
   private static final Duration META_READ_TIMEOUT = Duration.ofSeconds(2);
 
   private final String nodeId;
@@ -231,7 +236,8 @@ public final class NodeServices implements AutoCloseable {
           inFlight.expire(nanoTime.getAsLong());
           views.tick();
         };
-    new PeriodicTask("expiring calls and views", sweep).repeat(timer, SWEEP_MILLIS, SWEEP_MILLIS);
+    new PeriodicTask("expiring calls and views", sweep)
+        .repeat(timer, () -> inFlight.count() > FEW_CALLS ? SWEEP_MILLIS : QUIET_SWEEP_MILLIS);
   }
 
   /** Whether the shard map came from the meta shard; calls are refused before that. */

@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Strain;
 import io.silkkv.engine.api.Turn;
-import io.silkkv.node.shard.FakeReplicas;
-import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -30,7 +28,6 @@ class TurnTakerTest {
 
   private final AtomicLong clock = new AtomicLong();
   private final FakePeers cluster = new FakePeers();
-  private final FakeShard shard = new FakeShard(GROUP);
   private final Map<String, Strain> strains = new TreeMap<>();
   private final Map<String, Turn> turns = new TreeMap<>();
   private final Map<String, Double> shares = new TreeMap<>();
@@ -45,7 +42,6 @@ class TurnTakerTest {
     cluster.follow(map);
     cluster.founded = true;
     cluster.leaders.put(GROUP, "n1");
-    shard.leader = "n1";
     for (NodeInfo node : nodes) {
       String id = node.nodeId();
       strains.put(id, DUE);
@@ -53,7 +49,6 @@ class TurnTakerTest {
           new TurnTaker(
               node.peerId(),
               new ShardMapHolder(map, true),
-              new FakeReplicas().add(shard.on(id)),
               cluster,
               new TurnTaker.Scheduler(
                   () -> strains.get(id), turn -> turns.put(id, turn), part -> shares.put(id, part)),
@@ -110,16 +105,5 @@ class TurnTakerTest {
     start(3);
     strains.replaceAll((node, before) -> new Strain(false, 0.4, 1 << 30, 0, 0));
     assertThat(after(5)).containsOnly(PLAIN);
-  }
-
-  @Test
-  void aTiredLeaderHandsOverToTheRestedFollower() {
-    start(3);
-    strains.put("n3", RESTED);
-    assertThat(after(2)).containsExactly(DEFER, COMPACT, DEFER);
-    assertThat(shard.leader).isEqualTo("n1");
-    strains.put("n1", new Strain(true, 0.7, 1 << 30, 2, 0));
-    after(1);
-    assertThat(shard.leader).isEqualTo("n3");
   }
 }

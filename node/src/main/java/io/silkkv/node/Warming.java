@@ -1,0 +1,51 @@
+package io.silkkv.node;
+
+import io.silkkv.node.config.NodeAddress;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.node.rpc.AdminPeers;
+import io.silkkv.node.rpc.GrpcThreads;
+import io.silkkv.node.rpc.NodeChannels;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.warmup.Quorums;
+import io.silkkv.node.warmup.WarmUp;
+import io.silkkv.router.tls.NodeTls;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.util.function.LongSupplier;
+
+/** Wires the {@link WarmUp} of a starting node. */
+final class Warming {
+  private Warming() {}
+
+  static void run(
+      NodeConfig config, ShardMapHolder maps, NodeTls tls, int limitMillis, LongSupplier nanoTime)
+      throws IOException {
+    WarmUp warmUp = new WarmUp(config.get(Setting.NODE_DATA_DIR), nanoTime);
+    warmUp.clear();
+    // A start that is bound to fail says so at once.
+    if (limitMillis == 0 || isTaken(config.listen().address()) || isTaken(config.listen().raft())) {
+      return;
+    }
+    // Channels of its own: those that have failed for a while would be slow to connect again.
+    try (GrpcThreads threads = new GrpcThreads(1);
+        NodeChannels channels = new NodeChannels(maps, threads, tls, nanoTime)) {
+      warmUp.run(
+          limitMillis,
+          new Quorums(config.self().id(), maps.map(), new AdminPeers(channels), nanoTime),
+          (trial, faults) -> {
+            KvNode node = KvNode.start(trial, faults, nanoTime);
+            return new WarmUp.Started(node.ready(), node::map, node::close);
+          });
+    }
+  }
+
+  private static boolean isTaken(NodeAddress address) {
+    try (ServerSocket socket = new ServerSocket()) {
+      socket.bind(address.toSocketAddress());
+      return false;
+    } catch (IOException e) {
+      return true;
+    }
+  }
+}

@@ -1,0 +1,77 @@
+package io.silkkv.node.warmup;
+
+import io.silkkv.node.member.Census;
+import io.silkkv.node.member.Peers;
+import io.silkkv.router.Group;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Whether a group has no majority without this node, while clients could reach it. When no other
+ * node answers, the whole cluster is starting, and all rehearse until the first is up. For one
+ * thread.
+ */
+public final class Quorums implements BooleanSupplier {
+  private static final long PERIOD_NANOS = 500_000_000;
+
+  private final String nodeId;
+  private final ShardMap map;
+  private final Peers peers;
+  private final LongSupplier nanoTime;
+
+  /** The latest question; null before the first. */
+  private @Nullable CompletableFuture<Boolean> asked;
+
+  private long askedAt;
+
+  public Quorums(String nodeId, ShardMap map, Peers peers, LongSupplier nanoTime) {
+    this.nodeId = nodeId;
+    this.map = map;
+    this.peers = peers;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Only the first call waits for the other nodes. */
+  @Override
+  public boolean getAsBoolean() {
+    CompletableFuture<Boolean> last = asked;
+    if (last == null) {
+      return ask().join();
+    }
+    if (last.getNow(false)) {
+      return true;
+    }
+    if (last.isDone() && nanoTime.getAsLong() - askedAt >= PERIOD_NANOS) {
+      var unused = ask();
+    }
+    return false;
+  }
+
+  private CompletableFuture<Boolean> ask() {
+    List<NodeInfo> others =
+        map.nodes().stream().filter(node -> !node.nodeId().equals(nodeId)).toList();
+    CompletableFuture<Boolean> answer =
+        Census.take(peers, others).thenApply(census -> waits(others, census.statuses().keySet()));
+    asked = answer;
+    askedAt = nanoTime.getAsLong();
+    return answer;
+  }
+
+  private boolean waits(List<NodeInfo> others, Set<String> up) {
+    return (others.isEmpty() || !up.isEmpty())
+        && map.groups().stream()
+            .filter(group -> group.replicaOn(nodeId) != null)
+            .anyMatch(group -> lacksMajority(group, up));
+  }
+
+  private static boolean lacksMajority(Group group, Set<String> up) {
+    long running = group.replicas().stream().filter(each -> up.contains(each.nodeId())).count();
+    return running <= group.replicas().size() / 2;
+  }
+}

@@ -1,0 +1,130 @@
+package io.silkkv.node.warmup;
+
+import io.silkkv.node.config.Capacity;
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.router.Shard;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/** Three small nodes on loopback, with ports that the system picks. For one thread. */
+final class TrialCluster implements AutoCloseable {
+  /** Ratis' timers may log it for some seconds after the end. */
+  private static final String NAME = "warm-up-";
+
+  private static final int NODES = 3;
+  private static final int PORTS_EACH = 3;
+  private static final long POLL_MILLIS = 20;
+  private static final Capacity CAPACITY = new Capacity(128L << 20, 192L << 20, 2, 4096);
+
+  /** Memtables so small that the trial flushes and compacts. */
+  private static final List<String> SETTINGS =
+      List.of(
+          "engine.memtable-bytes=1MiB",
+          "engine.memtable-budget-bytes=8MiB",
+          "engine.block-cache-bytes=2MiB",
+          "io.probe-millis=0",
+          "node.disk-reserve-bytes=64MiB",
+          "node.shutdown-millis=200ms",
+          "raft.election-timeout-min-millis=500ms",
+          "raft.election-timeout-max-millis=1s");
+
+  private final Path directory;
+  private final List<String> addresses = new ArrayList<>();
+  private final List<WarmUp.Started> nodes = new ArrayList<>();
+
+  TrialCluster(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Returns whether all nodes were ready before it was over. */
+  boolean start(WarmUp.Starter starter, BooleanSupplier over)
+      throws IOException, InterruptedException {
+    Path file = Files.writeString(directory.resolve("node.yaml"), configuration());
+    for (int node = 0; node < NODES && !over.getAsBoolean(); node++) {
+      List<String> own = new ArrayList<>(SETTINGS);
+      own.add("node.id=" + NAME + node);
+      own.add("node.data-dir=" + directory.resolve(NAME + node));
+      // A fault ends the trial's calls, and not the process.
+      FaultHandler faults = new FaultHandler(exitCode -> {});
+      nodes.add(starter.start(NodeConfigLoader.load(file, Map.of(), own, CAPACITY), faults));
+    }
+    CountDownLatch ready = new CountDownLatch(NODES);
+    for (WarmUp.Started node : nodes) {
+      var unused = node.ready().thenRun(ready::countDown);
+    }
+    while (!ready.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      if (over.getAsBoolean()) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private String configuration() throws IOException {
+    List<String> free = freeAddresses();
+    StringJoiner members = new StringJoiner(", ");
+    for (int node = 0; node < NODES; node++) {
+      List<String> own = free.subList(node * PORTS_EACH, (node + 1) * PORTS_EACH);
+      addresses.add(own.get(0));
+      members.add(
+          String.format(
+              Locale.ROOT,
+              "{id: %s, address: '%s', raft-address: '%s', http-address: '%s'}",
+              NAME + node,
+              own.get(0),
+              own.get(1),
+              own.get(2)));
+    }
+    return "cluster: {id: " + UUID.randomUUID() + ", bootstrap: true, nodes: [" + members + "]}";
+  }
+
+  private static List<String> freeAddresses() throws IOException {
+    List<ServerSocket> held = new ArrayList<>();
+    try {
+      while (held.size() < NODES * PORTS_EACH) {
+        held.add(new ServerSocket(0, 1, InetAddress.getByAddress(new byte[] {127, 0, 0, 1})));
+      }
+      return held.stream().map(socket -> "127.0.0.1:" + socket.getLocalPort()).toList();
+    } finally {
+      for (ServerSocket socket : held) {
+        socket.close();
+      }
+    }
+  }
+
+  /** For clients. */
+  List<String> addresses() {
+    return addresses;
+  }
+
+  /** The one that holds users' keys. */
+  Shard shard() {
+    return nodes.get(0).map().get().shards().get(0);
+  }
+
+  /** All at once: one after the other, each would wait for the rest. */
+  @Override
+  public void close() {
+    Executor ownThread = task -> new Thread(task, "silkkv-warm-up").start();
+    CompletableFuture.allOf(
+            nodes.stream()
+                .map(node -> CompletableFuture.runAsync(node.close(), ownThread))
+                .toArray(CompletableFuture<?>[]::new))
+        .join();
+  }
+}

@@ -1,0 +1,54 @@
+package io.silkkv.ops.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.client.KvScan;
+import io.silkkv.client.ScanOptions;
+import io.silkkv.ops.local.NodeProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("long")
+class WarmUpIT {
+  private static final List<String> WARM = List.of("node.warm-up-millis=80s");
+
+  @Test
+  void aNodeRehearsesUnlessAQuorumWaitsAndLeavesNothingBehind(@TempDir Path dir) throws Exception {
+    try (TestCluster cluster = TestCluster.start(dir, 1, List.of())) {
+      cluster.client().put("key", "value");
+      NodeProcess node = cluster.node("n1");
+      Path scratch = cluster.local().directory().dataDirectory("n1").resolve("warm-up");
+
+      node.kill();
+      node.start(WARM);
+      TestCluster.within(TestCluster.START_LIMIT).until(() -> Files.exists(scratch));
+      node.kill();
+      cluster.local().restart("n1", WARM, Duration.ofMinutes(3));
+      assertThat(node.logFile()).content().containsPattern("warmed up with [1-9]");
+      assertThat(scratch).doesNotExist();
+
+      node.kill();
+      cluster.node("n2").kill();
+      long rehearsals = rehearsals(node);
+      cluster.local().restart("n1", WARM, TestCluster.START_LIMIT);
+      assertThat(rehearsals(node)).isEqualTo(rehearsals);
+
+      try (KvScan all = cluster.client().scan(ScanOptions.all())) {
+        assertThat(all.next().valueText()).isEqualTo("value");
+        assertThat(all.hasNext()).isFalse();
+      }
+    }
+  }
+
+  private static long rehearsals(NodeProcess node) throws IOException {
+    return Files.readAllLines(node.logFile()).stream()
+        .filter(l -> l.contains("warming up"))
+        .count();
+  }
+}

@@ -3,6 +3,7 @@ package io.silkkv.ops.lab;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.cluster.CapacityBench;
 import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
 import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
@@ -63,6 +64,21 @@ final class BenchClusterCommand implements Callable<Integer> {
           "--scan-share",
           "--large-burst");
 
+  private static final List<String> NOT_WITH_CAPACITY =
+      List.of(
+          "--workload",
+          "--mode",
+          "--rate",
+          "--inflight",
+          "--scan-length",
+          "--shards",
+          "--rounds",
+          "--fault",
+          "--large-keys",
+          "--large-share",
+          "--scan-share",
+          "--large-burst");
+
   private final Console console;
 
   @Spec private @Nullable CommandSpec spec;
@@ -78,7 +94,7 @@ final class BenchClusterCommand implements Callable<Integer> {
               + " puts), silkkv-snapshot (scans of one state), silkkv-tls (mutual TLS and access control),"
               + " silkkv-none (no I/O scheduler), silkkv-weight0 (one that ignores replication),"
               + " silkkv-floor (no compaction; with --workload),"
-              + " those of --variant, etcd, rheakv (default ${DEFAULT-VALUE}).")
+              + " those of --variant and --build, etcd, rheakv (default ${DEFAULT-VALUE}).")
   private List<String> systems = List.of();
 
   @Option(
@@ -99,6 +115,21 @@ final class BenchClusterCommand implements Callable<Integer> {
           "Makes a system silkkv-NAME with this node setting; may be given again for more settings"
               + " and more names.")
   private List<String> variants = List.of();
+
+  @Option(
+      names = "--build",
+      paramLabel = "NAME=DIR",
+      description =
+          "Makes a system silkkv-NAME of another checkout, which must be built. It brings its own"
+              + " client too, except with --workload or --capacity.")
+  private List<String> builds = List.of();
+
+  @Option(
+      names = "--capacity",
+      description =
+          "Finds the highest rate at which no ten seconds have a p99 above 100 ms, one system after"
+              + " another. Changes the defaults to --seconds 180, and values of 1 KiB and 16 KiB.")
+  private boolean capacity;
 
   @Option(
       names = "--large-keys",
@@ -192,7 +223,8 @@ final class BenchClusterCommand implements Callable<Integer> {
       paramLabel = "S",
       defaultValue = "45",
       description =
-          "Load before, per system and operation, with the most calls under way; a JVM needs it"
+          "Load before, per system and operation, with the fewest calls under way and then the most;"
+              + " a JVM needs it"
               + " (default ${DEFAULT-VALUE}).")
   private double warmUpSeconds;
 
@@ -241,8 +273,13 @@ final class BenchClusterCommand implements Callable<Integer> {
     String command =
         "silkkv " + String.join(" ", spec.root().commandLine().getParseResult().originalArgs());
     ReportFiles files = ReportFiles.startingNow(command, json, html);
-    SilkVariants silk = SilkVariants.of(variants);
+    SilkVariants silk = SilkVariants.of(variants).withBuilds(builds);
     checkCommon(silk);
+    if (capacity) {
+      refuse(typed, NOT_WITH_CAPACITY, " does not go with --capacity, which decides that itself");
+      refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
+      return new BenchCapacityRun(console, capacityPlan(typed, silk), files, dir).run();
+    }
     if (peaks.isChosen()) {
       refuse(typed, NOT_WITH_WORKLOAD, " does not go with --workload, which decides that itself");
       return new BenchPeaksRun(console, peakPlan(typed, silk), files, dir).run();
@@ -286,6 +323,23 @@ final class BenchClusterCommand implements Callable<Integer> {
     double peakRate = rate == null ? 500 : openRate();
     return peaks.plan(
         systems, silk, peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds), value, fault());
+  }
+
+  private CapacityBench.Plan capacityPlan(ParseResult typed, SilkVariants silk) {
+    if (ops.size() != 1 || !List.of("put", "get", "mixed").contains(ops.get(0))) {
+      throw bad("--capacity takes one --op: put, get or mixed");
+    }
+    within("--value", valueBytes, 0, MOST_VALUE_BYTES);
+    within("--keys", keys, 1, MOST_KEYS);
+    within("--seconds", seconds, 1, MOST_SECONDS);
+    return new CapacityBench.Plan(
+        systems,
+        silk,
+        ClusterOp.ofOptionName(ops.get(0)),
+        typed.hasMatchedOption("--value") ? List.of(valueBytes) : List.of(1 << 10, 16 << 10),
+        keys,
+        typed.hasMatchedOption("--seconds") ? seconds : 180,
+        warmUpSeconds);
   }
 
   private ClusterBench.Plan plan(SilkVariants silk) {

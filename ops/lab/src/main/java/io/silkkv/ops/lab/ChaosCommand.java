@@ -347,7 +347,8 @@ final class ChaosCommand implements Callable<Integer> {
                 "engine.memtable-bytes=2MiB",
                 "raft.keep-log-entries=64",
                 "raft.unflushed-log-bytes=4MiB",
-                "raft.keep-log-millis=5s"));
+                "raft.keep-log-millis=5s",
+                "node.warm-up-millis=0"));
     if (groups != null) {
       all.add("cluster.groups=" + groups);
     } else if (backups) {

@@ -41,6 +41,12 @@ public record Figure(double value, double min, double max) {
     return new Figure(sum, sorted[0], sorted[sorted.length - 1]);
   }
 
+  /** The largest, and the range; rounds without the figure (NaN) do not count. */
+  public static Figure worst(List<Double> rounds) {
+    Figure all = median(rounds);
+    return new Figure(all.max, all.min, all.max);
+  }
+
   public boolean isKnown() {
     return !Double.isNaN(value);
   }

@@ -64,11 +64,13 @@ class BenchClusterIT {
                 "bench",
                 "cluster",
                 "--keys=200",
-                "--inflight=8",
                 "--warm-up-seconds=0",
                 "--json=" + json,
                 "--html=" + dir.resolve("out.html"),
                 "--dir=" + dir.resolve("data")));
+    if (!List.of(arguments).contains("--capacity")) {
+      command.add("--inflight=8");
+    }
     command.addAll(List.of(arguments));
     if (Stream.of(arguments).noneMatch(argument -> argument.startsWith("--systems"))) {
       command.add("--systems=silkkv");
@@ -114,6 +116,22 @@ class BenchClusterIT {
     assertThat(dir.resolve("out")).content().contains("silkkv").contains("put").contains("get");
     assertThat(dir.resolve("out.html")).content().contains("<html").contains("silkkv");
     assertThat(dir.resolve("data/silkkv")).isDirectory();
+  }
+
+  @Test
+  void theCapacityOfAnotherBuildIsFoundWithItsWorstWindowAndCosts() throws Exception {
+    JsonObject report =
+        bench(
+            "--capacity",
+            "--build=same=" + Checkout.file("ops").getParent(),
+            "--systems=silkkv-same",
+            "--value=1024",
+            "--seconds=1");
+    JsonObject row = report.getAsJsonArray("results").get(0).getAsJsonObject();
+    assertThat(row.get("system").getAsString()).isEqualTo("silkkv-same");
+    assertThat(row.get("capacity_per_s").getAsDouble()).isNotNegative();
+    assertThat(row.get("worst_p99_us").getAsDouble()).isPositive();
+    assertThat(row.get("cpu_per_call_us").getAsDouble()).isPositive();
   }
 
   @Test

@@ -41,7 +41,16 @@ class BenchSpeedIT {
     String out =
         run("bench speed --keys 10000 --large-keys 10000 --rounds 1 --seconds 0.1 --json " + json);
     for (String step :
-        List.of("fill-100", "read-cached", "read-absent", "scan", "read-disk", "fill-1k")) {
+        List.of(
+            "fill-100",
+            "read-cached",
+            "read-absent",
+            "scan",
+            "read-disk",
+            "fill-1k",
+            "fill-16k",
+            "read-16k",
+            "scan-16k")) {
       assertThat(out).contains(step);
     }
     assertThat(out).contains("of 6 targets met");

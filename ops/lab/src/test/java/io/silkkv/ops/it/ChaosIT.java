@@ -33,6 +33,7 @@ class ChaosIT {
           "engine.memtable-bytes=2MiB",
           "raft.keep-log-entries=64",
           "raft.unflushed-log-bytes=2MiB",
+          "node.warm-up-millis=0",
           "cluster.groups=3");
 
   private final long seed = Long.getLong("silkkv.seed", new Random().nextLong());

@@ -1,6 +1,9 @@
 package io.silkkv.ops.bench.cluster;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Tells when servers have done what loads left behind: flushes, compactions, and those that begin
@@ -41,5 +44,17 @@ final class Aftermath {
     seconds++;
     calm = cores.stream().anyMatch(busy -> busy > IDLE_CORES) ? 0 : calm + 1;
     return calm >= calmSeconds || seconds >= MOST_SECONDS;
+  }
+
+  /** Waits until the servers of one system have done what a load left, or for a bounded time. */
+  static void await(ClusterSystem system) throws IOException, InterruptedException {
+    Aftermath aftermath = new Aftermath(3);
+    double cores;
+    do {
+      ServerFigures before = ServerFigures.read(system.pids());
+      // Nobody counts it down: this is a pause that an interrupt ends.
+      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
+      cores = ServerFigures.read(system.pids()).since(before).cpuSeconds();
+    } while (!aftermath.isOver(List.of(cores)));
   }
 }

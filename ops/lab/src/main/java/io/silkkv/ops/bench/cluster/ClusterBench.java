@@ -6,8 +6,6 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.Measurement;
-import io.silkkv.ops.bench.load.figures.ProcessFigures;
-import io.silkkv.ops.bench.load.figures.StorageFigures;
 import io.silkkv.ops.bench.report.RunProgress;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
@@ -16,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -180,17 +180,19 @@ public final class ClusterBench implements AutoCloseable {
                   each.getValue(),
                   root.resolve(name),
                   port,
-                  launcher,
+                  plan.variants().launcher(name, launcher),
                   console)));
       port += PORTS_PER_SYSTEM;
     }
     for (ClusterSystem system : systems) {
       progress.note("starting " + system.name() + ": " + ClusterSystem.MEMBERS + " processes");
       system.start();
+      // Another build brings its own client.
+      Launcher client = plan.variants().launcher(system.name(), launcher);
       WorkerProcess worker =
           opened(
               new WorkerProcess(
-                  launcher, system, root.resolve(system.name() + "-load.log"), plan.load()));
+                  client, system, root.resolve(system.name() + "-load.log"), plan.load()));
       contestants.add(new Contestant(system, worker));
       // Before the next system starts: on few CPUs that would make this client time out.
       progress.note("putting " + plan.load().allKeys() + " keys into " + system.name());
@@ -209,18 +211,26 @@ public final class ClusterBench implements AutoCloseable {
     return resource;
   }
 
+  /** Few calls at a time get a share too: code that runs once per batch is cold after full ones. */
   private void warmUp(Contestant contestant) throws IOException {
     ClusterLoad load = plan.load();
-    int calls = load.isOpen() ? Math.min(load.inFlight(), MOST_IN_WARM_UP) : load.inFlight();
+    List<Integer> loads =
+        load.isOpen()
+            ? List.of(Math.min(load.inFlight(), MOST_IN_WARM_UP))
+            : Stream.of(Collections.min(plan.inFlight()), load.inFlight()).distinct().toList();
+    double seconds = plan.warmUpSeconds() / loads.size();
+    if (seconds == 0) {
+      return;
+    }
     for (ClusterOp op : plan.ops()) {
-      if (plan.warmUpSeconds() > 0) {
+      for (int calls : loads) {
         Step step = new Step(op, calls);
         drive(
             contestant,
             step + " warm-up",
-            plan.warmUpSeconds(),
+            seconds,
             false,
-            () -> contestant.worker().warmUp(step, plan.warmUpSeconds(), progress));
+            () -> contestant.worker().warmUp(step, seconds, progress));
       }
     }
   }
@@ -372,8 +382,9 @@ public final class ClusterBench implements AutoCloseable {
             plan.load().with(step.inFlight()).workload(step.op(), plan.fault()),
             round,
             quotable(answer.load()),
-            new ProcessFigures(used.cpuSeconds(), used.peakRssBytes(), -1, -1),
-            StorageFigures.UNKNOWN,
+            used.process(),
+            used.storage(
+                answer.load(), plan.load().large().keys() > 0 ? 0 : plan.load().valueBytes(), null),
             options,
             ioBytes,
             List.of()),

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * command  := "fill" | "warm" op in-flight seconds | "run" op in-flight seconds fault pid "," pid "," pid
- *           | "peak" peak-seconds valley-seconds valley-rate
+ *           | "peak" peak-seconds valley-seconds valley-rate | "steady" op rate seconds
  * answer   := ("progress" {@link Progress})* ("filled" | "round" {@link RoundAnswer})
  * </pre>
  *
@@ -145,6 +145,14 @@ public final class ClusterWorker {
             openLoop(
                 new ClusterBench.Step(ClusterOp.MIXED, load.inFlight()),
                 stretch.schedule(load.rate(), Double.parseDouble(words[3])),
+                target);
+        say(ROUND + FiguresJson.line(new RoundAnswer(result, null, target.facts())));
+      }
+      case "steady" -> {
+        LoadResult result =
+            openLoop(
+                new ClusterBench.Step(ClusterOp.ofOptionName(words[1]), load.inFlight()),
+                Schedule.constant(Double.parseDouble(words[3]), Double.parseDouble(words[2])),
                 target);
         say(ROUND + FiguresJson.line(new RoundAnswer(result, null, target.facts())));
       }

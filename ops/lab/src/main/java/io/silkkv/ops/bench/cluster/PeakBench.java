@@ -20,8 +20,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -93,7 +91,7 @@ public final class PeakBench {
               List.of(),
               root.resolve(name),
               FreePorts.from(FIRST_PORT, ClusterSystem.PORTS),
-              launcher,
+              plan.variants().launcher(name, launcher),
               console);
       long bytes = plan.deviceBytes(name);
       progress.note(name + ": three devices of " + ByteSize.rounded(bytes) + " in memory");
@@ -144,14 +142,7 @@ public final class PeakBench {
 
   /** A peer has flushed and compacted what it wants to, and nothing waits in the page cache. */
   private static void awaitCalm(ClusterSystem system) throws IOException, InterruptedException {
-    Aftermath aftermath = new Aftermath(3);
-    double cores;
-    do {
-      ServerFigures before = ServerFigures.read(system.pids());
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
-      cores = ServerFigures.read(system.pids()).since(before).cpuSeconds();
-    } while (!aftermath.isOver(List.of(cores)));
+    Aftermath.await(system);
     for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
       Commands.run(List.of("sync", "--file-system", system.dataDirectory(member).toString()));
     }

@@ -2,11 +2,10 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.bench.load.figures.Measurement;
-import io.silkkv.ops.bench.load.figures.ProcessFigures;
-import io.silkkv.ops.bench.load.figures.StorageFigures;
 import io.silkkv.ops.bench.report.PeakRound;
 import io.silkkv.ops.bench.report.RunProgress;
 import io.silkkv.ops.device.ScheduledThreads;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -170,14 +169,24 @@ final class PeakRun implements AutoCloseable {
             plan.workload() + suffix,
             round,
             driven.answer().load().doubted(doubts),
-            new ProcessFigures(driven.used().cpuSeconds(), driven.used().peakRssBytes(), -1, -1),
-            StorageFigures.UNKNOWN,
+            driven.used().process(),
+            driven.used().storage(driven.answer().load(), plan.valueBytes(), spaceAmplification()),
             options,
             driven.looks().traffic(),
             List.of()),
         driven.looks().backlog(driven.stretch()),
         driven.looks().leaderChanges(),
         catchUpSeconds);
+  }
+
+  /** Of the fullest device, logs included. Each node has one to itself. */
+  private double spaceAmplification() {
+    long most = 0;
+    for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
+      File device = system.dataDirectory(member).toFile();
+      most = Math.max(most, device.getTotalSpace() - device.getFreeSpace());
+    }
+    return (double) most / plan.prefillBytes();
   }
 
   @Override

@@ -3,7 +3,11 @@ package io.silkkv.ops.bench.cluster;
 import io.silkkv.client.ReadMode;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.local.Launcher;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,8 +36,12 @@ public final class SilkVariants {
   /** Settings of all nodes by the name of the system. */
   private final Map<String, List<String>> settings;
 
-  private SilkVariants(Map<String, List<String>> settings) {
+  /** The launchers of systems that are another build. */
+  private final Map<String, Path> builds;
+
+  private SilkVariants(Map<String, List<String>> settings, Map<String, Path> builds) {
     this.settings = settings;
+    this.builds = builds;
   }
 
   /**
@@ -73,7 +81,37 @@ public final class SilkVariants {
           List.of(text.substring(colon + 1)),
           (earlier, more) -> Stream.concat(earlier.stream(), more.stream()).toList());
     }
-    return new SilkVariants(all);
+    return new SilkVariants(all, Map.of());
+  }
+
+  /**
+   * These and other builds. A variant of the same name gives one its settings.
+   *
+   * @param texts {@code NAME=directory} each, of a built checkout
+   */
+  public SilkVariants withBuilds(List<String> texts) {
+    Map<String, List<String>> all = new LinkedHashMap<>(settings);
+    Map<String, Path> scripts = new HashMap<>();
+    for (String text : texts) {
+      int equals = text.indexOf('=');
+      Path script = Path.of(text.substring(equals + 1), "ops", "bin", "silkkv").toAbsolutePath();
+      if (equals < 1 || !Files.isExecutable(script)) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT,
+            "--build is '"
+                + text
+                + "', but must be NAME=DIR with a checkout that has ops/bin/silkkv, e.g."
+                + " old=../silkkv-old; --systems then takes silkkv-old");
+      }
+      all.putIfAbsent(PREFIX + text.substring(0, equals), List.of());
+      scripts.put(PREFIX + text.substring(0, equals), script);
+    }
+    return new SilkVariants(all, scripts);
+  }
+
+  /** What starts the processes of a system. */
+  Launcher launcher(String system, Launcher own) {
+    return new Launcher(builds.getOrDefault(system, own.script()), own.javaHome());
   }
 
   /** Whether a system's name is one of SilkKV. */

@@ -106,6 +106,12 @@ final class WorkerProcess implements AutoCloseable {
     return awaitRound(listener);
   }
 
+  /** Runs an open loop at a rate of its own. */
+  RoundAnswer steady(ClusterLoad.ClusterOp op, double rate, double seconds) throws IOException {
+    send("steady " + op.optionName() + " " + rate + " " + seconds);
+    return awaitRound(Progress.Listener.none());
+  }
+
   long pid() {
     return process.pid();
   }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.engine;
 
+import io.silkkv.engine.EngineOptions;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -190,6 +191,9 @@ final class RocksEngine implements MeasuredEngine {
     }
     return options
         .setCreateIfMissing(true)
+        .setEnableBlobFiles(true)
+        .setMinBlobSize(EngineOptions.DEFAULTS.blobMinBytes())
+        .setEnableBlobGarbageCollection(true)
         .setTableFormatConfig(table)
         .setWriteBufferSize(settings.memtableBytes())
         .setMaxWriteBufferNumber(settings.memtables())

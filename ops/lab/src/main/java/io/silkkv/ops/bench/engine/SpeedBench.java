@@ -72,7 +72,7 @@ public final class SpeedBench {
         systems.add(process);
       }
       warmUp(root);
-      if (plan.steps().stream().anyMatch(step -> step != SpeedStep.FILL_1K)) {
+      if (plan.steps().stream().anyMatch(step -> step.compareTo(SpeedStep.FILL_1K) < 0)) {
         fill(SpeedStep.FILL_100, plan.small(), root);
         settle();
         readCached(root);
@@ -80,6 +80,11 @@ public final class SpeedBench {
       }
       if (plan.steps().contains(SpeedStep.FILL_1K)) {
         fill(SpeedStep.FILL_1K, plan.large(), root);
+      }
+      if (plan.steps().stream().anyMatch(step -> step.compareTo(SpeedStep.FILL_1K) > 0)) {
+        fill(SpeedStep.FILL_16K, plan.blobs(), root);
+        read(List.of(SpeedStep.READ_16K), plan.blobs(), 8);
+        read(List.of(SpeedStep.SCAN_16K), plan.blobs(), 2);
       }
       SortedMap<String, Map<String, String>> options = new TreeMap<>();
       systems.forEach(system -> options.put(system.system(), system.options()));
@@ -165,7 +170,7 @@ public final class SpeedBench {
       system.open(filled(root, system), plan.cached());
       system.ask(StepOrder.read(StepOrder.Kind.GET_HALF, plan.small(), 2, 0, 0));
     }
-    read(steps, 2);
+    read(steps, plan.small(), 2);
   }
 
   private void readDisk(Path root) throws IOException, InterruptedException {
@@ -175,7 +180,7 @@ public final class SpeedBench {
     for (StepProcess system : systems) {
       system.open(filled(root, system), plan.uncached());
     }
-    read(List.of(SpeedStep.READ_DISK), 8);
+    read(List.of(SpeedStep.READ_DISK), plan.small(), 8);
   }
 
   private String filled(Path root, StepProcess system) {
@@ -184,13 +189,15 @@ public final class SpeedBench {
   }
 
   /** The first turn of each is a warm-up. */
-  private void read(List<SpeedStep> steps, int threads) throws IOException, InterruptedException {
+  private void read(List<SpeedStep> wanted, StepData data, int threads)
+      throws IOException, InterruptedException {
+    List<SpeedStep> steps = wanted.stream().filter(plan.steps()::contains).toList();
     for (int round = 0; round <= plan.rounds(); round++) {
       for (SpeedStep step : steps) {
         turn++;
         for (StepProcess system : systems) {
           StepAnswer answer =
-              system.ask(StepOrder.read(kind(step), plan.small(), threads, plan.seconds(), turn));
+              system.ask(StepOrder.read(kind(step), data, threads, plan.seconds(), turn));
           if (round > 0) {
             figures.add(step, system.system(), answer);
             say(step, system, round, answer);
@@ -202,10 +209,10 @@ public final class SpeedBench {
 
   private static StepOrder.Kind kind(SpeedStep step) {
     return switch (step) {
-      case READ_CACHED, READ_DISK -> StepOrder.Kind.GET;
+      case READ_CACHED, READ_DISK, READ_16K -> StepOrder.Kind.GET;
       case READ_ABSENT -> StepOrder.Kind.GET_ABSENT;
-      case SCAN -> StepOrder.Kind.SCAN;
-      case FILL_100, FILL_1K -> StepOrder.Kind.FILL;
+      case SCAN, SCAN_16K -> StepOrder.Kind.SCAN;
+      case FILL_100, FILL_1K, FILL_16K -> StepOrder.Kind.FILL;
     };
   }
 

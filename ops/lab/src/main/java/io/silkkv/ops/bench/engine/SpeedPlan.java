@@ -67,6 +67,11 @@ record SpeedPlan(
     return new StepData(StepData.KeyStyle.HASHED, largeKeys, 1024, 1);
   }
 
+  /** Values of 16 KiB; a quarter as many bytes as those of 1 KiB. */
+  StepData blobs() {
+    return new StepData(StepData.KeyStyle.HASHED, largeKeys / 64, 16 << 10, 1);
+  }
+
   /** Everything fits into the cache. */
   EngineSettings cached() {
     return settings((long) (CACHE_FOR_ALL * small().liveBytes()));
@@ -77,7 +82,7 @@ record SpeedPlan(
     return settings(Math.max(MIB, small().liveBytes() / 4));
   }
 
-  /** For fills: the cache plays no part. */
+  /** For fills, where the cache plays no part, and for reads of large values. */
   EngineSettings filling() {
     return settings(64 * MIB);
   }

@@ -96,7 +96,7 @@ public final class ProcessWatch implements AutoCloseable {
         safepoint = Math.max(safepoint, Duration.between(begin.getValue(), end).toNanos());
       }
     }
-    return new ProcessFigures(cpuSeconds, peakRssBytes(STATUS), gcPause, safepoint);
+    return new ProcessFigures(cpuSeconds, peakRssBytes(STATUS), gcPause, safepoint, Double.NaN);
   }
 
   /** -1 where the system has no such file or no such line. */

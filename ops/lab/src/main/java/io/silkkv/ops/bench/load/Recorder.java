@@ -53,6 +53,7 @@ final class Recorder {
 
   // For the thread that runs the load.
   private final Map<OpKind, Histogram> totals = new EnumMap<>(OpKind.class);
+  private final Map<OpKind, Windows> windows = new EnumMap<>(OpKind.class);
   private final List<SecondFigures> perSecond = new ArrayList<>();
   private final BitSet closed = new BitSet();
   private int firstOpen;
@@ -186,6 +187,7 @@ final class Recorder {
       }
       if (latencies != null) {
         totals.computeIfAbsent(kind, k -> SecondCell.newTotal()).add(latencies);
+        windows.computeIfAbsent(kind, k -> new Windows()).add(second, latencies);
       }
       perSecond.add(
           new SecondFigures(
@@ -267,7 +269,8 @@ final class Recorder {
               total.getValueAtPercentile(99.99),
               total.getMaxValue(),
               badSeconds(kind),
-              stalls.nanos(kind)));
+              stalls.nanos(kind),
+              windows.getOrDefault(kind, new Windows()).worstP99()));
     }
     return all;
   }

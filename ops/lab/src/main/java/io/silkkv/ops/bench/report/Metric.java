@@ -22,6 +22,8 @@ public enum Metric {
   P50_US("p50_us", "p50", Unit.MICROS, Better.LESS, Scope.OPERATION),
   P90_US("p90_us", "p90", Unit.MICROS, Better.LESS, Scope.OPERATION),
   P99_US("p99_us", "p99", Unit.MICROS, Better.LESS, Scope.OPERATION),
+  /** The highest p99 of any ten seconds in a row, of all rounds. */
+  WORST_P99_US("worst_p99_us", "worst p99", Unit.MICROS, Better.LESS, Scope.OPERATION),
   P999_US("p999_us", "p99.9", Unit.MICROS, Better.LESS, Scope.OPERATION),
   P9999_US("p9999_us", "p99.99", Unit.MICROS, Better.LESS, Scope.OPERATION),
   MAX_US("max_us", "max", Unit.MICROS, Better.LESS, Scope.OPERATION),
@@ -61,6 +63,13 @@ public enum Metric {
   /** Bytes on the device per byte of live data. */
   SPACE_AMP("space_amp", "space amp", Unit.RATIO, Better.LESS, Scope.RUN),
   CPU_S("cpu_s", "CPU", Unit.SECONDS, Better.LESS, Scope.RUN),
+  /** Of all servers, without their JIT compilers. */
+  CPU_PER_CALL_US("cpu_per_call_us", "CPU/call", Unit.MICROS, Better.LESS, Scope.RUN),
+  /** Reads and writes of one node's flushes and compactions. */
+  BACKGROUND_BYTES_PER_S(
+      "background_bytes_per_s", "background", Unit.BYTES_PER_SECOND, Better.LESS, Scope.RUN),
+  /** The highest rate that kept the worst p99 within its limit. */
+  CAPACITY_PER_S("capacity_per_s", "capacity", Unit.PER_SECOND, Better.MORE, Scope.RUN),
   /** CPU time per second of one server, without load. */
   IDLE_CPU_MS("idle_cpu_ms", "idle CPU/s", Unit.MILLIS, Better.LESS, Scope.RUN),
   /** Threads of one server, without load. */
@@ -139,6 +148,9 @@ public enum Metric {
 
   /** The figure that stands for these rounds. */
   Figure join(List<Double> rounds) {
+    if (this == WORST_P99_US) {
+      return Figure.worst(rounds);
+    }
     return addsUp() ? Figure.sum(rounds) : Figure.median(rounds);
   }
 

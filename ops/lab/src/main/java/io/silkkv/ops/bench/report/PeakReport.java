@@ -14,6 +14,13 @@ import java.util.stream.Stream;
 public final class PeakReport {
   private static final List<Metric> TAIL = List.of(Metric.P50_US, Metric.P99_US, Metric.P999_US);
 
+  private static final List<Metric> COSTS =
+      List.of(
+          Metric.CPU_PER_CALL_US,
+          Metric.WRITE_AMP,
+          Metric.SPACE_AMP,
+          Metric.BACKGROUND_BYTES_PER_S);
+
   private PeakReport() {}
 
   /** Joins the rounds as {@link Rounds} does, with what the replicas told. */
@@ -62,6 +69,8 @@ public final class PeakReport {
             .filter(one -> one.workload().equals(workload) && one.backlog().isKnown())
             .toList();
     return tails(rows, width)
+        + "\n"
+        + ResultTable.costs(COSTS, rows, width)
         + (told.isEmpty()
             ? ""
             : "\nThe largest replica at the end of each peak and each valley\n\n"
@@ -74,6 +83,7 @@ public final class PeakReport {
     columns.add(new TextTable.Column("system", true));
     columns.add(new TextTable.Column("op", true));
     TAIL.forEach(metric -> columns.add(new TextTable.Column(metric.title() + " ms", false)));
+    columns.add(new TextTable.Column("worst 10 s", false));
     columns.add(new TextTable.Column("failed", false));
     List<Metric> more =
         ResultTable.measured(List.of(Metric.LEADER_CHANGES, Metric.CATCH_UP_S), rows);
@@ -82,6 +92,7 @@ public final class PeakReport {
     for (Row row : rows) {
       List<String> cells = new ArrayList<>(List.of(ResultTable.name(row), row.op()));
       TAIL.forEach(metric -> cells.add(millis(row.figure(metric))));
+      cells.add(Unit.digits(row.figure(Metric.WORST_P99_US).value() / 1e3));
       cells.add(
           Unit.COUNT.text(
               row.figure(Metric.ERRORS).value() + row.figure(Metric.UNANSWERED).value()));

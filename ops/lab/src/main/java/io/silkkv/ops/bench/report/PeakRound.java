@@ -25,8 +25,21 @@ public record PeakRound(
         Metric.DEBT_BYTES_END, Backlog.largest(backlog.debt(), backlog.seconds()),
         Metric.LEVEL0_BYTES_PEAK, Backlog.largest(backlog.levelZero(), peak),
         Metric.LEVEL0_BYTES_END, Backlog.largest(backlog.levelZero(), backlog.seconds()),
+        Metric.BACKGROUND_BYTES_PER_S, background(),
         Metric.LEADER_CHANGES, leaderChanges,
         Metric.CATCH_UP_S, catchUpSeconds);
+  }
+
+  /** NaN for a system that does not tell. */
+  private double background() {
+    return backlog.isKnown()
+        ? Stream.of("flush", "l0", "deep")
+                .flatMap(
+                    name -> measurement.ioBytesPerSecond().getOrDefault(name, List.of()).stream())
+                .mapToDouble(Double::doubleValue)
+                .sum()
+            / backlog.seconds()
+        : Double.NaN;
   }
 
   /** One line for people. */
@@ -47,6 +60,7 @@ public record PeakRound(
     if (backlog.isKnown()) {
       parts.add("debt " + ends(backlog.debt()));
       parts.add("level 0 " + ends(backlog.levelZero()));
+      parts.add("background " + Unit.BYTES_PER_SECOND.text(background()));
       parts.add("leader changes " + Unit.COUNT.text(leaderChanges));
     }
     if (!Double.isNaN(catchUpSeconds)) {

@@ -19,6 +19,7 @@ public final class ResultTable {
           Metric.P50_US,
           Metric.P90_US,
           Metric.P99_US,
+          Metric.WORST_P99_US,
           Metric.P999_US,
           Metric.P9999_US,
           Metric.MAX_US,
@@ -51,7 +52,7 @@ public final class ResultTable {
           .append("\n\n")
           .append(latencies(rows, width))
           .append('\n')
-          .append(costs(rows, width));
+          .append(costs(COST, rows, width));
     }
     text.append(complaints(report.rows()));
     return text.toString();
@@ -68,8 +69,8 @@ public final class ResultTable {
     return table.text(width);
   }
 
-  private static String costs(List<Row> rows, int width) {
-    List<Metric> metrics = measured(COST, rows);
+  static String costs(List<Metric> wanted, List<Row> rows, int width) {
+    List<Metric> metrics = measured(wanted, rows);
     TextTable table = table(List.of("system"), metrics);
     Set<String> seen = new LinkedHashSet<>();
     for (Row row : rows) {

@@ -80,6 +80,8 @@ public final class Rounds {
         figures.put(Metric.P50_US, op.p50() / NANOS_PER_MICRO);
         figures.put(Metric.P90_US, op.p90() / NANOS_PER_MICRO);
         figures.put(Metric.P99_US, op.p99() / NANOS_PER_MICRO);
+        figures.put(
+            Metric.WORST_P99_US, op.worstP99() == 0 ? Double.NaN : op.worstP99() / NANOS_PER_MICRO);
         figures.put(Metric.P999_US, op.p999() / NANOS_PER_MICRO);
         figures.put(Metric.P9999_US, op.p9999() / NANOS_PER_MICRO);
         figures.put(Metric.MAX_US, op.max() / NANOS_PER_MICRO);
@@ -107,6 +109,10 @@ public final class Rounds {
     figures.put(Metric.SPACE_AMP, orUnknown(storage.spaceAmp()));
     ProcessFigures process = round.process();
     figures.put(Metric.CPU_S, process.cpuSeconds());
+    long calls = round.load().operations().stream().mapToLong(OpFigures::count).sum();
+    figures.put(
+        Metric.CPU_PER_CALL_US,
+        1e6 * (process.cpuSeconds() - process.compilerSeconds()) / Math.max(1, calls));
     figures.put(Metric.RSS_PEAK_BYTES, unlessNegative(process.peakRssBytes()));
     figures.put(
         Metric.GC_PAUSE_MAX_MS, unlessNegative(process.gcPauseMaxNanos()) / NANOS_PER_MILLI);

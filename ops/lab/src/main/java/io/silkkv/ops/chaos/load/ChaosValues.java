@@ -9,11 +9,14 @@ import java.util.Arrays;
  * <pre>
  * value   := number ':' filling
  * number  := decimal digits
- * filling := 0 to 2047 bytes that follow from the number
+ * filling := 0 to 2047 bytes that follow from the number; 4096 more for one in 16, so that it goes
+ *            to a blob file
  * </pre>
  */
 final class ChaosValues {
   private static final int MOST_FILLING = 2048;
+  private static final int LARGE_BYTES = 4096;
+  private static final int LARGE_ONE_IN = 16;
 
   private ChaosValues() {}
 
@@ -22,6 +25,7 @@ final class ChaosValues {
     byte[] head = (number + ":").getBytes(StandardCharsets.US_ASCII);
     long state = number * 0x9E3779B97F4A7C15L + 1;
     int filling = (int) Math.floorMod(state >>> 17, (long) MOST_FILLING);
+    filling += (state >>> 40) % LARGE_ONE_IN == 0 ? LARGE_BYTES : 0;
     byte[] value = Arrays.copyOf(head, head.length + filling);
     for (int i = head.length; i < value.length; i++) {
       // Xorshift of Marsaglia: cheap, and no compression finds it.

@@ -33,7 +33,7 @@ class WorkerMessageTest {
         new LoadResult(
             "open",
             2.5,
-            List.of(new OpFigures(OpKind.GET, 1.5, 1.25, 9, 0, 0, 1, 2, 3, 4, 5, 6, 0, 7)),
+            List.of(new OpFigures(OpKind.GET, 1.5, 1.25, 9, 0, 0, 1, 2, 3, 4, 5, 6, 0, 7, 0)),
             List.of(second),
             new GeneratorFigures(1, 2, 3, 0.5, 0.25, 4),
             new OracleFigures(1, 2, 0, List.of(), 0),
@@ -45,7 +45,7 @@ class WorkerMessageTest {
             "burst",
             1,
             load,
-            new ProcessFigures(1.5, 2, 3, 4),
+            new ProcessFigures(1.5, 2, 3, 4, Double.NaN),
             new StorageFigures(1L, null, 2.5, null, 1.0),
             new TreeMap<>(Map.of("wal", "off")),
             new TreeMap<>(Map.of("flush", List.of(1.0, 2.0))),

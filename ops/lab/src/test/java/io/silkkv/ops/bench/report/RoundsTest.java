@@ -185,7 +185,8 @@ class RoundsTest {
                     p99,
                     p99,
                     0,
-                    1_500_000_000L)),
+                    1_500_000_000L,
+                    0)),
             List.of(
                 new SecondFigures(0, OpKind.PUT, 100, 90, errors, 500, 1_000, 2_000),
                 new SecondFigures(2, OpKind.PUT, 50, 60, 0, 500, 1_000, 2_000)),
@@ -193,7 +194,7 @@ class RoundsTest {
             new OracleFigures(10, 1, 1, List.of("lost"), 0),
             invalid,
             List.of()),
-        new ProcessFigures(12.5, -1, -1, 2_500_000),
+        new ProcessFigures(12.5, -1, -1, 2_500_000, Double.NaN),
         StorageFigures.UNKNOWN,
         new TreeMap<>(),
         new TreeMap<>(),

@@ -225,7 +225,8 @@ final class SyntheticRun {
         seconds * (0.9 + 0.4 * random.nextDouble()),
         (700L << 20) + random.nextLong(200L << 20),
         4_000_000 + random.nextLong(9_000_000),
-        5_000_000 + random.nextLong(9_000_000));
+        5_000_000 + random.nextLong(9_000_000),
+        Double.NaN);
   }
 
   private OpFigures operation(
@@ -254,7 +255,8 @@ final class SyntheticRun {
         Math.round(1e3 * last * 1.1),
         Math.round(1e3 * last * 1.4),
         (int) bad,
-        bad * 700_000_000L);
+        bad * 700_000_000L,
+        0);
   }
 
   private SortedMap<String, List<Double>> io(

@@ -15,7 +15,7 @@ class ChaosValuesTest {
       assertThat(ChaosValues.number(value)).isEqualTo(number);
       longest = Math.max(longest, value.length);
     }
-    assertThat(longest).isGreaterThan(1_000);
+    assertThat(longest).isGreaterThan(4_096);
   }
 
   @Test

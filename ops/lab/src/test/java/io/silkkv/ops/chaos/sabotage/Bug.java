@@ -57,7 +57,19 @@ enum Bug {
   CHANGES_DROPPED("splits", ChaosPlan.Order.RANDOM, 0, "watches"),
 
   /** What was deleted comes back when memory goes to a file. */
-  TOMBSTONES_DROPPED("flushes", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans");
+  TOMBSTONES_DROPPED("flushes", ChaosPlan.Order.RANDOM, 0, "linearizability", "set and scans"),
+  /** A start takes live blob files for leftovers. */
+  BLOB_FILES_DROPPED("flushes,kill-all", ChaosPlan.Order.RANDOM, 0, "lost shards"),
+  /** Entries are acknowledged while they are in the page cache only. */
+  ACK_BEFORE_FSYNC(
+      "power-cut",
+      ChaosPlan.Order.RANDOM,
+      0,
+      "linearizability",
+      "exactly-once",
+      "set and scans",
+      "acknowledged for good",
+      "lost shards");
 
   /** Long enough that the others elect a leader, and clients write there. */
   private static final int ELECTION_MILLIS = 4_000;
@@ -92,6 +104,11 @@ enum Bug {
     return this == NEEDED_LOG_PURGED
         ? List.of("cluster.groups=1", "raft.unflushed-log-bytes=16KiB", "raft.keep-log-entries=1")
         : List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=100000");
+  }
+
+  /** Of each node's own device; 0 for none. */
+  long diskBytes() {
+    return this == ACK_BEFORE_FSYNC ? 512L << 20 : 0;
   }
 
   ChaosPlan.Order order() {

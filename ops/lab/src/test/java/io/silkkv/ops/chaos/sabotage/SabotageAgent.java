@@ -6,6 +6,8 @@ import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.flush.PendingFlush;
+import io.silkkv.engine.version.BlobCensus;
+import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.VersionEdit;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Update;
@@ -13,8 +15,10 @@ import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.v1.PinCutRequest;
 import java.lang.instrument.Instrumentation;
 import java.lang.reflect.Field;
+import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import net.bytebuddy.agent.builder.AgentBuilder;
@@ -42,6 +46,10 @@ public final class SabotageAgent {
 
   /** The second data shard. */
   private static final long OVERLOOKED_SHARD = 3;
+
+  private static final String LEVELS = "io.silkkv.engine.version.Levels";
+  private static final String LOG_FILE =
+      "org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel";
 
   private SabotageAgent() {}
 
@@ -107,6 +115,10 @@ public final class SabotageAgent {
               "io.silkkv.engine.sstable.SSTableWriter",
               named("add").and(takesArguments(4)),
               NoTombstones.class);
+      case BLOB_FILES_DROPPED ->
+          change(instrumentation, LEVELS, named("fileNumbers"), OnlyTables.class);
+      case ACK_BEFORE_FSYNC ->
+          change(instrumentation, LOG_FILE, named("flush").and(takesArguments(0)), NoFsync.class);
     }
   }
 
@@ -329,6 +341,29 @@ public final class SabotageAgent {
       if (shard.getShardId() == OVERLOOKED_SHARD) {
         Thread.sleep(200);
       }
+    }
+  }
+
+  /** No blob file belongs to a tree. */
+  public static final class OnlyTables {
+    private OnlyTables() {}
+
+    @Advice.OnMethodExit
+    static void exit(@Advice.This Object tree, @Advice.Return Set<Long> numbers) {
+      numbers.removeAll(BlobCensus.of((Levels) tree).files().keySet());
+    }
+  }
+
+  /** The log's bytes are written, and taken to be durable. */
+  public static final class NoFsync {
+    private NoFsync() {}
+
+    @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
+    static boolean enter(@Advice.This Object channel) throws ReflectiveOperationException {
+      Method write = channel.getClass().getDeclaredMethod("flushBuffer");
+      write.setAccessible(true);
+      write.invoke(channel);
+      return true;
     }
   }
 

@@ -83,6 +83,17 @@ class SabotageIT {
     assertFound(Bug.TOMBSTONES_DROPPED);
   }
 
+  @Test
+  void blobFilesDropped() throws Exception {
+    assertFound(Bug.BLOB_FILES_DROPPED);
+  }
+
+  @Test
+  @Tag("root")
+  void ackBeforeFsync() throws Exception {
+    assertFound(Bug.ACK_BEFORE_FSYNC);
+  }
+
   private void assertFound(Bug bug) throws Exception {
     long seed = Long.getLong("silkkv.seed", new Random().nextLong()) + bug.name().hashCode();
     System.out.println(bug + " seed " + seed);
@@ -91,7 +102,7 @@ class SabotageIT {
             ProcessCluster.open(
                 dir.resolve("cluster"),
                 ClusterWish.exactly(3, TestPorts.inARow(30), 2),
-                new ProcessCluster.Options(bug.settings(), 0, launcher, seed),
+                new ProcessCluster.Options(bug.settings(), bug.diskBytes(), launcher, seed),
                 System::nanoTime);
         BackupCheck backups =
             bug.checks().contains(BackupCheck.NAME)

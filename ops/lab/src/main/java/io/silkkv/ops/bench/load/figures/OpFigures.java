@@ -18,6 +18,7 @@ import io.silkkv.ops.bench.load.data.OpKind;
  * @param badSeconds seconds whose p99 is over ten times that of the median second
  * @param stallNanos sum of all times of at least 100 ms in which an operation of this kind was due
  *     and none of this kind was answered
+ * @param worstP99 the highest p99 of any ten seconds in a row; 0 from a build that does not tell
  */
 public record OpFigures(
     OpKind op,
@@ -33,4 +34,5 @@ public record OpFigures(
     long p9999,
     long max,
     int badSeconds,
-    long stallNanos) {}
+    long stallNanos,
+    long worstP99) {}

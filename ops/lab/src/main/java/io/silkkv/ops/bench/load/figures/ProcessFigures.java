@@ -9,6 +9,11 @@ package io.silkkv.ops.bench.load.figures;
  * @param gcPauseMaxNanos longest single pause of the collector; -1 when not watched
  * @param safepointMaxNanos longest time in which all Java threads stood, for whatever reason; -1
  *     when not watched
+ * @param compilerSeconds the part of the CPU time that JIT compilers took; NaN when not watched
  */
 public record ProcessFigures(
-    double cpuSeconds, long peakRssBytes, long gcPauseMaxNanos, long safepointMaxNanos) {}
+    double cpuSeconds,
+    long peakRssBytes,
+    long gcPauseMaxNanos,
+    long safepointMaxNanos,
+    double compilerSeconds) {}

@@ -1,0 +1,23 @@
+package io.silkkv.ops.bench.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CapacitySearchTest {
+  @ParameterizedTest
+  @ValueSource(doubles = {70, 400, 1000, 1400})
+  void findsTheLimitToATenth(double limit) throws Exception {
+    assertThat(CapacitySearch.find(1000, rate -> rate <= limit, rate -> rate <= limit))
+        .isBetween(0.9 * limit, limit);
+  }
+
+  @Test
+  void theLongRunDecides() throws Exception {
+    assertThat(CapacitySearch.find(1000, rate -> rate <= 800, rate -> rate <= 500))
+        .isBetween(375.0, 500.0);
+    assertThat(CapacitySearch.find(1000, rate -> true, rate -> false)).isZero();
+  }
+}

@@ -276,7 +276,17 @@ public final class Census {
         && (status.getWhole() || status.getHeldList().contains(shard.shardId()));
   }
 
+  /** Whether a node has a replica of a group that Raft has not closed. */
+  boolean runs(String nodeId, long number) {
+    GroupStatus status = group(nodeId, number);
+    return status != null && isOpen(status);
+  }
+
+  private static boolean isOpen(GroupStatus status) {
+    return !status.getRole().equals("CLOSED");
+  }
+
   private static boolean hasLeader(GroupStatus status) {
-    return !status.getRole().equals("CLOSED") && !status.getLeaderNodeId().isEmpty();
+    return isOpen(status) && !status.getLeaderNodeId().isEmpty();
   }
 }

@@ -190,7 +190,7 @@ public final class GroupChanger {
     Set<String> informed = census.nodes(status -> status.getShardMapVersion() >= map.version());
     String newest = null;
     for (ReplicaRef each : planned.staying()) {
-      if (informed.contains(each.nodeId()) && census.group(each.nodeId(), group.number()) != null) {
+      if (informed.contains(each.nodeId()) && census.runs(each.nodeId(), group.number())) {
         newest = each.peerId();
       }
     }

@@ -6,6 +6,7 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.ReplicaRef;
@@ -41,8 +42,8 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaKeeper {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaKeeper.class);
 
-  /** Half a minute of calls of {@link #mayEnd}, for a node that starts to read the map. */
-  static final int LOOKS_WITHOUT_MAP = 300;
+  /** Half a minute of calls of {@link #mayEnd}, for a node that has others to ask. */
+  static final int LOOKS_IN_DOUBT = 300;
 
   /** A group may need a shard's files for a while after the map has let go of them. */
   static final int ROUNDS_PER_SWEEP = 10;
@@ -188,6 +189,7 @@ public final class ReplicaKeeper {
             .filter(id -> hasLeft(map, id))
             .map(UUID::getLeastSignificantBits)
             .collect(Collectors.toCollection(TreeSet::new));
+    unlisted.addAll(closedLearners(map));
     Optional<Set<Long>> answer = removals.committed(map, Set.copyOf(unlisted));
     Set<Long> gone = answer.orElse(Set.of());
     if (map.version() != storedVersion && (complete || !gone.isEmpty())) {
@@ -196,10 +198,11 @@ public final class ReplicaKeeper {
     }
     for (long number : gone) {
       UUID groupId = ShardMap.groupId(map.clusterId(), number);
-      LOG.info("group {} has no replica on this node any more: removing it", number);
+      LOG.info("group {} has let go of its replica on this node: removing it", number);
       if (attempt("remove group " + number, () -> storage.remove(groupId))) {
         found.remove(groupId);
         unlisted.remove(number);
+        looks.remove(number);
       }
     }
     askedGroups |= answer.isPresent();
@@ -208,10 +211,31 @@ public final class ReplicaKeeper {
       storage.sweep(
           shardId -> {
             Shard shard = map.byId(shardId);
-            return map.keeps(peerId, shardId)
-                || (shard == null ? !unlisted.isEmpty() : unlisted.contains(shard.groupNumber()));
+            if (shard == null) {
+              return map.keeps(peerId, shardId) || !unlisted.isEmpty();
+            }
+            return unlisted.contains(shard.groupNumber())
+                || (map.keeps(peerId, shardId) && !gone.contains(shard.groupNumber()));
           });
     }
+  }
+
+  /**
+   * Replicas that Raft has removed and closed, and that the map adds again. This node may never see
+   * a map without them. They go like unlisted ones, and the next round opens empty ones.
+   */
+  private List<Long> closedLearners(ShardMap map) {
+    return open.groups().stream()
+        .filter(group -> role(map, group.number()) == ReplicaRef.Role.LEARNER)
+        .filter(group -> group.state().role() == ReplicaState.Role.STOPPED)
+        .map(group -> group.number())
+        .toList();
+  }
+
+  private ReplicaRef.@Nullable Role role(ShardMap map, long number) {
+    Group group = map.group(number);
+    ReplicaRef own = group == null ? null : group.replicaOf(peerId);
+    return own == null ? null : own.role();
   }
 
   /**
@@ -346,14 +370,13 @@ public final class ReplicaKeeper {
   /** Whether it is no surprise that Raft has closed a group on this node. */
   public boolean mayEnd(long number) {
     ShardMap map = maps.map();
-    Group group = map.group(number);
-    ReplicaRef own = group == null ? null : group.replicaOf(peerId);
-    boolean expected = own == null ? hasLeft(map, number) : own.role() == ReplicaRef.Role.LEAVING;
+    ReplicaRef.Role role = role(map, number);
+    boolean expected = role == null ? hasLeft(map, number) : role == ReplicaRef.Role.LEAVING;
     if (!expected) {
       refreshMap.run();
     }
     // A node that was removed while it was down hears so from Raft first.
-    return expected
-        || (!maps.readSinceStart() && looks.merge(number, 1, Integer::sum) <= LOOKS_WITHOUT_MAP);
+    boolean inDoubt = !maps.readSinceStart() || role == ReplicaRef.Role.LEARNER;
+    return expected || (inDoubt && looks.merge(number, 1, Integer::sum) <= LOOKS_IN_DOUBT);
   }
 }

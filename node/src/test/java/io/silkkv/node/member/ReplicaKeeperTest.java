@@ -85,6 +85,7 @@ class ReplicaKeeperTest {
 
           @Override
           public void remove(UUID groupId) {
+            open.remove(groupId.getLeastSignificantBits());
             done.add("remove " + groupId.getLeastSignificantBits());
           }
 
@@ -176,6 +177,41 @@ class ReplicaKeeperTest {
     maps.update(Membership.drain(Membership.drain(map(), "n3", true), "n3", false));
     keeper.follow();
     assertThat(done).containsExactly("store", "store", "remove 2");
+  }
+
+  @Test
+  void aReplicaThatRaftClosedAndTheMapAddsAgainStartsEmpty() {
+    ShardMapHolder maps = new ShardMapHolder(map(), true);
+    running.add(SHARD);
+    ReplicaKeeper keeper = keeper("n4", maps, new FakeReplicas().add(shard.on("n4")));
+    maps.update(Membership.add(map(), SHARD, "n4"));
+    leadsWith("n1", "n2", "n3");
+    keeper.follow();
+    assertThat(done).as("while it runs").containsExactly("store");
+
+    shard.closed = true;
+    assertThat(keeper.mayEnd(SHARD)).isTrue();
+    keeper.follow();
+    assertThat(kept).doesNotContain(SHARD);
+    keeper.follow();
+    assertThat(done).containsExactly("store", "refresh", "remove 2", "open 2 []");
+  }
+
+  @Test
+  void aClosedLearnerThatRaftCountsOnKeepsItsFilesAndEndsTheNode() {
+    ShardMapHolder maps = new ShardMapHolder(map(), true);
+    running.add(SHARD);
+    ReplicaKeeper keeper = keeper("n4", maps, new FakeReplicas().add(shard.on("n4")));
+    maps.update(Membership.add(map(), SHARD, "n4"));
+    leadsWith("n1", "n2", "n3", "n4");
+    shard.closed = true;
+    for (int i = 0; i < ReplicaKeeper.LOOKS_IN_DOUBT; i++) {
+      assertThat(keeper.mayEnd(SHARD)).isTrue();
+      keeper.follow();
+    }
+    assertThat(keeper.mayEnd(SHARD)).isFalse();
+    assertThat(done).doesNotContain("remove 2");
+    assertThat(kept).contains(SHARD);
   }
 
   private void leadsWith(String... voters) {
@@ -297,7 +333,7 @@ class ReplicaKeeperTest {
   @Test
   void aNodeThatWasAwayGetsTimeToReadWhyItsReplicaEnded() {
     ReplicaKeeper keeper = keeper("n3", new ShardMapHolder(map(), true), new FakeReplicas());
-    for (int i = 0; i < ReplicaKeeper.LOOKS_WITHOUT_MAP; i++) {
+    for (int i = 0; i < ReplicaKeeper.LOOKS_IN_DOUBT; i++) {
       assertThat(keeper.mayEnd(SHARD)).isTrue();
     }
     assertThat(keeper.mayEnd(SHARD)).isFalse();

@@ -39,6 +39,9 @@ public final class FakeShard {
   /** Peer id of the leader that all replicas know; null is none. */
   public volatile @Nullable String leader;
 
+  /** Whether Raft has closed the replicas. */
+  public volatile boolean closed;
+
   /** Whether the leader holds its lease. */
   public volatile boolean lease = true;
 
@@ -293,8 +296,9 @@ public final class FakeShard {
 
     @Override
     public ReplicaState state() {
+      ReplicaState.Role role = leads() ? ReplicaState.Role.LEADER : ReplicaState.Role.FOLLOWER;
       return new ReplicaState(
-          leads() ? ReplicaState.Role.LEADER : ReplicaState.Role.FOLLOWER,
+          first.closed ? ReplicaState.Role.STOPPED : role,
           leads(),
           7,
           first.leader,

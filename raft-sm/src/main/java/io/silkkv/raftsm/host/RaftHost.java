@@ -20,7 +20,6 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -92,8 +91,8 @@ public final class RaftHost implements AutoCloseable {
   /** By the watcher only. */
   private boolean rehearsed;
 
-  /** How often a group was found closed; by the watcher only. */
-  private final Map<RaftGroupId, Integer> looks = new HashMap<>();
+  /** How often a group was found closed. */
+  private final Map<RaftGroupId, Integer> looks = new ConcurrentHashMap<>();
 
   /** Groups whose end was reported. */
   private final Set<RaftGroupId> reported = ConcurrentHashMap.newKeySet();
@@ -302,6 +301,7 @@ public final class RaftHost implements AutoCloseable {
       request(GroupManagementRequest.newRemove(client(), server.getId(), call(), id, true, false));
     }
     transport.forget(id);
+    looks.remove(id);
     reported.remove(id);
     leaving.remove(id);
   }

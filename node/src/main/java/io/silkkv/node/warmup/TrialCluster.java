@@ -21,12 +21,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Three small nodes on loopback, with ports that the system picks. For one thread. */
+/** Two small nodes on loopback, with ports that the system picks. For one thread. */
 final class TrialCluster implements AutoCloseable {
-  /** Ratis' timers may log it for some seconds after the end. */
-  private static final String NAME = "warm-up-";
+  /** How the nodes' names begin. */
+  static final String NAME = "warm-up-";
 
-  private static final int NODES = 3;
+  /** A leader and a follower run all the code; a third node would only take CPU from the JIT. */
+  private static final int NODES = 2;
+
   private static final int PORTS_EACH = 3;
   private static final long POLL_MILLIS = 20;
   private static final Capacity CAPACITY = new Capacity(128L << 20, 192L << 20, 2, 4096);
@@ -39,9 +41,7 @@ final class TrialCluster implements AutoCloseable {
           "engine.block-cache-bytes=2MiB",
           "io.probe-millis=0",
           "node.disk-reserve-bytes=64MiB",
-          "node.shutdown-millis=200ms",
-          "raft.election-timeout-min-millis=500ms",
-          "raft.election-timeout-max-millis=1s");
+          "node.shutdown-millis=200ms");
 
   private final Path directory;
   private final List<String> addresses = new ArrayList<>();

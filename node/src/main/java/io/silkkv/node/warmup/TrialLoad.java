@@ -28,14 +28,14 @@ import java.util.random.RandomGenerator;
 
 /** Calls as the SDK sends them: alone and packed, small and large. For one thread. */
 final class TrialLoad implements AutoCloseable {
-  /** Each entry runs on three replicas, so this takes hot code past the JIT's thresholds. */
+  /** Each entry runs on two replicas, so this takes hot code past the JIT's thresholds. */
   private static final int MESSAGES = 4_000;
 
   private static final int KEYS = 512;
   private static final int PACKED = 16;
   private static final int SMALL_BYTES = 1 << 10;
   private static final int LARGE_BYTES = 16 << 10;
-  private static final int TIMEOUT_MILLIS = 1_000;
+  private static final int TIMEOUT_MILLIS = 3_000;
   private static final int RETRY_MILLIS = 20;
   private static final ByteString CLIENT = ByteString.copyFromUtf8("silkkv's warm-up");
 

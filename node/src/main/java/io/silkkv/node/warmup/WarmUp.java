@@ -80,7 +80,7 @@ public final class WarmUp {
   private int rehearse(BooleanSupplier over, Starter starter)
       throws IOException, InterruptedException {
     // An operator would take the trial's nodes for real ones.
-    QuietLog quiet = QuietLog.begin();
+    QuietLog quiet = QuietLog.begin(nanoTime);
     try (quiet;
         TrialCluster cluster = new TrialCluster(Files.createDirectory(scratch))) {
       return cluster.start(starter, over) ? TrialLoad.run(cluster, over) : 0;

@@ -7,14 +7,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Finds shards of which no node has a whole copy. Their clients only see timeouts, which break no
- * promise by themselves. For one thread.
+ * Finds shards of which no node has a whole copy, and groups whose replicas can elect nobody. Their
+ * clients only see timeouts, which break no promise by themselves. For one thread.
  */
 public final class LostShards {
   /** A shard that is new in its group is not held until it is built and flushed. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+  /** Far longer than any partition lasts. */
+  private static final Duration LEADERLESS = Duration.ofSeconds(90);
+
+  /** When each group was first seen without a leader, by number. */
+  private final Map<Long, Long> leaderlessSince = new TreeMap<>();
 
   /** When each shard was first seen without a copy, by id. */
   private final Map<Long, Long> since = new TreeMap<>();
@@ -25,24 +33,43 @@ public final class LostShards {
    * @param groups of all nodes; none when a node does not answer, because it may have a copy
    */
   public List<Finding> look(List<GroupStatus> groups, long nanos) {
+    String noCopy = "no node has had a whole copy of shard ";
+    return Stream.concat(
+            lasting(noCopy, lacking(groups), since, PATIENCE, nanos),
+            lasting("no node has led group ", leaderless(groups), leaderlessSince, LEADERLESS, nanos))
+        .toList();
+  }
+
+  private static Set<Long> lacking(List<GroupStatus> groups) {
     Set<Long> lacking = new HashSet<>();
     groups.stream()
         .filter(GroupStatus::getFounded)
         .forEach(group -> lacking.addAll(group.getShardsList()));
     groups.forEach(group -> group.getHeldList().forEach(lacking::remove));
-    since.keySet().retainAll(lacking);
-    lacking.forEach(shard -> since.putIfAbsent(shard, nanos));
+    return lacking;
+  }
+
+  /** A replica that is left over from a removal has no leader either, but no majority with it. */
+  private static Set<Long> leaderless(List<GroupStatus> groups) {
+    Map<Long, List<GroupStatus>> byNumber =
+        groups.stream().collect(Collectors.groupingBy(GroupStatus::getNumber));
+    byNumber
+        .values()
+        .removeIf(
+            all ->
+                all.stream()
+                    .anyMatch(one -> one.getLeaderReady() || 2 * all.size() <= one.getVotersCount()));
+    return byNumber.keySet();
+  }
+
+  private static Stream<Finding> lasting(
+      String what, Set<Long> now, Map<Long, Long> since, Duration patience, long nanos) {
+    since.keySet().retainAll(now);
+    now.forEach(id -> since.putIfAbsent(id, nanos));
+    String howLong = " for " + patience.toSeconds() + " s, though all nodes run";
     return since.entrySet().stream()
-        .filter(shard -> nanos - shard.getValue() >= PATIENCE.toNanos())
-        .map(
-            shard ->
-                Finding.of(
-                    "lost shards",
-                    "no node has had a whole copy of shard "
-                        + shard.getKey()
-                        + " for "
-                        + PATIENCE.toSeconds()
-                        + " s, though all nodes run"))
-        .toList();
+        .filter(first -> nanos - first.getValue() >= patience.toNanos())
+        .map(first -> Finding.of("lost shards", what + first.getKey() + howLong));
+
   }
 }

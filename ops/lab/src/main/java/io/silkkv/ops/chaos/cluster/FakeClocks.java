@@ -68,6 +68,12 @@ final class FakeClocks implements Clocks {
         "FAKETIME_FORCE_MONOTONIC_FIX", "0");
   }
 
+  /** The library leaves its shared memory behind, because the launcher replaces its process. */
+  static void cleanUpAfter(long pid) throws IOException {
+    Files.deleteIfExists(Path.of("/dev/shm/faketime_shm_" + pid));
+    Files.deleteIfExists(Path.of("/dev/shm/sem.faketime_sem_" + pid));
+  }
+
   @Override
   public void set(String node, Duration offset) throws IOException {
     write(node, String.format(Locale.ROOT, "%+d", offset.toSeconds()));

@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
@@ -43,6 +45,9 @@ public final class ProcessCluster implements ChaosCluster {
   private final long diskBytes;
   private final TcpProxy proxy;
   private final Optional<FakeClocks> clocks;
+
+  /** Of all processes so far. */
+  private final Set<Long> started = ConcurrentHashMap.newKeySet();
 
   /** Of each node; empty when all share the disk of their directory. */
   private final Map<String, RamDisk> disks = new LinkedHashMap<>();
@@ -169,12 +174,17 @@ public final class ProcessCluster implements ChaosCluster {
       Files.createDirectories(cluster.directory().root().resolve("disk-" + disk.getKey()));
       disk.getValue().create(diskBytes);
     }
-    cluster.start(settings, START_LIMIT);
+    cluster.start(settings, START_LIMIT, node -> started.add(node.pid()));
   }
 
   @Override
   public void begin(String node) throws IOException {
-    cluster.node(node).start(settings);
+    begin(node, settings);
+  }
+
+  private void begin(String node, List<String> with) throws IOException {
+    cluster.node(node).start(with);
+    started.add(pid(node));
   }
 
   @Override
@@ -268,7 +278,7 @@ public final class ProcessCluster implements ChaosCluster {
   public Optional<Joins> joins() {
     List<String> joining = new ArrayList<>(settings);
     joining.add("cluster.join=true");
-    return Optional.of(node -> cluster.node(node).start(joining));
+    return Optional.of(node -> begin(node, joining));
   }
 
   @Override
@@ -289,6 +299,9 @@ public final class ProcessCluster implements ChaosCluster {
       proxy.close();
       for (RamDisk disk : disks.values()) {
         remove(disk);
+      }
+      for (long pid : clocks.isPresent() ? started : Set.<Long>of()) {
+        FakeClocks.cleanUpAfter(pid);
       }
     }
   }

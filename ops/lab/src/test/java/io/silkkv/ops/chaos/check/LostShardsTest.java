@@ -24,6 +24,19 @@ class LostShardsTest {
   }
 
   @Test
+  void aGroupIsLostWhenAMajorityRunsAndElectsNobodyForLong() {
+    GroupStatus candidate =
+        GroupStatus.newBuilder().setNumber(1).addAllVoters(List.of("n1", "n2", "n3")).build();
+    GroupStatus leader = candidate.toBuilder().setLeaderReady(true).build();
+    assertThat(look(0, candidate)).isEmpty();
+    assertThat(look(100, candidate)).as("a leftover").isEmpty();
+    assertThat(look(110, candidate, candidate)).isEmpty();
+    assertThat(look(200, candidate, leader)).isEmpty();
+    assertThat(look(210, candidate, candidate)).isEmpty();
+    assertThat(look(300, candidate, candidate)).singleElement().asString().contains("group 1");
+  }
+
+  @Test
   void oneCopyOfEachShardIsEnough() {
     assertThat(look(0, holding(2), holding(3))).isEmpty();
     assertThat(look(60, holding(2), holding(3))).isEmpty();

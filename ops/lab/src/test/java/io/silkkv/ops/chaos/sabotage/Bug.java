@@ -96,12 +96,15 @@ enum Bug {
     return List.of(nemeses.split(",", -1));
   }
 
-  /** Unless the bug is in the purge, logs stay: a checkpoint would heal what a crash has left. */
+  /**
+   * Logs stay, because a checkpoint would heal what a crash has left. But where files are lost, a
+   * whole log would heal that.
+   */
   List<String> settings() {
     if (this == CUT_WITHOUT_HOLD) {
       return List.of("cluster.groups=2");
     }
-    return this == NEEDED_LOG_PURGED
+    return this == NEEDED_LOG_PURGED || this == BLOB_FILES_DROPPED
         ? List.of("cluster.groups=1", "raft.unflushed-log-bytes=16KiB", "raft.keep-log-entries=1")
         : List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=100000");
   }

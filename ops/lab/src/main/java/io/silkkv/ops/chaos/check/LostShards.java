@@ -36,7 +36,8 @@ public final class LostShards {
     String noCopy = "no node has had a whole copy of shard ";
     return Stream.concat(
             lasting(noCopy, lacking(groups), since, PATIENCE, nanos),
-            lasting("no node has led group ", leaderless(groups), leaderlessSince, LEADERLESS, nanos))
+            lasting(
+                "no node has led group ", leaderless(groups), leaderlessSince, LEADERLESS, nanos))
         .toList();
   }
 
@@ -58,7 +59,8 @@ public final class LostShards {
         .removeIf(
             all ->
                 all.stream()
-                    .anyMatch(one -> one.getLeaderReady() || 2 * all.size() <= one.getVotersCount()));
+                    .anyMatch(
+                        one -> one.getLeaderReady() || 2 * all.size() <= one.getVotersCount()));
     return byNumber.keySet();
   }
 
@@ -70,6 +72,5 @@ public final class LostShards {
     return since.entrySet().stream()
         .filter(first -> nanos - first.getValue() >= patience.toNanos())
         .map(first -> Finding.of("lost shards", what + first.getKey() + howLong));
-
   }
 }

@@ -14,6 +14,9 @@
   <fileSets>
     <fileSet>
       <directory>bin</directory>
+      <excludes>
+        <exclude>*.bash</exclude>
+      </excludes>
       <fileMode>0755</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

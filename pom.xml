@@ -139,6 +139,18 @@
         <groupId>io.silkkv</groupId>
         <artifactId>silkkv-raft-sm</artifactId>
         <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-node</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-raft-sm</artifactId>
+        <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.silkkv</groupId>

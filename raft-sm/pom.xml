@@ -82,6 +82,25 @@
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>simulation</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <includes>
+                <include>io/silkkv/raftsm/sim/**</include>
+                <include>io/silkkv/raftsm/SimulatedServer*</include>
+                <include>io/silkkv/engine/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- Micro-benchmarks lie among the tests; JMH writes the loops around them. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -67,6 +67,18 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>io.silkkv</groupId>
+      <artifactId>silkkv-raft-sm</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.silkkv</groupId>
+      <artifactId>silkkv-node</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
       <scope>test</scope>

@@ -6,7 +6,7 @@ import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
-import io.silkkv.raftsm.log.StoredAddresses;
+import io.silkkv.raftsm.ratis.log.StoredAddresses;
 import io.silkkv.router.Moves;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;

@@ -1,10 +1,9 @@
 package io.silkkv.node;
 
+import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.rpc.AdminPeers;
-import io.silkkv.node.rpc.MapCall;
-import io.silkkv.node.rpc.NodeChannels;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.DataDirectoryException;
@@ -14,14 +13,13 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetShardMapRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,8 +27,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Compares this node's shard map with those of the others, before Raft starts and then every two
  * seconds. It needs no quorum. So it stops old members of a recovered cluster, which could form a
- * quorum of their own, and finds a meta leader that moved while this node was down. Confined to its
- * thread.
+ * quorum of their own, and finds a meta leader that moved while this node was down. One comparison
+ * at a time.
  */
 final class Fence {
   private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
@@ -39,53 +37,55 @@ final class Fence {
   private final DataDirectory directory;
   private final String peerId;
   private final ShardMapHolder maps;
-  private final NodeChannels channels;
+  private final PeerClient peers;
 
-  private Fence(DataDirectory directory, ShardMapHolder maps, NodeChannels channels) {
+  /** Written once, by the comparison that ends the node. */
+  private volatile boolean fenced;
+
+  private Fence(DataDirectory directory, ShardMapHolder maps, PeerClient peers) {
     this.directory = directory;
     this.peerId = directory.identity().peerId();
     this.maps = maps;
-    this.channels = channels;
+    this.peers = peers;
   }
 
   /**
-   * Puts the stored moves into effect, and watches until the result is closed.
+   * Puts the stored moves into effect, and watches until the loop ends.
    *
    * @throws StartException when the node is elsewhere
    * @throws DataDirectoryException when its cluster was recovered without it
    */
-  static AutoCloseable start(
+  static void start(
       NodeConfig config,
       DataDirectory directory,
       ShardMapHolder maps,
-      NodeChannels channels,
-      FaultHandler faults)
+      PeerClient peers,
+      FaultHandler faults,
+      ControlLoop loop)
       throws IOException {
-    Fence fence = new Fence(directory, maps, channels);
+    Fence fence = new Fence(directory, maps, peers);
     fence.admit(config);
-    ScheduledExecutorService timer =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread thread = new Thread(task, "silkkv-fence");
-              thread.setDaemon(true);
-              return thread;
-            });
+    // It writes a file when the node has missed a recovery.
+    Executor lane = loop.lane();
     Runnable look =
         () -> {
-          try {
-            fence
-                .newest(fence.ask(maps.confirmed() ? maps.map() : null))
-                .filter(map -> !timer.isShutdown())
-                .ifPresent(fence::follow);
-          } catch (DataDirectoryException fenced) {
-            timer.shutdown();
-            faults.fatal("this node is no member any more", fenced);
-          } catch (RuntimeException e) {
-            LOG.debug("the maps of the other nodes cannot be compared now", e);
-          }
+          var unused =
+              fence
+                  .ask(maps.confirmed() ? maps.map() : null)
+                  .thenAcceptAsync(theirs -> fence.compare(theirs, faults), lane);
         };
-    var unused = timer.scheduleWithFixedDelay(look, SECONDS, SECONDS, TimeUnit.SECONDS);
-    return timer::shutdown;
+    loop.every("fence", Duration.ofSeconds(SECONDS), look);
+  }
+
+  private void compare(List<ShardMap> theirs, FaultHandler faults) {
+    try {
+      newest(theirs).filter(map -> !fenced).ifPresent(this::follow);
+    } catch (DataDirectoryException e) {
+      fenced = true;
+      faults.fatal("this node is no member any more", e);
+    } catch (RuntimeException e) {
+      LOG.debug("the maps of the other nodes cannot be compared now", e);
+    }
   }
 
   private void admit(NodeConfig config) throws IOException {
@@ -95,7 +95,7 @@ final class Fence {
       checkLeft(own.from());
     }
     maps.move(moves);
-    List<ShardMap> theirs = ask(null);
+    List<ShardMap> theirs = ask(null).join();
     checkFounding(theirs);
     ShardMap newer = newest(theirs).orElse(null);
     if (newer == null) {
@@ -127,11 +127,7 @@ final class Fence {
 
   /** Two processes with one peer id would vote twice. */
   private void checkLeft(NodeInfo old) {
-    if (new AdminPeers(channels)
-        .status(old)
-        .join()
-        .filter(status -> status.getPeerId().equals(peerId))
-        .isPresent()) {
+    if (peers.status(old).join().filter(status -> status.getPeerId().equals(peerId)).isPresent()) {
       throw new StartException(
           StartException.IN_USE,
           "node "
@@ -198,23 +194,27 @@ final class Fence {
    *
    * @param known those that have no news beyond it may be left out; null to get all
    */
-  private List<ShardMap> ask(@Nullable ShardMap known) {
+  private CompletableFuture<List<ShardMap>> ask(@Nullable ShardMap known) {
     ShardMap own = maps.map();
     var answers =
         own.nodes().stream()
             .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
             .map(node -> ask(node, known))
             .toList();
-    return answers.stream()
-        .flatMap(answer -> answer.join().stream())
-        .filter(map -> map.clusterId().equals(own.clusterId()))
-        .toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            all ->
+                answers.stream()
+                    .flatMap(answer -> answer.join().stream())
+                    .filter(map -> map.clusterId().equals(own.clusterId()))
+                    .toList());
   }
 
   /** Empty when the node has no news, or gives no usable answer in time. */
   private CompletableFuture<Optional<ShardMap>> ask(NodeInfo node, @Nullable ShardMap known) {
     GetShardMapRequest.Builder request = MapChanges.request(known);
-    return MapCall.ask(channels, node.nodeId(), request.build(), SECONDS)
+    return peers
+        .shardMap(node.nodeId(), request.build(), SECONDS)
         .thenApply(response -> Optional.ofNullable(MapChanges.read(known, response)))
         .exceptionally(failure -> Optional.empty());
   }

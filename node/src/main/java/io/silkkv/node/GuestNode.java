@@ -5,6 +5,7 @@ import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Feature;
 import io.silkkv.router.SuppressForbidden;
 import java.net.BindException;
@@ -45,9 +46,7 @@ public final class GuestNode implements AutoCloseable {
               fault.complete(String.valueOf(faults.fault()));
               failed.countDown();
               // The thread that met the fault is one of those that closing waits for.
-              Thread stop = new Thread(this::close, "silkkv-stop");
-              stop.setDaemon(true);
-              stop.start();
+              Threads.thread("silkkv-stop", this::close).start();
             });
   }
 

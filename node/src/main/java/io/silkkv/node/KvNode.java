@@ -6,56 +6,45 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
-import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.node.access.AccessControl;
-import io.silkkv.node.access.MetaShard;
+import io.silkkv.node.access.RulesStore;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.admission.ClientMeters;
 import io.silkkv.node.admission.Connections;
 import io.silkkv.node.backup.BackupService;
+import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.console.ClusterConsole;
 import io.silkkv.node.console.Questions;
 import io.silkkv.node.console.VitalsService;
+import io.silkkv.node.control.ControlPlane;
+import io.silkkv.node.control.NodeListener;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.figures.Surveyor;
 import io.silkkv.node.ingest.IngestService;
-import io.silkkv.node.member.Coordinator;
-import io.silkkv.node.member.GroupChanger;
-import io.silkkv.node.member.Joiner;
-import io.silkkv.node.member.Peers;
-import io.silkkv.node.member.ReplicaKeeper;
-import io.silkkv.node.member.RosterChanger;
-import io.silkkv.node.member.SoloSplitter;
-import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.placement.PlacementMeters;
-import io.silkkv.node.placement.Placer;
-import io.silkkv.node.rpc.AdminPeers;
 import io.silkkv.node.rpc.GrpcEndpoint;
-import io.silkkv.node.rpc.GrpcThreads;
-import io.silkkv.node.rpc.NodeChannels;
 import io.silkkv.node.rpc.NodeServices;
-import io.silkkv.node.rpc.PlacementService;
-import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.LogVolume;
 import io.silkkv.node.storage.NodeDisks;
 import io.silkkv.node.tls.TlsWatch;
-import io.silkkv.node.watch.WatchService;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
-import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
@@ -65,7 +54,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,25 +64,19 @@ import org.slf4j.LoggerFactory;
  */
 public final class KvNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(KvNode.class);
-  private static final String VERSION = "0.1.0";
 
   private final NodeConfig config;
   private final Closers closers;
   private final NodeTls tls;
+  private final ControlLoop loop;
   private final DataDirectory directory;
   private final LogVolume logs;
   private final NodeVolumes volumes;
   private final EngineResources resources;
   private final ReplicaServer server;
-  private final NodeState state;
-  private final NodeServices services;
+  private final ControlPlane plane;
   private final AccessControl access;
-  private final TurnTaker turns;
-  private final Placer placer;
-  private final MemberTasks members;
-  private final Departure departure;
   private final ShardMapHolder maps;
-  private final Readiness readiness;
 
   /**
    * Starts a node; returns before it has caught up, see {@link #ready}.
@@ -114,7 +96,7 @@ public final class KvNode implements AutoCloseable {
     try {
       KvNode node =
           new KvNode(
-              Introduction.complete(config, nanoTime), faults, nanoTime, warmUpMillis, closers);
+              SeedDiscovery.complete(config, nanoTime), faults, nanoTime, warmUpMillis, closers);
       started = true;
       return node;
     } catch (IOException | RuntimeException e) {
@@ -146,9 +128,8 @@ public final class KvNode implements AutoCloseable {
     logs = closers.add("log directory", openLogs(files));
     volumes = new NodeVolumes(config, files, directory, logs, closers, nanoTime);
     Host.loadLibraries(directory.root());
-    TlsWatch tlsWatch =
-        closers.add("TLS watch", TlsWatch.start(tls, config.get(Setting.TLS_RELOAD_MILLIS)));
-    String peerId = directory.identity().peerId();
+    loop = closers.add("control loop", new ControlLoop(Platform.system(nanoTime)));
+    TlsWatch tlsWatch = TlsWatch.start(tls, config.get(Setting.TLS_RELOAD_MILLIS), loop);
     maps = loadMap();
     AddressCheck.run(config, files, directory, logs.root(), maps);
     Warming.run(config, maps, tls, warmUpMillis, nanoTime);
@@ -156,7 +137,8 @@ public final class KvNode implements AutoCloseable {
     volumes.calibrate(resources);
     GrpcThreads threads = closers.add("gRPC threads", GrpcThreads.forThisMachine());
     NodeChannels channels = closers.add("channels", new NodeChannels(maps, threads, tls, nanoTime));
-    closers.add("fence", Fence.start(config, directory, maps, channels, faults));
+    PeerClient client = new PeerClient(channels);
+    Fence.start(config, directory, maps, client, faults, loop);
     EventLog events = new EventLog(InstantSource.system());
     // The scheduler can do nothing for logs on another volume.
     boolean oneVolume = logs.sharesDataVolume();
@@ -167,75 +149,48 @@ public final class KvNode implements AutoCloseable {
     server = closers.add("Raft server", startRaft(engine, channels, listener, disks, nanoTime));
     resources.countTraffic(
         oneVolume ? server::loggedBytes : () -> 0, () -> server.replication().appendBytesSent());
-    ReplicaDirectory replicas = new ServerReplicas(server, peerId, maps);
-    Peers peers = new AdminPeers(channels);
-    var storage = new KeptStorage(server, directory);
-    var keeper = new ReplicaKeeper(peerId, maps, replicas, storage, peers, this::refreshMap);
-    listener.ask(keeper::mayEnd);
-    keeper.start(StartedGroups.of(peerId, maps, peers));
-    CatchUp catchUp = new CatchUp(peerId, maps, replicas, new PeerCommits(channels));
-    DiskRoom room = new DiskRoom(self.id(), disks::figures, peers, maps, replicas, nanoTime);
-    turns = turns(maps, peers, nanoTime);
-    state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes());
-    services =
+    var storage =
+        new ControlPlane.Storage(
+            server,
+            listener,
+            resources,
+            engine,
+            directory::keep,
+            disks::figures,
+            disks.volumes(),
+            () -> Volume.traffic(io, server));
+    var settings = Options.control(config, directory.identity().peerId());
+    plane =
         closers.add(
-            "services",
-            new NodeServices(
-                identity(io, events, engine),
-                replicas,
-                maps,
-                channels,
-                Options.rpc(config),
-                state,
-                nanoTime));
-    access = closers.add("access control", accessControl(replicas, maps, channels));
-    placer = Placing.placer(config, channels, events, nanoTime);
-    NodeMetrics metrics = metrics(io, replicas, tlsWatch);
-    VitalsService vitals = console(http, maps, channels, events, nanoTime);
-    List<BindableService> more = more(replicas, channels, metrics, disks, nanoTime);
-    listen(threads, http, metrics, events, vitals, more);
-    departure = new Departure(self.id(), replicas, maps, nanoTime);
-    members = closers.add("members", members(keeper, maps, replicas, peers, room));
-    follow(maps, listener, disks);
+            "control plane",
+            new ControlPlane(settings, storage, maps, channels, faults, events, loop));
+    access = closers.add("access control", accessControl(channels));
+    NodeMetrics metrics = metrics(io, tlsWatch);
+    List<BindableService> services = new ArrayList<>(plane.grpcServices());
+    services.add(access.service());
+    services.add(console(http, client, events, nanoTime));
+    services.addAll(fileServices(disks));
+    listen(threads, services, metrics);
+    disks.whenChanged(plane::diskChanged);
+    server.receiveOnlyIf(disks.logs()::takesEntries);
+    plane.start();
+    access.start();
+    loop.bindTo(metrics.registry());
+    show(http, metrics, events);
     logStart(self);
-    readiness = closers.add("readiness watch", new Readiness(peerId, maps, catchUp, state));
   }
 
-  private NodeServices.Identity identity(IoCounters io, EventLog events, EngineSettings engine) {
-    return new NodeServices.Identity(
-        config.self().id(),
-        directory.identity().peerId(),
-        VERSION,
-        true,
-        resources::io,
-        () -> Volume.traffic(io, server),
-        events::recent,
-        turns::status,
-        engine,
-        config.capacity().processors());
-  }
-
-  private TurnTaker turns(ShardMapHolder maps, Peers peers, LongSupplier nanoTime) {
-    return new TurnTaker(
-        directory.identity().peerId(),
-        maps,
-        peers,
-        new TurnTaker.Scheduler(resources::strain, resources::take, resources::staggerFlushes),
-        config.get(Setting.IO_TURNS) && config.ioPolicy() instanceof IoPolicy.Silk,
-        nanoTime);
-  }
-
-  private AccessControl accessControl(
-      ReplicaDirectory replicas, ShardMapHolder maps, NodeChannels channels) throws IOException {
+  private AccessControl accessControl(NodeChannels channels) throws IOException {
     AccessControl control =
         new AccessControl(
             new AccessControl.Options(config.get(Setting.ACCESS_ENFORCE), tls.mode()),
             directory,
-            new MetaShard(
-                services::readMeta, replicas, maps, node -> channels.channel(node, Link.SHORT)),
-            InstantSource.system());
+            new RulesStore(
+                plane.services().meta(), maps, node -> channels.channel(node, Link.SHORT)),
+            InstantSource.system(),
+            loop);
     tls.onRefusal(control::refused);
-    state.require("users and roles", "known", control::problem);
+    plane.state().require("users and roles", "known", control::problem);
     return control;
   }
 
@@ -287,50 +242,30 @@ public final class KvNode implements AutoCloseable {
         config.ioPolicy());
   }
 
-  private NodeMetrics metrics(IoCounters io, ReplicaDirectory replicas, TlsWatch tlsWatch) {
-    NodeMetrics metrics = closers.add("metrics", new NodeMetrics(replicas));
+  private NodeMetrics metrics(IoCounters io, TlsWatch tlsWatch) {
+    NodeMetrics metrics = closers.add("metrics", new NodeMetrics(plane.replicas()));
     Meters.add(metrics, resources);
     Meters.addIo(metrics, resources);
     Meters.add(metrics, io, server);
     Meters.add(metrics, server);
-    Meters.add(metrics, services);
-    Meters.add(metrics, turns);
-    Meters.add(metrics, state, List.of(directory.root(), logs.root()));
-    VolumeMeters.add(metrics, state.volumes());
+    Meters.add(metrics, plane.services());
+    Meters.add(metrics, plane.turns());
+    Meters.add(metrics, plane.state(), List.of(directory.root(), logs.root()));
+    VolumeMeters.add(metrics, plane.state().volumes());
     access.bindTo(metrics.registry());
-    new PlacementMeters(placer).bindTo(metrics.registry());
+    new PlacementMeters(plane.placer()).bindTo(metrics.registry());
+    plane.watches().bindTo(metrics.registry());
     tlsWatch.bindTo(metrics.registry());
     return metrics;
   }
 
-  /** Placement, watches, and the services that move whole files. */
-  private List<BindableService> more(
-      ReplicaDirectory replicas,
-      NodeChannels channels,
-      NodeMetrics metrics,
-      NodeDisks disk,
-      LongSupplier nanoTime)
-      throws IOException {
+  /** The services that move whole files. */
+  private List<BindableService> fileServices(NodeDisks disk) throws IOException {
     String peerId = directory.identity().peerId();
     Limits limits = Options.rpc(config).limits();
-    var node = new WatchService.Node(config.self().id(), server, maps, channels, this::refreshMap);
-    WatchService watches =
-        closers.add(
-            "watches", WatchService.start(node, config.get(Setting.WATCH_MAX_WATCHES), nanoTime));
-    watches.bindTo(metrics.registry());
     return List.of(
-        watches,
-        watches.historyService(),
-        new PlacementService(
-            Placing.self(config),
-            replicas,
-            maps,
-            placer,
-            new Surveyor(replicas, services.loads(), nanoTime),
-            services,
-            channels),
-        server.transferService(),
-        closers.add("ingest", new IngestService(peerId, server, maps, limits, state::noRoom)),
+        closers.add(
+            "ingest", new IngestService(peerId, server, maps, limits, plane.state()::noRoom)),
         closers.add(
             "backups",
             new BackupService(
@@ -339,20 +274,17 @@ public final class KvNode implements AutoCloseable {
                 resources.files(),
                 directory.root().resolve("shards"),
                 disk::room,
-                nanoTime)));
+                loop)));
   }
 
   /** The first pages that show data, so the gate comes up here. */
   private VitalsService console(
-      AdminHttp http,
-      ShardMapHolder maps,
-      NodeChannels channels,
-      EventLog events,
-      LongSupplier nanoTime) {
+      AdminHttp http, PeerClient peers, EventLog events, LongSupplier nanoTime) {
     String id = config.self().id();
-    VitalsService vitals = new VitalsService(services, state::health, events::recent, nanoTime);
-    closers.add("vitals", vitals).start();
-    Questions questions = new Questions(id, vitals, channels);
+    VitalsService vitals =
+        new VitalsService(plane.services(), plane.state()::health, events::recent, nanoTime);
+    vitals.start(loop);
+    Questions questions = new Questions(id, vitals, peers);
     http.guard(access::check);
     closers.add(
         "console",
@@ -361,20 +293,10 @@ public final class KvNode implements AutoCloseable {
   }
 
   /** From here on the node can be reached. */
-  private void listen(
-      GrpcThreads threads,
-      AdminHttp http,
-      NodeMetrics metrics,
-      EventLog events,
-      VitalsService vitals,
-      List<BindableService> more)
+  private void listen(GrpcThreads threads, List<BindableService> all, NodeMetrics metrics)
       throws IOException {
     server.closeEntriesOn(threads::own);
     NodeConfig.Member listen = config.listen();
-    List<BindableService> all = new ArrayList<>(services.services());
-    all.addAll(more);
-    all.add(access.service());
-    all.add(vitals);
     Connections connections = new Connections(Options.clients(config));
     new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(
@@ -385,14 +307,16 @@ public final class KvNode implements AutoCloseable {
                 "gRPC",
                 GrpcEndpoint.start(
                     listen.address().toSocketAddress(), threads, all, connections, tls, access)));
-    services.start();
-    access.start();
+  }
+
+  private void show(AdminHttp http, NodeMetrics metrics, EventLog events) {
+    NodeServices services = plane.services();
     closers.add(
         "HTTP pages",
         http.show(
             new AdminHttp.Pages(
-                state::health,
-                this::statusJson,
+                plane.state()::health,
+                () -> json(services.status()),
                 () -> json(events.recent()),
                 services.counters().waits().slowLog()::recent,
                 metrics::scrape)));
@@ -445,55 +369,6 @@ public final class KvNode implements AutoCloseable {
                 nanoTime));
   }
 
-  private void follow(ShardMapHolder maps, NodeListener listener, NodeDisks disks) {
-    disks.whenChanged(members::wakeRoom);
-    server.receiveOnlyIf(disks.logs()::takesEntries);
-    maps.onUpdate(map -> members.wake());
-    listener.tellChanges(members::wake);
-    members.start();
-  }
-
-  /** What follows the shard map from now on. */
-  private MemberTasks members(
-      ReplicaKeeper keeper,
-      ShardMapHolder maps,
-      ReplicaDirectory replicas,
-      Peers peers,
-      DiskRoom room) {
-    String peerId = directory.identity().peerId();
-    Joiner joiner =
-        new Joiner(
-            Options.info(config.self(), peerId),
-            maps,
-            services.mapWriter(),
-            peers,
-            services::refreshMap);
-    state.require("member", "known to the cluster", joiner::problem);
-    Predicate<Shard> hasRoom = shard -> room.noRoom(shard).isEmpty();
-    return new MemberTasks(
-        keeper,
-        joiner,
-        new GroupChanger(peerId, maps, replicas, peers, services::readMap),
-        (flushing, tickSoon) ->
-            new RosterChanger(maps, replicas, hasRoom, services::refreshMap, flushing, tickSoon),
-        new SoloSplitter(maps, replicas, hasRoom),
-        new Coordinator(maps, services.mapWriter(), peers, placer, room.nanoTime()),
-        turns,
-        room);
-  }
-
-  /** Raft may close a group before the services are there. */
-  private void refreshMap() {
-    NodeServices started = services;
-    if (started != null) {
-      started.refreshMap();
-    }
-  }
-
-  private String statusJson() {
-    return json(services.status());
-  }
-
   private static String json(MessageOrBuilder message) {
     try {
       return JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(message);
@@ -509,7 +384,7 @@ public final class KvNode implements AutoCloseable {
 
   /** Completes when the node has caught up since its start. */
   public CompletableFuture<Void> ready() {
-    return readiness.ready();
+    return plane.ready();
   }
 
   /** The shard map, as far as this node knows it. */
@@ -519,26 +394,17 @@ public final class KvNode implements AutoCloseable {
 
   /** Completes when the node learns that it was taken out of its cluster: it will not be ready. */
   CompletableFuture<Void> forgotten() {
-    return readiness.forgotten();
+    return plane.forgotten();
   }
 
   /** Stops cleanly: within {@code node.shutdown-millis} plus what closing takes. Idempotent. */
   @Override
   public void close() {
     LOG.info("stopping");
-    // Nobody may move a leadership here any more.
-    state.stopping();
-    members.close();
-    services.beginShutdown();
-    resources.freeFlushes();
-    try {
-      departure.run(config.get(Setting.NODE_SHUTDOWN_MILLIS));
-    } catch (RuntimeException e) {
-      // After a fault, groups close by themselves meanwhile.
-      LOG.info("handing over failed; the stop goes on: {}", e.toString());
-    }
     // Before the connections: whoever still waits is told why.
-    services.close();
+    plane.leave(config.get(Setting.NODE_SHUTDOWN_MILLIS));
+    // Before the parts that its reconcilers use.
+    loop.close();
     closers.close();
     LOG.info("stopped");
   }

@@ -9,6 +9,7 @@ import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.control.NodeState;
 import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestFigures;

@@ -6,6 +6,7 @@ import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.SuppressForbidden;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,7 +58,7 @@ public final class NodeMain {
       FaultHandler faults = new FaultHandler(Runtime.getRuntime()::halt);
       KvNode node =
           KvNode.start(config, faults, System::nanoTime, config.get(Setting.NODE_WARM_UP_MILLIS));
-      Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(node, config), "silkkv-stop"));
+      Runtime.getRuntime().addShutdownHook(Threads.thread("silkkv-stop", () -> stop(node, config)));
       var unused = node.ready().thenRun(() -> System.out.println(readyLine(node.self())));
       unused =
           node.forgotten().thenRun(() -> System.out.println("forgotten node=" + node.self().id()));

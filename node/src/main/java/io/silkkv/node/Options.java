@@ -1,10 +1,13 @@
 package io.silkkv.node;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.io.DirectIo;
 import io.silkkv.node.admission.ClientLimits;
+import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
+import io.silkkv.node.control.ControlPlane;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.rpc.RequestPathOptions;
 import io.silkkv.node.storage.DataDirectory;
@@ -79,6 +82,18 @@ final class Options {
         self.http().toString(),
         peerId,
         false);
+  }
+
+  static ControlPlane.Settings control(NodeConfig config, String peerId) {
+    return new ControlPlane.Settings(
+        info(config.self(), peerId),
+        config.get(Setting.NODE_ZONE),
+        ClusterSettings.givenIn(config),
+        config.get(Setting.CLUSTER_GROUPS),
+        config.get(Setting.IO_TURNS) && config.ioPolicy() instanceof IoPolicy.Silk,
+        config.get(Setting.WATCH_MAX_WATCHES),
+        config.capacity().processors(),
+        rpc(config));
   }
 
   static ClientLimits clients(NodeConfig config) {

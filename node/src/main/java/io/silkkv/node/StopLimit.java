@@ -1,5 +1,6 @@
 package io.silkkv.node;
 
+import io.silkkv.raftsm.runtime.Threads;
 import java.util.Arrays;
 import java.util.function.IntConsumer;
 import org.slf4j.Logger;
@@ -25,29 +26,26 @@ final class StopLimit {
    * @param halt ends the process with an exit code
    */
   static void watch(Thread stopping, long limitMillis, IntConsumer halt) {
-    Thread watch =
-        new Thread(
-            () -> {
-              try {
-                stopping.join(limitMillis);
-              } catch (InterruptedException e) {
-                // Nobody interrupts this thread; if somebody did, the stop would have no limit.
-                LOG.warn("the stop of this node is not watched any more", e);
-                return;
-              }
-              if (stopping.isAlive()) {
-                LOG.error(
-                    "the stop did not end within {} ms; the process ends now, and the next start"
-                        + " applies the rest of the log. Where the stop and what it may wait for"
-                        + " stand:\n{}",
-                    limitMillis,
-                    where(stopping));
-                halt.accept(0);
-              }
-            },
-            "silkkv-stop-limit");
-    watch.setDaemon(true);
-    watch.start();
+    Runnable watch =
+        () -> {
+          try {
+            stopping.join(limitMillis);
+          } catch (InterruptedException e) {
+            // Nobody interrupts this thread; if somebody did, the stop would have no limit.
+            LOG.warn("the stop of this node is not watched any more", e);
+            return;
+          }
+          if (stopping.isAlive()) {
+            LOG.error(
+                "the stop did not end within {} ms; the process ends now, and the next start"
+                    + " applies the rest of the log. Where the stop and what it may wait for"
+                    + " stand:\n{}",
+                limitMillis,
+                where(stopping));
+            halt.accept(0);
+          }
+        };
+    Threads.thread("silkkv-stop-limit", watch).start();
   }
 
   /** The stopping thread, and all others that are in our code or that of the Raft library. */

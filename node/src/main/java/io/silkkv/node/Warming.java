@@ -1,11 +1,11 @@
 package io.silkkv.node;
 
+import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
-import io.silkkv.node.rpc.AdminPeers;
-import io.silkkv.node.rpc.GrpcThreads;
-import io.silkkv.node.rpc.NodeChannels;
+import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.warmup.Quorums;
 import io.silkkv.node.warmup.WarmUp;
@@ -32,7 +32,7 @@ final class Warming {
         NodeChannels channels = new NodeChannels(maps, threads, tls, nanoTime)) {
       warmUp.run(
           limitMillis,
-          new Quorums(config.self().id(), maps.map(), new AdminPeers(channels), nanoTime),
+          new Quorums(config.self().id(), maps.map(), new PeerClient(channels), nanoTime),
           (trial, faults) -> {
             KvNode node = KvNode.start(trial, faults, nanoTime);
             return new WarmUp.Started(node.ready(), node::map, node::close);

@@ -8,6 +8,7 @@ import io.silkkv.client.KvWatch;
 import io.silkkv.client.WatchEvent;
 import io.silkkv.client.WatchOptions;
 import io.silkkv.client.WatchToken;
+import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -22,7 +23,6 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -212,10 +212,8 @@ final class KvWatchCommand implements Callable<Integer> {
   }
 
   private static void save(WatchToken token, Path file) {
-    Path next = Path.of(file + ".new");
     try {
-      Files.writeString(next, token + "\n");
-      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      AtomicText.write(file, token + "\n");
     } catch (IOException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,

@@ -34,6 +34,7 @@ class LauncherTest {
     Files.createDirectories(dir.resolve("dist/lab"));
     script = bin.resolve("silkkv");
     Files.copy(LAUNCHER, script);
+    Files.copy(LAUNCHER.resolveSibling("lab.bash"), script.resolveSibling("lab.bash"));
     assertThat(script.toFile().setExecutable(true)).isTrue();
   }
 
@@ -362,6 +363,8 @@ class LauncherTest {
     void checkOut() throws IOException {
       launcher = Files.createDirectories(dir.resolve("my tree/ops/bin")).resolve("silkkv");
       Files.copy(script, launcher);
+      Files.copy(
+          LAUNCHER.resolveSibling("checkout.bash"), launcher.resolveSibling("checkout.bash"));
       write("my tree/pom.xml", "<project/>");
       source = write("my tree/node/src/main/A.java", "one");
       jar = write("my tree/ops/target/dist/lib/silkkv-ops-1.jar", "one");

@@ -8,18 +8,18 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.expiry.Sweep;
 import io.silkkv.raftsm.group.FairShare;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,14 +45,16 @@ final class Expirer {
 
   private final FairShare memory = new FairShare(MEMORY_BYTES);
   private final Executor thread;
-  private final LongSupplier nanoTime;
+  private final Platform platform;
   private final LongAdder expiredKeys;
-  private final Map<ShardReplica, Duty> duties = new ConcurrentHashMap<>();
 
-  Expirer(Executor thread, LongAdder expiredKeys, LongSupplier nanoTime) {
+  /** Confined to the thread that ticks. */
+  private final Map<ShardReplica, Duty> duties = new LinkedHashMap<>();
+
+  Expirer(Executor thread, LongAdder expiredKeys, Platform platform) {
     this.expiredKeys = expiredKeys;
     this.thread = thread;
-    this.nanoTime = nanoTime;
+    this.platform = platform;
   }
 
   /** Call it every 100 ms, from one thread; never waits. */
@@ -122,7 +124,7 @@ final class Expirer {
     }
 
     private void step() {
-      long start = nanoTime.getAsLong();
+      long start = platform.nanoTime().getAsLong();
       try {
         List<Update> deletes = isCurrent() ? sweep.step(clock.millis()) : List.of();
         if (deletes.isEmpty()) {
@@ -140,7 +142,15 @@ final class Expirer {
         LOG.warn(
             "shard {}: the search for expired keys failed, and begins again", replica.shardId(), e);
       }
-      LockSupport.parkNanos(Math.min(REST * (nanoTime.getAsLong() - start), LONGEST_REST_NANOS));
+      rest(platform.nanoTime().getAsLong() - start);
+    }
+
+    private void rest(long workedNanos) {
+      try {
+        platform.sleep(Duration.ofNanos(Math.min(REST * workedNanos, LONGEST_REST_NANOS)));
+      } catch (InterruptedException stopping) {
+        Thread.currentThread().interrupt();
+      }
     }
 
     /** A few keys wait for the next tick, so that they share an entry. */

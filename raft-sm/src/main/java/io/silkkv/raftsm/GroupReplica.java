@@ -10,19 +10,19 @@ import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.consensus.RaftGroup;
+import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.host.HostedGroup;
-import io.silkkv.raftsm.host.KvStateMachine;
-import io.silkkv.raftsm.host.RaftLogSink;
 import io.silkkv.raftsm.propose.ApplyWatchdog;
 import io.silkkv.raftsm.propose.HoldingSink;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.propose.ProposalBatcher;
 import io.silkkv.raftsm.propose.ProposalSink;
 import io.silkkv.raftsm.propose.ProposalThreads;
+import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.shard.ReplicaStore;
-import io.silkkv.raftsm.transport.ReadGate;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -32,22 +32,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.server.DivisionInfo;
-import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
  * This node's replica of a Raft group: one log, one lease and two proposal lanes for all the shards
  * that it carries. Thread-safe; nothing here blocks.
  */
-public final class GroupReplica {
+public final class GroupReplica implements Group {
   private static final long RETRY_MILLIS = 10;
 
-  private final KvStateMachine machine;
+  private final RaftGroup raft;
   private final GroupState state;
-  private final RaftServer.Division division;
+
   private final ReadGate gate;
   private final ProposalOptions options;
   private final ProposalThreads threads;
@@ -67,27 +63,16 @@ public final class GroupReplica {
   private final WaitMeter barriers;
 
   GroupReplica(
-      KvStateMachine machine,
-      RaftServer.Division division,
-      ReadGate gate,
-      ProposalOptions options,
-      InstantSource clock,
-      ProposalThreads threads) {
-    this.machine = machine;
-    this.state = machine.group().state();
-    this.division = division;
-    this.gate = gate;
+      RaftGroup raft, ProposalOptions options, InstantSource clock, ProposalThreads threads) {
+    this.raft = raft;
+    this.state = raft.hosted().state();
+    this.gate = raft.gate();
     this.options = options;
     this.threads = threads;
     this.clock = clock;
     this.barriers = new WaitMeter(threads.now());
     ProposalSink watched =
-        new ApplyWatchdog(
-            new RaftLogSink(name(), division),
-            () -> division.getRaftLog().getLastCommittedIndex(),
-            state::passed,
-            clock,
-            threads);
+        new ApplyWatchdog(raft, raft::committedIndex, state::passed, clock, threads);
     this.log = new HoldingSink(watched, threads);
     this.batcher =
         new ProposalBatcher(
@@ -99,52 +84,58 @@ public final class GroupReplica {
             threads);
   }
 
+  @Override
   public long number() {
     return state.roster().group();
   }
 
   /** Whether it is past {@link RosterChange.Found}, and so may carry any shards. */
+  @Override
   public boolean founded() {
     return state.roster().founded();
   }
 
   /** The shards that it carries and has not released, by id. */
+  @Override
   public List<Long> shards() {
-    return served().map(Seat::shardId).sorted().toList();
+    return served().map(RosterEntry::shardId).sorted().toList();
   }
 
   /** Of those, the ones that are up to date here and need no log but this group's. */
+  @Override
   public List<Long> held() {
-    return served().filter(this::isHeld).map(Seat::shardId).sorted().toList();
+    return served().filter(this::isHeld).map(RosterEntry::shardId).sorted().toList();
   }
 
-  private Stream<Seat> served() {
-    return state.roster().seats().stream().filter(seat -> !seat.released());
+  private Stream<RosterEntry> served() {
+    return state.roster().entries().stream().filter(listed -> !listed.released());
   }
 
-  private boolean isHeld(Seat seat) {
-    ReplicaStore store = state.stores().find(seat.shardId());
-    return store != null && state.serves(seat.shardId()) && store.hasFlushed(seat.since());
+  private boolean isHeld(RosterEntry listed) {
+    ReplicaStore store = state.stores().find(listed.shardId());
+    return store != null && state.serves(listed.shardId()) && store.hasFlushed(listed.since());
   }
 
   /** Whether this replica has all data up to its applied index, and knows of no damage. */
+  @Override
   public boolean whole() {
     return state.isWhole();
   }
 
   /** The shards that it has released and not dropped. */
+  @Override
   public List<ReleasedShard> released() {
-    return state.roster().seats().stream()
-        .filter(Seat::released)
+    return state.roster().entries().stream()
+        .filter(RosterEntry::released)
         .map(GroupReplica::released)
         .toList();
   }
 
-  private static ReleasedShard released(Seat seat) {
+  private static ReleasedShard released(RosterEntry listed) {
     return new ReleasedShard(
-        seat.shardId(),
-        seat.handoverId(),
-        new RosterChange.Adopt(seat.shardId(), seat.last().term(), seat.last().index()));
+        listed.shardId(),
+        listed.handoverId(),
+        new RosterChange.Adopt(listed.shardId(), listed.last().term(), listed.last().index()));
   }
 
   /**
@@ -155,6 +146,7 @@ public final class GroupReplica {
    * @return false for a repeat, and when the group has made a change of a newer map. Fails with a
    *     {@link ProposalException}
    */
+  @Override
   public CompletableFuture<Boolean> change(long mapVersion, RosterChange change) {
     String harm = harm(change);
     if (harm != null) {
@@ -203,7 +195,7 @@ public final class GroupReplica {
 
   /** The last entry in this replica's log, committed or not. */
   long lastLogIndex() {
-    return division.getRaftLog().getNextIndex() - 1;
+    return raft.lastIndex();
   }
 
   long now() {
@@ -244,8 +236,8 @@ public final class GroupReplica {
    */
   public Hold hold(Duration limit) {
     // The term first: of a later one nobody has said that it is ready.
-    long term = division.getInfo().getCurrentTerm();
-    if (!division.getInfo().isLeaderReady()) {
+    long term = raft.term();
+    if (!raft.leaderReady()) {
       throw notLeader(name());
     }
     return new Hold(term, log.hold(limit));
@@ -286,7 +278,7 @@ public final class GroupReplica {
       return readBarrier()
           .thenApply(
               confirmed -> {
-                if (division.getInfo().getCurrentTerm() != term) {
+                if (raft.term() != term) {
                   throw ProposalException.of(Reason.NOT_READY, name() + " has held an election");
                 }
                 return inForce;
@@ -306,21 +298,22 @@ public final class GroupReplica {
   }
 
   /** Whether this replica believes to lead; cheap, and only a hint: propose and read decide. */
+  @Override
   public boolean leads() {
-    DivisionInfo info = division.getInfo();
-    return info.isAlive() && info.isLeader();
+    return raft.role() == ReplicaState.Role.LEADER;
   }
 
   /** Who leads, as far as this replica knows; null when it knows nobody. Cheap. */
+  @Override
   public @Nullable String leaderPeerId() {
-    RaftPeerId leader = division.getInfo().getLeaderId();
-    return leader == null ? null : leader.toString();
+    return raft.leaderPeerId();
   }
 
   /**
    * Completes when a majority has confirmed, after this call, that this replica leads. Fails with a
    * {@link ProposalException}. Concurrent callers share a round. May complete on a network thread.
    */
+  @Override
   public CompletableFuture<Void> readBarrier() {
     return readBarrier(name());
   }
@@ -342,8 +335,9 @@ public final class GroupReplica {
   }
 
   /** Bytes of entries that were written to the log here since the start, and applied. */
+  @Override
   public long loggedBytes() {
-    return machine.replayed().loggedBytes();
+    return hosted().replayed().loggedBytes();
   }
 
   /** At the leader: lets the others know how far the log is committed, if they do not. */
@@ -352,11 +346,13 @@ public final class GroupReplica {
   }
 
   /** How commands wait for the log here. */
+  @Override
   public WriteLanes lanes() {
     return batcher.lanes();
   }
 
   /** What the replica knows of itself. Sequence and sessions belong to shards, and are 0. */
+  @Override
   public ReplicaState state() {
     return state(
         state.roster().index(),
@@ -364,31 +360,30 @@ public final class GroupReplica {
         0,
         0,
         batcher.counts().commands(),
-        machine.group().repair().status());
+        raft.hosted().repair().status());
   }
 
   ReplicaState state(
       long applied, long flushed, long sequence, int sessions, long commands, RepairStatus repair) {
-    DivisionInfo info = division.getInfo();
-    RaftLog raftLog = division.getRaftLog();
+
     Waits barrierWaits;
     long now = threads.now();
     synchronized (barriers) {
       barrierWaits = barriers.figures(now);
     }
     return new ReplicaState(
-        role(info),
-        leads() && info.isLeaderReady(),
-        info.getCurrentTerm(),
+        raft.role(),
+        leads() && raft.leaderReady(),
+        raft.term(),
         leaderPeerId(),
-        raftLog.getLastCommittedIndex(),
+        raft.committedIndex(),
         applied,
         flushed,
-        raftLog.getStartIndex(),
+        raft.firstIndex(),
         state.snapshots().unflushedBytes(),
         sequence,
         sessions,
-        machine.replayed().replayedEntries(),
+        hosted().replayed().replayedEntries(),
         state.installs(),
         commands,
         batcher.counts().entries(),
@@ -401,35 +396,40 @@ public final class GroupReplica {
    * ProposalException} when it is fetching shards, or did not take over in some seconds; this
    * replica then still leads, or somebody else does.
    */
+  @Override
   public CompletableFuture<Void> transferLeadership(String peerId) {
     return hosted().transferLeadership(peerId);
   }
 
   /** Peers that can take over the lead now, the best first; empty at a replica that follows. */
+  @Override
   public List<String> successors() {
-    return machine.member().successors();
+    return raft.member().successors();
   }
 
   /** Who votes, as far as this replica knows. */
+  @Override
   public GroupMembers members() {
-    return machine.member().members();
+    return raft.member().members();
   }
 
   /**
    * Makes the group consist of other voters; at the leader. See {@link
    * io.silkkv.raftsm.group.GroupMember#changeMembers}.
    */
+  @Override
   public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
     return hosted().changeMembers(expected, voters);
   }
 
   /** The replica has applied all that a leader had committed after this process started. */
+  @Override
   public void caughtUp() {
-    machine.group().caughtUp();
+    raft.hosted().caughtUp();
   }
 
   HostedGroup hosted() {
-    return machine.group();
+    return raft.hosted();
   }
 
   ReadGate gate() {
@@ -437,7 +437,7 @@ public final class GroupReplica {
   }
 
   boolean missesVoters() {
-    return machine.member().missesVoters();
+    return raft.member().missesVoters();
   }
 
   /** Refuses new commands and those that have not left; the Raft server ends the rest. */
@@ -447,11 +447,11 @@ public final class GroupReplica {
   }
 
   @Nullable ProposalException notLeading(String name) {
-    DivisionInfo info = division.getInfo();
-    if (!info.isAlive()) {
+    ReplicaState.Role role = raft.role();
+    if (role == ReplicaState.Role.STOPPED) {
       return ProposalException.of(Reason.CLOSED, name + " is closed on this node");
     }
-    return info.isLeader() ? null : notLeader(name);
+    return role == ReplicaState.Role.LEADER ? null : notLeader(name);
   }
 
   static ProposalException notServed(long shardId) {
@@ -500,25 +500,11 @@ public final class GroupReplica {
   }
 
   private ProposalException notLeader(String name) {
-    RaftPeerId leader = division.getInfo().getLeaderId();
-    boolean known = leader != null && !leader.equals(division.getId());
-    return ProposalException.notLeader(name, known ? leader.toString() : null);
-  }
-
-  private static ReplicaState.Role role(DivisionInfo info) {
-    if (!info.isAlive()) {
-      return ReplicaState.Role.STOPPED;
-    }
-    return switch (info.getCurrentRole()) {
-      case LEADER -> ReplicaState.Role.LEADER;
-      case FOLLOWER -> ReplicaState.Role.FOLLOWER;
-      case CANDIDATE -> ReplicaState.Role.CANDIDATE;
-      case LISTENER -> ReplicaState.Role.LISTENER;
-      default -> ReplicaState.Role.STOPPED;
-    };
+    String leader = raft.leaderPeerId();
+    return ProposalException.notLeader(name, raft.peerId().equals(leader) ? null : leader);
   }
 
   private String name() {
-    return machine.toString();
+    return hosted().toString();
   }
 }

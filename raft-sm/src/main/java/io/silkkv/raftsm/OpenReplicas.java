@@ -1,12 +1,14 @@
 package io.silkkv.raftsm;
 
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +23,12 @@ final class OpenReplicas {
   private final Map<Long, GroupReplica> groups = new ConcurrentHashMap<>();
   private final Map<Long, ShardReplica> shards = new ConcurrentHashMap<>();
 
-  /** Replicas that are gone, for as long as reads may wait in them: the time at which they went. */
-  private final Map<ShardReplica, Long> gone = new ConcurrentHashMap<>();
+  /** Replicas that are gone, for as long as reads may wait in them. */
+  private final Queue<Gone> gone = new ConcurrentLinkedQueue<>();
 
-  private record Home(GroupReplica group, Seat seat, ReplicaStore store) {}
+  private record Gone(ShardReplica replica, long since) {}
+
+  private record Home(GroupReplica group, RosterEntry listed, ReplicaStore store) {}
 
   OpenReplicas(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -61,13 +65,13 @@ final class OpenReplicas {
     Map<Long, Home> homes = new HashMap<>();
     for (GroupReplica group : groups.values()) {
       GroupState state = group.hosted().state();
-      for (Seat seat : state.roster().seats()) {
-        ReplicaStore store = state.stores().find(seat.shardId());
+      for (RosterEntry listed : state.roster().entries()) {
+        ReplicaStore store = state.stores().find(listed.shardId());
         if (store != null) {
           homes.merge(
-              seat.shardId(),
-              new Home(group, seat, store),
-              (one, other) -> one.seat().since() >= other.seat().since() ? one : other);
+              listed.shardId(),
+              new Home(group, listed, store),
+              (one, other) -> one.listed().since() >= other.listed().since() ? one : other);
         }
       }
     }
@@ -80,7 +84,7 @@ final class OpenReplicas {
     for (ShardReplica replica : shards()) {
       if (!homes.containsKey(replica.shardId())) {
         shards.remove(replica.shardId());
-        gone.put(replica, nanoTime.getAsLong());
+        gone.add(new Gone(replica, nanoTime.getAsLong()));
       }
     }
   }
@@ -88,7 +92,7 @@ final class OpenReplicas {
   /** Gives up reads that have waited too long. Call every 100 ms or so. */
   void tick() {
     shards.values().forEach(replica -> replica.reads().tick());
-    gone.keySet().forEach(replica -> replica.reads().tick());
-    gone.values().removeIf(since -> nanoTime.getAsLong() - since > GONE_NANOS);
+    gone.forEach(each -> each.replica().reads().tick());
+    gone.removeIf(each -> nanoTime.getAsLong() - each.since() > GONE_NANOS);
   }
 }

@@ -4,20 +4,21 @@ import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.consensus.Consensus;
+import io.silkkv.raftsm.consensus.RaftGroup;
+import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.FairShare;
 import io.silkkv.raftsm.group.StagedSweeper;
 import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.raftsm.host.GroupEnvironment;
-import io.silkkv.raftsm.host.KvStateMachine;
 import io.silkkv.raftsm.host.LogLimits;
-import io.silkkv.raftsm.host.RaftHost;
-import io.silkkv.raftsm.host.RaftMember;
-import io.silkkv.raftsm.host.ReplicaFiles;
 import io.silkkv.raftsm.host.ReplicaThreads;
-import io.silkkv.raftsm.host.StartingGroups;
-import io.silkkv.raftsm.log.LogBudget;
 import io.silkkv.raftsm.propose.ProposalThreads;
+import io.silkkv.raftsm.ratis.RatisConsensus;
 import io.silkkv.raftsm.repair.FetchedCopies;
+import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.shard.EngineMerger;
+import io.silkkv.raftsm.shard.EngineOpener;
 import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
@@ -26,14 +27,11 @@ import io.silkkv.raftsm.shard.StoreSetup;
 import io.silkkv.raftsm.transfer.CheckpointFetcher;
 import io.silkkv.raftsm.transfer.CheckpointService;
 import io.silkkv.raftsm.transfer.CheckpointSource;
-import io.silkkv.raftsm.transport.RaftTransport;
-import io.silkkv.raftsm.transport.ReadGate;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -42,15 +40,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,10 +58,10 @@ public final class ReplicaServer implements AutoCloseable {
   private final ReplicaServerOptions options;
   private final FileSystem files;
   private final ReplicaListener listener;
-  private final LongSupplier nanoTime;
-  private final RaftTransport transport;
+  private final Platform platform;
+  private final ReplicationMeter meter = new ReplicationMeter();
   private final ReplicaThreads threads;
-  private final LogBudget logBudget;
+
   private final LogLimits logLimits;
   private final FairShare sessionBytes;
   private final NodeHistory history;
@@ -76,10 +70,7 @@ public final class ReplicaServer implements AutoCloseable {
   private final CheckpointFetcher fetcher;
   private final OpenReplicas open;
 
-  /** The newest state machine of each group; the Raft library may make a second one. */
-  private final ConcurrentMap<Long, KvStateMachine> machines = new ConcurrentHashMap<>();
-
-  /** Not a sum over the machines: a counter must not go back when one leaves. */
+  /** Not a sum over the groups: a counter must not go back when one leaves. */
   private final LongAdder loggedBytes = new LongAdder();
 
   private final LongAdder expiredKeys = new LongAdder();
@@ -88,25 +79,35 @@ public final class ReplicaServer implements AutoCloseable {
   private volatile Supplier<@Nullable Executor> callersLoop = () -> null;
 
   /** Set right after construction, before this object is handed out. */
-  private @Nullable RaftHost host;
+  private @Nullable Consensus consensus;
 
-  private ReplicaServer(
-      ReplicaServerOptions options,
-      LsmOpener engines,
-      ReplicaListener listener,
+  /**
+   * What surrounds the replicas. A simulation gives its own.
+   *
+   * @param room bytes of the disk that received checkpoints may fill now; must not wait
+   * @param logRoom bytes of the logs' volume that may be kept for lagging members; must not wait
+   */
+  record Surroundings(
+      Platform platform,
+      Consensus.Starter consensus,
+      FileSystem files,
+      EngineOpener opener,
+      EngineMerger merger,
       PeerChannels channels,
       LongSupplier room,
-      LongSupplier logRoom,
-      LongSupplier nanoTime) {
+      LongSupplier logRoom) {}
+
+  private ReplicaServer(
+      ReplicaServerOptions options, ReplicaListener listener, Surroundings around) {
     this.options = options;
-    this.files = engines.resources().files();
+    this.files = around.files();
     this.listener = listener;
-    this.nanoTime = nanoTime;
-    this.logBudget = options.raft().logBudget(logRoom, nanoTime);
-    this.logLimits = new LogLimits(Runtime.getRuntime().maxMemory(), logRoom);
+    this.platform = around.platform();
+    LongSupplier nanoTime = platform.nanoTime();
+    this.logLimits = new LogLimits(Runtime.getRuntime().maxMemory(), around.logRoom());
     this.sessionBytes = new FairShare(options.replicas().sessionBytes());
-    this.transport = RaftHost.transport(options, files, listener, nanoTime);
-    this.threads = new ReplicaThreads(options.peerId());
+
+    this.threads = new ReplicaThreads(options.peerId(), platform);
 
     this.history =
         new NodeHistory(
@@ -119,23 +120,23 @@ public final class ReplicaServer implements AutoCloseable {
             new StoreSetup(
                 files,
                 options.shardsDirectory(),
-                engines,
-                engines,
+                around.opener(),
+                around.merger(),
                 options.replicas().sessions(),
                 listener::fatal,
-                nanoTime,
+                platform,
                 history::recorder),
-            room);
+            around.room());
     this.open = new OpenReplicas(nanoTime);
     this.fetcher =
         new CheckpointFetcher(
             files,
-            channels::channel,
+            around.channels()::channel,
             options.transfer(),
             threads.of(ReplicaThreads.Work.CHECKPOINT_FETCH),
-            transport.meter(),
-            room,
-            nanoTime);
+            meter,
+            around.room(),
+            platform);
     this.checkpoints =
         new CheckpointService(
             new CheckpointService.Environment(
@@ -143,8 +144,8 @@ public final class ReplicaServer implements AutoCloseable {
                 options.shardsDirectory(),
                 options.transfer(),
                 threads.of(ReplicaThreads.Work.CHECKPOINT_READ),
-                transport.meter(),
-                nanoTime),
+                meter,
+                platform),
             this::checkpointSource,
             new Rosters(open));
   }
@@ -193,11 +194,27 @@ public final class ReplicaServer implements AutoCloseable {
       throws IOException {
     LsmOpener engines =
         new LsmOpener(engineSettings, resources, options.shardDirectory(ShardMap.META_SHARD_ID));
-    ReplicaServer server =
-        new ReplicaServer(options, engines, listener, channels, room, logRoom, nanoTime);
+    return start(
+        options,
+        listener,
+        new Surroundings(
+            Platform.system(nanoTime),
+            RatisConsensus::new,
+            resources.files(),
+            engines,
+            engines,
+            channels,
+            room,
+            logRoom));
+  }
+
+  static ReplicaServer start(
+      ReplicaServerOptions options, ReplicaListener listener, Surroundings around)
+      throws IOException {
+    ReplicaServer server = new ReplicaServer(options, listener, around);
     boolean started = false;
     try {
-      server.start();
+      server.start(around);
       started = true;
       return server;
     } finally {
@@ -207,31 +224,28 @@ public final class ReplicaServer implements AutoCloseable {
     }
   }
 
-  private void start() throws IOException {
+  private void start(Surroundings around) throws IOException {
     files.createDirectories(options.shardsDirectory());
-    new StartingGroups(files, options).prepareAll();
+
     checkpoints.removeStale();
     history.load();
-    RaftHost started = RaftHost.start(options, transport, this::newMachine, listener);
+    Consensus started = around.consensus().start(options, environment(), meter, around.logRoom());
+    consensus = started;
     started.everyTick("expiring checkpoints", checkpoints::tick);
-    started.everyTick(
-        "looking after the groups", () -> machines.values().forEach(KvStateMachine::tick));
+
     started.everyTick("looking after the replicas", open::tick);
     started.everyTick("sharing memory", this::shareMemory);
-    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, nanoTime);
+    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, platform);
     started.everyTick("expiring keys", () -> expirer.tick(open.shards()));
     started.everyTick(
         "sweeping staged tables",
         new StagedSweeper(staged(), this::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))
             ::tick);
-    host = started;
-    // Their first elections are a timeout away.
-    machines.values().forEach(machine -> machine.member().enforce());
   }
 
   private @Nullable List<StagedSweeper.Progress> progress() {
     List<StagedSweeper.Progress> all = new ArrayList<>();
-    for (long number : machines.keySet()) {
+    for (long number : consensus().running()) {
       GroupReplica group = open.group(number);
       if (group == null) {
         return null;
@@ -244,30 +258,20 @@ public final class ReplicaServer implements AutoCloseable {
     return all;
   }
 
-  private StateMachine newMachine(RaftGroupId group) {
-    long number = group.getUuid().getLeastSignificantBits();
-    KvStateMachine machine =
-        new KvStateMachine(
-            number,
-            ReplicaFiles.of(files, options, group.getUuid()),
-            new RaftMember(group, transport, listener, nanoTime),
-            new GroupEnvironment(
-                files,
-                stores,
-                options.replicas(),
-                listener,
-                new FetchedCopies(fetcher),
-                checkpoints::serves,
-                logLimits,
-                threads::of,
-                nanoTime,
-                loggedBytes));
-    machine.whenChanged(open::followRosters);
-    KvStateMachine before = machines.put(number, machine);
-    if (before != null) {
-      before.releaseStores();
-    }
-    return machine;
+  private GroupEnvironment environment() {
+    return new GroupEnvironment(
+        files,
+        stores,
+        options.replicas(),
+        listener,
+        new FetchedCopies(fetcher),
+        checkpoints::serves,
+        logLimits,
+        threads::of,
+        threads::later,
+        open::followRosters,
+        platform.nanoTime(),
+        loggedBytes);
   }
 
   private @Nullable CheckpointSource checkpointSource(long shardId) {
@@ -294,26 +298,17 @@ public final class ReplicaServer implements AutoCloseable {
       return known;
     }
     try {
-      if (!machines.containsKey(spec.number())) {
-        new StartingGroups(files, options)
-            .prepare(spec, spec.peers().isEmpty() && stores.find(spec.number()) != null);
-      }
-      var division = requireHost().open(spec);
-      KvStateMachine machine = Objects.requireNonNull(machines.get(spec.number()));
-      machine.logIsOpen(division, logBudget);
-      machine.member().enforce();
-      ReadGate gate = transport.gate(RaftGroupId.valueOf(spec.groupId()));
+      RaftGroup raft = consensus().open(spec);
+      ReadGate gate = raft.gate();
       GroupReplica group =
           new GroupReplica(
-              machine,
-              division,
-              gate,
+              raft,
               options.replicas().proposals(),
-              InstantSource.system(),
+              platform.wallClock(),
               new ProposalThreads(
                   threads.of(ReplicaThreads.Work.PROPOSE),
                   threads::afterMicros,
-                  nanoTime,
+                  platform.nanoTime(),
                   sessionBytes,
                   // Appending takes Ratis' lock, under which a vote is fsynced. A lease excludes
                   // one.
@@ -349,16 +344,14 @@ public final class ReplicaServer implements AutoCloseable {
   public synchronized void removeGroup(UUID groupId) {
     long number = groupId.getLeastSignificantBits();
     Optional.ofNullable(open.group(number)).ifPresent(GroupReplica::close);
-    Optional<KvStateMachine> machine = Optional.ofNullable(machines.get(number));
-    machine.ifPresent(KvStateMachine::beginClose);
     try {
-      requireHost().remove(RaftGroupId.valueOf(groupId));
-      open.remove(number);
-      machines.remove(number);
-      machine.ifPresent(KvStateMachine::releaseStores);
-      ReplicaFiles.of(files, options, groupId).delete(files);
+      consensus().remove(groupId);
     } catch (IOException e) {
       throw new UncheckedIOException("group " + number + " cannot be removed", e);
+    } finally {
+      if (!consensus().running().contains(number)) {
+        open.remove(number);
+      }
     }
   }
 
@@ -389,7 +382,7 @@ public final class ReplicaServer implements AutoCloseable {
   private void swept(long shardId, boolean hadData) throws IOException {
     checkpoints.forget(shardId);
     Path directory = options.shardDirectory(shardId);
-    if (!machines.containsKey(shardId)
+    if (!consensus().running().contains(shardId)
         && files.exists(directory)
         && files.list(directory).isEmpty()) {
       files.delete(directory);
@@ -405,7 +398,7 @@ public final class ReplicaServer implements AutoCloseable {
    * lost them, and is no new one.
    */
   public synchronized void expect(GroupSpec spec) throws IOException {
-    new StartingGroups(files, options).expect(spec);
+    consensus().expect(spec);
   }
 
   /** The same for the group that has a shard's number. */
@@ -414,13 +407,13 @@ public final class ReplicaServer implements AutoCloseable {
   }
 
   /**
-   * The groups that have a log or a witness on this node, open or not.
+   * The groups that have a log or an end marker on this node, open or not.
    *
    * @throws UncheckedIOException when the disk does not answer
    */
   public Set<UUID> runningGroups() {
     try {
-      return new StartingGroups(files, options).onDisk();
+      return consensus().onDisk();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot list " + options.raftDirectory(), e);
     }
@@ -436,7 +429,7 @@ public final class ReplicaServer implements AutoCloseable {
     try {
       Set<Long> groups = new TreeSet<>();
       for (long number : stores.directories()) {
-        if (ReplicaFiles.areIn(files, options.shardDirectory(number))) {
+        if (consensus().hasFiles(number)) {
           groups.add(number);
         }
       }
@@ -465,7 +458,7 @@ public final class ReplicaServer implements AutoCloseable {
    * may find an outdated one in the log.
    */
   public void introduce(List<PeerSpec> peers) {
-    requireHost().introduce(peers);
+    consensus().introduce(peers);
   }
 
   /**
@@ -474,7 +467,7 @@ public final class ReplicaServer implements AutoCloseable {
    * @param diskTakes by their bytes; must not wait
    */
   public void receiveOnlyIf(LongPredicate diskTakes) {
-    transport.receiveOnlyIf(diskTakes);
+    consensus().receiveOnlyIf(diskTakes);
   }
 
   /**
@@ -536,28 +529,25 @@ public final class ReplicaServer implements AutoCloseable {
 
   /** Bytes moved by replication since the start. */
   public ReplicationMeter.Totals replication() {
-    return transport.meter().totals();
+    return meter.totals();
   }
 
-  private RaftHost requireHost() {
-    if (host == null) {
-      throw new IllegalStateException("this replica server is not started");
-    }
-    return host;
+  private Consensus consensus() {
+    return Objects.requireNonNull(consensus, "this replica server is not started");
   }
 
   /** Stops all replicas. What was acknowledged is in the log; nothing is flushed. */
   @Override
   public void close() {
-    if (host != null) {
-      host.beginClose();
+    if (consensus != null) {
+      consensus.beginClose();
     }
     open.groups().forEach(GroupReplica::close);
-    fetcher.close();
+
     try {
-      machines.values().forEach(KvStateMachine::beginClose);
-      if (host != null) {
-        host.close();
+
+      if (consensus != null) {
+        consensus.close();
       }
     } finally {
       // Before the threads are interrupted, which may be swapping a checkpoint in.

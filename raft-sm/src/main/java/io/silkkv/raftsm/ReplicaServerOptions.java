@@ -121,7 +121,7 @@ public record ReplicaServerOptions(
     return logDirectory.resolve("shards").resolve(Long.toString(group));
   }
 
-  /** What a replica had, see {@link io.silkkv.raftsm.log.Witness}. */
+  /** What a replica had, see {@link io.silkkv.raftsm.ratis.log.LogEndMarker}. */
   public Path witnessDirectory(UUID group) {
     return witnessesDirectory().resolve(group.toString());
   }

@@ -12,11 +12,12 @@ import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.read.FollowerReads;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.shard.ReplicaStore;
-import io.silkkv.raftsm.transport.ReadGate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * leader, members and lanes are those of its present {@link #group}. Thread-safe; nothing here
  * blocks except {@link #flush}, which waits for the entry that is being applied.
  */
-public final class ShardReplica implements AutoCloseable {
+public final class ShardReplica implements Replica, AutoCloseable {
   /** A replica that is further behind than this does not answer in the leader's place. */
   private static final Duration READ_WAIT = Duration.ofMillis(500);
 
@@ -60,11 +61,13 @@ public final class ShardReplica implements AutoCloseable {
     store.tellApplied(reads::applied);
   }
 
+  @Override
   public long shardId() {
     return store.shardId();
   }
 
   /** The last group on this node that took the shard. */
+  @Override
   public GroupReplica group() {
     return group;
   }
@@ -76,6 +79,7 @@ public final class ShardReplica implements AutoCloseable {
    *     elsewhere with anything that takes long or blocks. Fails with a {@link ProposalException}.
    *     A {@link TimedOutcome}, unless it is refused at once
    */
+  @Override
   public CompletableFuture<CommandResult> propose(Command command) {
     GroupReplica now = group;
     ProposalException refusal = notLeading(now);
@@ -146,6 +150,7 @@ public final class ShardReplica implements AutoCloseable {
    * ReplicaListener#event}). A founded group answers {@code Moved}; see {@link
    * GroupReplica#change}. Completes and fails like {@link #propose}; may be repeated.
    */
+  @Override
   public CompletableFuture<CommandResult> split(Split split) {
     return group.splitSolo(split);
   }
@@ -154,16 +159,19 @@ public final class ShardReplica implements AutoCloseable {
    * The first key that this shard has given to another one; null when it never did. To be asked
    * after a read: what was found from here on counts for nothing.
    */
+  @Override
   public @Nullable Slice end() {
     return store.end();
   }
 
   /** See {@link GroupReplica#leads}. */
+  @Override
   public boolean leads() {
     return group.leads();
   }
 
   /** See {@link GroupReplica#leaderPeerId}. */
+  @Override
   public @Nullable String leaderPeerId() {
     return group.leaderPeerId();
   }
@@ -172,6 +180,7 @@ public final class ShardReplica implements AutoCloseable {
    * Whether a read of {@link #engine()} that starts now is linearizable. True only at a leader
    * whose lease is held; when false, {@link #readBarrier} may still succeed.
    */
+  @Override
   public boolean canReadNow() {
     GroupReplica now = group;
     return now.gate().leaseHeld() && now.serves(shardId());
@@ -181,6 +190,7 @@ public final class ShardReplica implements AutoCloseable {
    * Completes when a read of {@link #engine()} is linearizable; see {@link
    * GroupReplica#readBarrier()}.
    */
+  @Override
   public CompletableFuture<Void> readBarrier() {
     GroupReplica now = group;
     return now.readBarrier(name)
@@ -199,26 +209,31 @@ public final class ShardReplica implements AutoCloseable {
   }
 
   /** The last entry of this shard that readers see, on the shard's own clock. */
+  @Override
   public long appliedIndex() {
     return store.applied().index();
   }
 
   /** The time by which the shard's keys expire, in milliseconds, as this replica counts it now. */
+  @Override
   public long clockMillis() {
     return store.clock().millis();
   }
 
   /** This shard's part of the entries that were written here since the start, and applied. */
+  @Override
   public long loggedBytes() {
     return store.loggedBytes().get();
   }
 
   /** See {@link GroupReplica#tellCommitted}. */
+  @Override
   public void tellCommitted() {
     group.tellCommitted();
   }
 
   /** For reads here that the leader does not answer itself. */
+  @Override
   public FollowerReads reads() {
     return reads;
   }
@@ -227,6 +242,7 @@ public final class ShardReplica implements AutoCloseable {
    * Whether the engine shows now all that was acknowledged anywhere before {@code maxAge} ago.
    * Knows it from the lease or the last round of the leader, or from what the leader told.
    */
+  @Override
   public boolean fresherThan(Duration maxAge) {
     GroupReplica now = group;
     ReadGate gate = now.gate();
@@ -240,6 +256,7 @@ public final class ShardReplica implements AutoCloseable {
    * a checkpoint replaces it, and after the replica is closed, its methods throw {@link
    * io.silkkv.engine.api.EngineClosedException}.
    */
+  @Override
   public StorageEngine engine() {
     return store.engine();
   }
@@ -250,6 +267,7 @@ public final class ShardReplica implements AutoCloseable {
   }
 
   /** What the replica knows of itself. Indexes are those of its group's log. */
+  @Override
   public ReplicaState state() {
     GroupReplica now = group;
     Roster roster = now.hosted().state().roster();
@@ -265,11 +283,11 @@ public final class ShardReplica implements AutoCloseable {
   /** Entries of other shards count as soon as the shard's own last one does. */
   private long inLog(Roster roster, Supplier<LogPosition> reached) {
     long passed = roster.index();
-    Seat seat = roster.seat(shardId());
+    RosterEntry listed = roster.entry(shardId());
     long index = reached.get().index();
-    return seat == null || index >= seat.last().index()
+    return listed == null || index >= listed.last().index()
         ? passed
-        : Math.max(-1, index - seat.offset().index());
+        : Math.max(-1, index - listed.offset().index());
   }
 
   /** See {@link GroupReplica#transferLeadership}. */
@@ -298,11 +316,13 @@ public final class ShardReplica implements AutoCloseable {
   }
 
   /** A read met damaged data: the replica is to be healed. */
+  @Override
   public void damaged(CorruptionException cause) {
     store.damaged(cause);
   }
 
   /** Makes everything that is applied now durable in files; completes with the shard's clock. */
+  @Override
   public CompletableFuture<LogPosition> flush() {
     return store.flush();
   }

@@ -8,15 +8,17 @@ import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.host.GroupEnvironment;
-import io.silkkv.raftsm.host.KvStateMachine;
 import io.silkkv.raftsm.host.LogLimits;
-import io.silkkv.raftsm.host.RaftHost;
-import io.silkkv.raftsm.host.ReplicaFiles;
 import io.silkkv.raftsm.host.ReplicaThreads;
+import io.silkkv.raftsm.ratis.KvStateMachine;
+import io.silkkv.raftsm.ratis.RaftHost;
+import io.silkkv.raftsm.ratis.ReplicaFiles;
 import io.silkkv.raftsm.repair.PlayedPeers;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.Stores;
 import io.silkkv.raftsm.transfer.TransferOptions;
+import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -48,7 +50,8 @@ class CheckpointLeaderChangeTest {
   private static final UUID GROUP = new UUID(0x51, 2);
 
   @TempDir Path directory;
-  private final ReplicaThreads threads = new ReplicaThreads("n1");
+  private final ReplicaThreads threads =
+      new ReplicaThreads("n1", Platform.system(System::nanoTime));
   private final List<String> fatals = new CopyOnWriteArrayList<>();
   private final AtomicLong callId = new AtomicLong();
   private EngineResources resources;
@@ -83,7 +86,7 @@ class CheckpointLeaderChangeTest {
     host =
         RaftHost.start(
             options,
-            RaftHost.transport(options, files, listener, System::nanoTime),
+            RaftHost.transport(options, files, listener, new ReplicationMeter(), System::nanoTime),
             group ->
                 new KvStateMachine(
                     2,
@@ -98,6 +101,8 @@ class CheckpointLeaderChangeTest {
                         shardId -> false,
                         new LogLimits(1L << 30, () -> Long.MAX_VALUE),
                         threads::of,
+                        threads::later,
+                        () -> {},
                         System::nanoTime,
                         new LongAdder())),
             listener);

@@ -4,10 +4,11 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.engine.testkit.Together;
-import io.silkkv.raftsm.host.RaftHost;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.ratis.RaftHost;
+import io.silkkv.raftsm.ratis.transport.CacheEviction;
 import io.silkkv.raftsm.transfer.TransferOptions;
-import io.silkkv.raftsm.transport.CacheEviction;
-import io.silkkv.raftsm.transport.ReadGate;
+import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,7 +105,11 @@ public final class HostCluster implements AutoCloseable {
         RaftHost.start(
             options(name),
             RaftHost.transport(
-                options(name), new LocalFileSystem(new IoCounters()), listener, System::nanoTime),
+                options(name),
+                new LocalFileSystem(new IoCounters()),
+                listener,
+                new ReplicationMeter(),
+                System::nanoTime),
             gid -> machines.compute(name, (n, old) -> new TallyMachine()),
             listener);
     hosts.put(name, host);

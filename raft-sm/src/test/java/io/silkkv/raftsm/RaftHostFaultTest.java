@@ -2,7 +2,7 @@ package io.silkkv.raftsm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.host.RaftHost;
+import io.silkkv.raftsm.ratis.RaftHost;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;

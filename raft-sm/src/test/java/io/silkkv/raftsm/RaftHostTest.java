@@ -3,8 +3,8 @@ package io.silkkv.raftsm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.raftsm.metrics.RaftMetrics;
-import io.silkkv.raftsm.transport.ReadGate;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.ratis.metrics.RaftMetrics;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -2,10 +2,10 @@ package io.silkkv.engine.version;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.base.Crc32c;
+import io.silkkv.engine.io.AtomicFile;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
-import io.silkkv.engine.io.WritableFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -28,18 +28,15 @@ final class CurrentFile {
   /** Points to a manifest whose content is durable. Returns when a crash cannot undo it. */
   static void write(FileSystem files, Path directory, String manifest, IoClass why)
       throws IOException {
-    Path temporary = directory.resolve(FileNames.CURRENT_TEMPORARY);
-    if (files.exists(temporary)) {
-      files.delete(temporary);
-    }
-    try (WritableFile file = files.create(temporary, why)) {
-      file.write(ByteBuffer.wrap(line(manifest).getBytes(StandardCharsets.US_ASCII)));
-      file.sync();
-    }
+    AtomicFile current =
+        new AtomicFile(
+            files,
+            directory.resolve(FileNames.CURRENT),
+            directory.resolve(FileNames.CURRENT_TEMPORARY));
+    current.prepare(line(manifest).getBytes(StandardCharsets.US_ASCII), why);
     // The names of the manifest and of all tables must be there before CURRENT leads to them.
     files.syncDirectory(directory);
-    files.rename(temporary, directory.resolve(FileNames.CURRENT));
-    files.syncDirectory(directory);
+    current.publish();
   }
 
   /**

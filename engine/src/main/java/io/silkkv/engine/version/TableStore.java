@@ -184,7 +184,7 @@ public final class TableStore {
     }
     Path path = path(table.number());
     SSTableReader reader = read(path, table.fileBytes(), table.listing(), why);
-    return new TableFile(table, path, reader, obsoleteFiles, tableMemory, Map.copyOf(blobs));
+    return new TableFile(table, path, reader, obsoleteFiles, tableMemory, new HashMap<>(blobs));
   }
 
   /** As {@link #open}, for a blob file. */

@@ -13,6 +13,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.BearerToken;
@@ -42,11 +43,15 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   private final Caller.Checks checks;
 
   public AccessControl(
-      Options options, DataDirectory directory, MetaShard meta, InstantSource clock)
+      Options options,
+      DataDirectory directory,
+      RulesStore store,
+      InstantSource clock,
+      ControlLoop loop)
       throws IOException {
-    this.cache = new PolicyCache(meta, new RulesFile(directory), options, clock);
+    this.cache = new PolicyCache(store, new RulesFile(directory), options, clock, loop);
     this.audit = new AuditLog(directory.root().resolve("audit"), AuditLog.FILE_BYTES, clock);
-    this.service = new AccessService(meta, cache, options, clock);
+    this.service = new AccessService(store, cache, options, clock);
     this.checks = new Caller.Checks(cache::policy, audit, clock);
   }
 
@@ -124,7 +129,6 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   @Override
   public void close() {
     service.close();
-    cache.close();
     audit.close();
   }
 }

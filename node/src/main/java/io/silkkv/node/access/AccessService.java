@@ -5,8 +5,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.node.shard.MetaStore;
 import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
@@ -44,17 +45,17 @@ import java.util.function.UnaryOperator;
 final class AccessService extends AccessGrpc.AccessImplBase implements AutoCloseable {
   private static final int WAITING_CHANGES = 256;
 
-  private final MetaShard meta;
+  private final RulesStore store;
   private final PolicyCache cache;
 
   private final AccessControl.Options options;
   private final InstantSource clock;
   private final ExecutorService changes =
-      new DaemonThreads("silkkv-access-change").withQueue(WAITING_CHANGES);
+      Threads.pool(Threads.named("silkkv-access-change"), 1, WAITING_CHANGES);
 
   AccessService(
-      MetaShard meta, PolicyCache cache, AccessControl.Options options, InstantSource clock) {
-    this.meta = meta;
+      RulesStore store, PolicyCache cache, AccessControl.Options options, InstantSource clock) {
+    this.store = store;
     this.cache = cache;
 
     this.options = options;
@@ -91,7 +92,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
             .setEnforcedBySetting(options.enforce())
             .build();
     if (request.hasNewer()) {
-      changes.execute(() -> meta.storeIfNewer(request.getNewer()));
+      changes.execute(() -> store.storeIfNewer(request.getNewer()));
     }
     answer(out, cache.refresh().thenApply(policy -> response));
   }
@@ -188,23 +189,22 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
   }
 
   private void store(UnaryOperator<AccessRules> change, Caller caller) {
-    Replica leader = meta.leading();
-    if (leader == null) {
-      throw KvErrors.toStatus(KvErrors.notLeader(ShardMap.META_SHARD_ID, meta.leaderNode()));
+    if (!store.meta().ledHere()) {
+      throw KvErrors.toStatus(KvErrors.notLeader(ShardMap.META_SHARD_ID, store.leaderNode()));
     }
-    if (!meta.maps().map().allows(Feature.ACCESS_CONTROL)) {
+    if (!store.maps().map().allows(Feature.ACCESS_CONTROL)) {
       throw notNow(
           "users and roles need feature level "
               + Feature.ACCESS_CONTROL.level()
               + "; the cluster reaches it once all its nodes are upgraded and up");
     }
-    AccessRules rules = MetaShard.await(cache.refresh()).rules();
+    AccessRules rules = RulesStore.await(cache.refresh()).rules();
     // An earlier change in the queue may have removed the caller.
     ErrorDetail refusal = caller.refusal(Right.ADMIN);
     if (refusal != null) {
       throw KvErrors.toStatus(refusal);
     }
-    if (!MetaShard.compareAndSet(leader, rules.getVersion(), change.apply(rules))) {
+    if (!store.compareAndSet(rules.getVersion(), change.apply(rules))) {
       throw notNow("another change of users and roles came first; retry");
     }
   }
@@ -212,11 +212,12 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
   /** Makes all nodes read the rules. By node id; empty for one that did not. */
   private Map<String, Optional<RefreshRulesResponse>> refreshAll() {
     Map<String, Optional<RefreshRulesResponse>> answers = new TreeMap<>();
-    meta.tellAll(RefreshRulesRequest.getDefaultInstance())
+    store
+        .tellAll(RefreshRulesRequest.getDefaultInstance())
         .forEach(
             (node, answer) -> {
               try {
-                answers.put(node, Optional.of(MetaShard.await(answer)));
+                answers.put(node, Optional.of(RulesStore.await(answer)));
               } catch (CompletionException e) {
                 answers.put(node, Optional.empty());
               }
@@ -250,8 +251,9 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     if (failure instanceof StatusRuntimeException typed) {
       return typed;
     }
-    if (failure instanceof ProposalException refusal && !refusal.maybeApplied()) {
-      return notNow("the meta shard takes no change now: " + refusal.getMessage());
+    if (failure instanceof MetaStore.NotHereException
+        || (failure instanceof ProposalException refusal && !refusal.maybeApplied())) {
+      return notNow("the meta shard takes no change now: " + failure.getMessage());
     }
     return KvErrors.toStatus(
         failure instanceof IllegalArgumentException

@@ -10,6 +10,7 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Values;
 import io.grpc.Status;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.KeyText;
 import io.silkkv.v1.ErrorDetail;
 import java.io.IOException;
@@ -50,7 +51,7 @@ final class AuditLog implements AutoCloseable {
   private final Path directory;
   private final long fileBytes;
   private final InstantSource clock;
-  private final ThreadPoolExecutor writer = new DaemonThreads("silkkv-audit").withQueue(QUEUE);
+  private final ThreadPoolExecutor writer = Threads.pool(Threads.named("silkkv-audit"), 1, QUEUE);
   private final LongAdder refusals = new LongAdder();
   private final LongAdder dropped = new LongAdder();
 
@@ -202,6 +203,6 @@ final class AuditLog implements AutoCloseable {
   @Override
   public void close() {
     writer.shutdown();
-    DaemonThreads.awaitEnd(writer);
+    Threads.awaitEnd(writer);
   }
 }

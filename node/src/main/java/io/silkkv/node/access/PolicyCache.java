@@ -1,49 +1,50 @@
 package io.silkkv.node.access;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.MetaFollower;
 import io.silkkv.router.tls.TlsMode;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.RefreshRulesRequest;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this node's policy current. One thread reads the meta shard, so an older read never
- * replaces a newer one. While the meta shard does not answer, the last policy stays. Thread-safe.
+ * Keeps this node's policy current. While the meta shard does not answer, the last policy stays.
+ * Thread-safe.
  */
-final class PolicyCache implements AutoCloseable {
+final class PolicyCache {
   private static final Logger LOG = LoggerFactory.getLogger(PolicyCache.class);
-  private static final long POLL_MILLIS = 1_000;
-  private static final long FIRST_POLL_MILLIS = 100;
+  private static final Duration PERIOD = Duration.ofSeconds(1);
 
-  private final MetaShard meta;
+  private final RulesStore store;
   private final RulesFile file;
   private final AccessControl.Options options;
   private final InstantSource clock;
-  private final ScheduledExecutorService reader =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("silkkv-access-read"));
+  private final MetaFollower follower;
+  private final Executor lane;
 
-  /** The read that is asked for and has not begun. */
-  @GuardedBy("this")
-  private @Nullable CompletableFuture<Policy> wanted;
-
-  // Written by the reader.
+  // Below: written by one read at a time.
   private volatile Policy policy;
   private volatile long readMillis;
 
-  /** What the file holds; confined to the reader. */
-  private @Nullable AccessRules saved;
+  /** What the file holds. */
+  private volatile @Nullable AccessRules saved;
 
-  PolicyCache(MetaShard meta, RulesFile file, AccessControl.Options options, InstantSource clock)
+  PolicyCache(
+      RulesStore store,
+      RulesFile file,
+      AccessControl.Options options,
+      InstantSource clock,
+      ControlLoop loop)
       throws IOException {
-    this.meta = meta;
+    this.store = store;
     this.file = file;
     this.options = options;
     this.clock = clock;
@@ -58,11 +59,13 @@ final class PolicyCache implements AutoCloseable {
           "Access control is on, so plaintext callers are refused, nodes too;"
               + " set tls.mode to require, and run 'silkkv auth disable' before you lower it");
     }
+    this.lane = loop.lane();
+    this.follower = new MetaFollower(PERIOD, () -> policy.confirmed(), this::read, loop);
   }
 
   void start() {
     if (!policy.confirmed()) {
-      reader.execute(this::poll);
+      follower.start("users");
     }
   }
 
@@ -76,47 +79,34 @@ final class PolicyCache implements AutoCloseable {
   }
 
   /** The policy by a read that begins after this call. */
-  synchronized CompletableFuture<Policy> refresh() {
-    if (wanted == null) {
-      wanted = CompletableFuture.supplyAsync(this::readWanted, reader);
-    }
-    return wanted;
+  CompletableFuture<Policy> refresh() {
+    return follower.refresh().thenApply(read -> policy);
   }
 
-  private Policy readWanted() {
-    synchronized (this) {
-      wanted = null;
-    }
-    read();
-    return policy;
-  }
-
-  private void poll() {
-    try {
-      read();
-    } catch (RuntimeException e) {
-      LOG.debug("users and roles cannot be read now", e);
-    }
-    var unused =
-        reader.schedule(
-            this::poll,
-            policy.confirmed() ? POLL_MILLIS : FIRST_POLL_MILLIS,
-            TimeUnit.MILLISECONDS);
-  }
-
-  private void read() {
+  private CompletableFuture<Void> read() {
     AccessRules known = policy.rules();
-    if (!policy.confirmed() || meta.version() != known.getVersion()) {
-      AccessRules rules = meta.read().orElse(Policy.INITIAL);
-      if (rules.getVersion() < known.getVersion()) {
-        // A recovery set the meta shard back. That must neither open it nor undo a revocation.
-        var unused = meta.tellAll(RefreshRulesRequest.newBuilder().setNewer(known).build());
-        rules = known;
-      }
-      policy = new Policy(rules, options.enforce() || rules.getEnabled(), true);
+    CompletableFuture<Boolean> changed =
+        policy.confirmed()
+            ? store.version().thenApply(version -> version != known.getVersion())
+            : CompletableFuture.completedFuture(true);
+    return changed
+        .thenCompose(
+            news ->
+                news
+                    ? store.read(lane).thenAcceptAsync(rules -> take(known, rules), lane)
+                    : CompletableFuture.completedFuture(null))
+        .thenRun(() -> readMillis = clock.millis());
+  }
+
+  private void take(AccessRules known, Optional<AccessRules> stored) {
+    AccessRules rules = stored.orElse(Policy.INITIAL);
+    if (rules.getVersion() < known.getVersion()) {
+      // A recovery set the meta shard back. That must neither open it nor undo a revocation.
+      var unused = store.tellAll(RefreshRulesRequest.newBuilder().setNewer(known).build());
+      rules = known;
     }
-    readMillis = clock.millis();
-    save(policy.rules());
+    policy = new Policy(rules, options.enforce() || rules.getEnabled(), true);
+    save(rules);
   }
 
   private void save(AccessRules rules) {
@@ -128,11 +118,5 @@ final class PolicyCache implements AutoCloseable {
         LOG.warn("The copy of users and roles cannot be written: {}", e.toString());
       }
     }
-  }
-
-  @Override
-  public void close() {
-    reader.shutdownNow();
-    DaemonThreads.awaitEnd(reader);
   }
 }

@@ -6,6 +6,7 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsExchange;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.Peer;
@@ -25,9 +26,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -175,20 +173,7 @@ public final class AdminHttp implements AutoCloseable {
 
   /** The queue holds one request per connection. */
   private static ExecutorService threads() {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
-            10,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            task -> {
-              Thread created = new Thread(task, "silkkv-http");
-              created.setDaemon(true);
-              return created;
-            });
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return Threads.pool(Threads.named("silkkv-http"), THREADS, Integer.MAX_VALUE);
   }
 
   /** Call it before {@link #show}. */

@@ -1,8 +1,8 @@
 package io.silkkv.node.admin;
 
-import io.silkkv.node.shard.Group;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.replica.Group;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;

@@ -15,7 +15,7 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.silkkv.node.shard.ReplicaDirectory;
-import io.silkkv.raftsm.metrics.RaftMetrics;
+import io.silkkv.raftsm.ratis.metrics.RaftMetrics;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

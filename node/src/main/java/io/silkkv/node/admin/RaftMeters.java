@@ -1,7 +1,7 @@
 package io.silkkv.node.admin;
 
-import io.silkkv.raftsm.metrics.RaftMetrics.Kind;
-import io.silkkv.raftsm.metrics.RaftMetrics.Sample;
+import io.silkkv.raftsm.ratis.metrics.RaftMetrics.Kind;
+import io.silkkv.raftsm.ratis.metrics.RaftMetrics.Sample;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

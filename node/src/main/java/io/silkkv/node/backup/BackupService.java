@@ -8,10 +8,11 @@ import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.raftsm.PeriodicTask;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ShardReplica;
-import io.silkkv.raftsm.transfer.Directories;
+import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.transfer.PinnedFiles;
 import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DigestImageFileRequest;
 import io.silkkv.v1.DigestImageFileResponse;
@@ -42,11 +43,9 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
@@ -80,18 +79,11 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   private final Cuts cuts;
   private final Digests digests;
 
-  /** Two threads: one polls for marks while the other may delete files. */
-  private final ScheduledExecutorService timer =
-      Executors.newScheduledThreadPool(2, BackupService::thread);
+  /** Polls for marks while writes are held, so it must not wait behind other work. */
+  private final ScheduledExecutorService timer = Threads.timer("silkkv-backup-timer", 1);
 
-  private final ThreadPoolExecutor fileThreads =
-      new ThreadPoolExecutor(
-          FILE_THREADS,
-          FILE_THREADS,
-          30,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(QUEUED_CALLS),
-          new BulkThreads("silkkv-backup"));
+  private final ExecutorService fileThreads =
+      Threads.pool(new BulkThreads("silkkv-backup"), FILE_THREADS, QUEUED_CALLS);
 
   /**
    * Removes the images that an earlier process left.
@@ -105,30 +97,19 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
       FileSystem files,
       Path shards,
       LongSupplier room,
-      LongSupplier nanoTime)
+      ControlLoop loop)
       throws IOException {
     Path images = shards.resolve("backups");
-    if (files.exists(images)) {
-      for (String name : files.list(images)) {
-        Directories.delete(files, images.resolve(name));
-      }
-    }
+    PinnedFiles.removeAllIn(files, images);
     this.clusterId = clusterId;
-    this.nanoTime = nanoTime;
+    this.nanoTime = loop.nanoTime();
     this.digests = new Digests(files);
     this.cuts =
         new Cuts(
             id -> new Cut(replicas, files, shard -> images.resolve(id + "." + shard)),
             room,
             nanoTime);
-    fileThreads.allowCoreThreadTimeOut(true);
-    new PeriodicTask("expiring backups", cuts::tick).repeat(timer, 0, TimeUnit.SECONDS.toMillis(1));
-  }
-
-  private static Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "silkkv-backup-timer");
-    thread.setDaemon(true);
-    return thread;
+    loop.blocking("backups", Duration.ofSeconds(1), cuts::tick);
   }
 
   @Override
@@ -221,7 +202,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
         () -> {
           Image image = cut(request.getCutId()).image(request.getShardId());
           try {
-            String sha256 = digests.of(image.file(request.getName()), call::isCancelled);
+            String sha256 = digests.of(image.file(request.getName(), 0, 0), call::isCancelled);
             return DigestImageFileResponse.newBuilder().setSha256(sha256).build();
           } catch (CorruptionException e) {
             image.damaged(e);

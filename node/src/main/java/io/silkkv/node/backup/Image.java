@@ -7,14 +7,12 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.raftsm.ShardReplica;
-import io.silkkv.raftsm.transfer.Directories;
+import io.silkkv.raftsm.transfer.PinnedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of a cut. It begins as a view, which is quick to take while writes wait. Flushes and
@@ -24,16 +22,14 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The monitor is held during file I/O.
  */
 final class Image implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Image.class);
-
   private final ShardReplica replica;
   private final ReadView view;
   private final FileSystem files;
   private final Path directory;
 
-  /** Sizes by name; empty before the export. */
+  /** Null before the export. */
   @GuardedBy("this")
-  private Map<String, Long> sizes = Map.of();
+  private @Nullable PinnedFiles pinned;
 
   /** Takes over the view. */
   Image(ShardReplica replica, ReadView view, FileSystem files, Path directory) {
@@ -54,21 +50,22 @@ final class Image implements AutoCloseable {
 
   /** Returns the sizes of its files by name. May be repeated. */
   synchronized Map<String, Long> export() throws IOException {
-    if (sizes.isEmpty()) {
+    if (pinned == null) {
       checkView();
       if (replica.engine().flushed().sequence() < sequence()) {
         var unused = replica.flush().join();
       }
-      var unused = replica.engine().checkpoint(directory);
-      checkView();
-      view.close();
-      Map<String, Long> found = new TreeMap<>();
-      for (String name : files.list(directory)) {
-        found.put(name, files.size(directory.resolve(name)));
+      PinnedFiles made = PinnedFiles.of(replica.engine(), files, directory);
+      try {
+        checkView();
+      } catch (RuntimeException replaced) {
+        made.close();
+        throw replaced;
       }
-      sizes = found;
+      view.close();
+      pinned = made;
     }
-    return sizes;
+    return pinned.sizes();
   }
 
   /** A repair swaps in an engine that never knew the view. That closes it, and then this throws. */
@@ -76,20 +73,17 @@ final class Image implements AutoCloseable {
     view.cursor(null, null).close();
   }
 
-  synchronized Path file(String name) {
-    if (!sizes.containsKey(name)) {
+  /** See {@link PinnedFiles#file}. */
+  synchronized Path file(String name, long offset, long length) {
+    if (pinned == null) {
       throw new IllegalArgumentException("name is no file that Export has listed");
     }
-    return directory.resolve(name);
+    return pinned.file(name, offset, length);
   }
 
   /** Fills the rest of a buffer. */
   void read(String name, long offset, ByteBuffer target) throws IOException {
-    try (ReadableFile file = files.openUncached(file(name))) {
-      if (offset < 0 || offset > file.size() - target.remaining()) {
-        throw new IllegalArgumentException(
-            "offset and length must be within the " + file.size() + " bytes of " + name);
-      }
+    try (ReadableFile file = files.openUncached(file(name, offset, target.remaining()))) {
       file.read(offset, target, IoClass.TRANSFER);
     }
   }
@@ -102,10 +96,8 @@ final class Image implements AutoCloseable {
   @Override
   public synchronized void close() {
     view.close();
-    try {
-      Directories.delete(files, directory);
-    } catch (IOException e) {
-      LOG.warn("cannot remove {}; the next start will", directory, e);
+    if (pinned != null) {
+      pinned.close();
     }
   }
 }

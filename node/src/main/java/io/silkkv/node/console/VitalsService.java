@@ -3,23 +3,18 @@ package io.silkkv.node.console;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admin.Health;
 import io.silkkv.node.rpc.NodeServices;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.GetVitalsRequest;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Vitals;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** {@code silkkv.v1.Console}: tells the consoles of all nodes how this one is. Thread-safe. */
-public final class VitalsService extends ConsoleGrpc.ConsoleImplBase implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(VitalsService.class);
+public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
   private static final int PROBLEMS = 5;
 
   private final NodeServices services;
@@ -27,13 +22,6 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase implements 
   private final Supplier<GetEventsResponse> events;
   private final LongSupplier nanoTime;
   private final Pulse pulse = new Pulse();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "silkkv-pulse");
-            thread.setDaemon(true);
-            return thread;
-          });
 
   public VitalsService(
       NodeServices services,
@@ -46,23 +34,16 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase implements 
     this.nanoTime = nanoTime;
   }
 
-  /** Takes the node's pulse until it is closed. */
-  public void start() {
-    var unused =
-        timer.scheduleAtFixedRate(
-            this::takePulse, 0, Pulse.PERIOD.toMillis(), TimeUnit.MILLISECONDS);
+  /** Begins to take the node's pulse. */
+  public void start(ControlLoop loop) {
+    loop.every("pulse", Pulse.PERIOD, this::takePulse);
   }
 
   private void takePulse() {
-    try {
-      pulse.take(
-          Pulse.Totals.of(services.counters()),
-          services.statusWithoutReplicas(),
-          nanoTime.getAsLong());
-    } catch (RuntimeException e) {
-      // A periodic task that throws is never run again.
-      LOG.debug("no figures for the console this time", e);
-    }
+    pulse.take(
+        Pulse.Totals.of(services.counters()),
+        services.statusWithoutReplicas(),
+        nanoTime.getAsLong());
   }
 
   @Override
@@ -95,10 +76,5 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase implements 
 
   private static <T> List<T> last(List<T> all, int count) {
     return all.subList(Math.max(0, all.size() - count), all.size());
-  }
-
-  @Override
-  public void close() {
-    timer.shutdownNow();
   }
 }

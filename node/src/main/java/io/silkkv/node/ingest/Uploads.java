@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Deadline;
 import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.ingest.TableSummary;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.shard.StagedTables;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
@@ -18,7 +19,6 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +45,7 @@ final class Uploads implements AutoCloseable {
 
   private final StagedTables staged;
   private final Limits limits;
-  private final ExecutorService threads =
-      Executors.newCachedThreadPool(new BulkThreads("silkkv-ingest"));
+  private final ExecutorService threads = Threads.onDemand(new BulkThreads("silkkv-ingest"));
 
   /** A failed one stays until its sender is told, or its place is needed. */
   @GuardedBy("this")

@@ -1,7 +1,7 @@
 package io.silkkv.node.latency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.raftsm.PeriodicTask;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.v1.StreamCall;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,10 +12,9 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,14 +22,14 @@ import org.slf4j.LoggerFactory;
 /**
  * One line for each slow call, under the logger {@code silkkv.slow}; the newest can be asked for.
  * Of each period only the slowest few get a line, and one more line counts the rest. Callers never
- * wait: a thread of its own formats and writes. Thread-safe.
+ * wait: a reconciler formats and writes. Thread-safe.
  */
-public final class SlowLog implements AutoCloseable {
+public final class SlowLog {
   static final int CALLS_PER_PERIOD = 5;
   static final int KEPT_LINES = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger("silkkv.slow");
-  private static final long PERIOD_MILLIS = 250;
+  private static final Duration PERIOD = Duration.ofMillis(250);
 
   private final long thresholdNanos;
   private final InstantSource clock;
@@ -40,19 +39,11 @@ public final class SlowLog implements AutoCloseable {
   private final AtomicReferenceArray<@Nullable SlowCall> slowest =
       new AtomicReferenceArray<>(CALLS_PER_PERIOD);
 
-  private final ScheduledExecutorService writer =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread thread = new Thread(task, "silkkv-slow-log");
-            thread.setDaemon(true);
-            return thread;
-          });
-
   @GuardedBy("newest")
   private final Deque<String> newest = new ArrayDeque<>();
 
-  /** Confined to the writer. */
-  private long droppedBefore;
+  /** Written by one period's end at a time. */
+  private volatile long droppedBefore;
 
   /**
    * @param threshold from which a call is slow; zero: none is
@@ -63,9 +54,13 @@ public final class SlowLog implements AutoCloseable {
   }
 
   /** Begins to write. */
-  public void start() {
-    new PeriodicTask("writing the slow log", this::endPeriod)
-        .repeat(writer, PERIOD_MILLIS, PERIOD_MILLIS);
+  public void start(ControlLoop loop) {
+    loop.blocking("slow log", PERIOD, this::hasNews, this::endPeriod);
+  }
+
+  private boolean hasNews() {
+    return dropped.sum() > droppedBefore
+        || IntStream.range(0, CALLS_PER_PERIOD).anyMatch(slot -> slowest.get(slot) != null);
   }
 
   public boolean isSlow(long nanos) {
@@ -155,10 +150,5 @@ public final class SlowLog implements AutoCloseable {
   /** Those of them that got no line. */
   public long dropped() {
     return dropped.sum();
-  }
-
-  @Override
-  public void close() {
-    writer.shutdown();
   }
 }

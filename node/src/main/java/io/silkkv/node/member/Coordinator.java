@@ -1,5 +1,6 @@
 package io.silkkv.node.member;
 
+import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.placement.Placer;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -39,12 +41,13 @@ public final class Coordinator {
   private final MapWriter writer;
   private final Peers peers;
   private final Placer placer;
+  private final Executor planning;
   private final LongSupplier nanoTime;
   private final AtomicBoolean busy = new AtomicBoolean();
   private final AtomicBoolean hurrying = new AtomicBoolean();
   private final AtomicLong hintedVersion = new AtomicLong();
 
-  /** Nodes that answered the last census; replaced by rounds of both kinds. */
+  /** Nodes that answered the last status snapshot; replaced by rounds of both kinds. */
   private volatile Set<String> answering = Set.of();
 
   // Below: used by one quick round at a time.
@@ -52,12 +55,21 @@ public final class Coordinator {
   private long awaitedSince;
   private long hurriedAt;
 
+  /**
+   * @param planning runs the planner, which is slow with many shards
+   */
   public Coordinator(
-      ShardMapHolder maps, MapWriter writer, Peers peers, Placer placer, LongSupplier nanoTime) {
+      ShardMapHolder maps,
+      MapWriter writer,
+      Peers peers,
+      Placer placer,
+      Executor planning,
+      LongSupplier nanoTime) {
     this.maps = maps;
     this.writer = writer;
     this.peers = peers;
     this.placer = placer;
+    this.planning = planning;
     this.nanoTime = nanoTime;
   }
 
@@ -101,7 +113,7 @@ public final class Coordinator {
 
   private CompletableFuture<Void> round() {
     ShardMap map = maps.map();
-    return ask(map, map.nodes()).thenCompose(census -> act(map, census));
+    return ask(map, map.nodes()).thenComposeAsync(snapshot -> act(map, snapshot), planning);
   }
 
   private CompletableFuture<Void> quickRound() {
@@ -115,17 +127,17 @@ public final class Coordinator {
     }
     hurriedAt = now;
     return ask(map, map.nodes().stream().filter(node -> answering.contains(node.nodeId())).toList())
-        .thenCompose(census -> write(map, Progress.noted(map, census)))
+        .thenCompose(snapshot -> write(map, Progress.noted(map, snapshot)))
         .thenAccept(inForce -> {});
   }
 
-  private CompletableFuture<Census> ask(ShardMap map, List<NodeInfo> nodes) {
+  private CompletableFuture<StatusSnapshot> ask(ShardMap map, List<NodeInfo> nodes) {
     hint(map);
-    return Census.take(peers, nodes)
+    return StatusSnapshot.take(peers, nodes)
         .thenApply(
-            census -> {
-              answering = census.statuses().keySet();
-              return census;
+            snapshot -> {
+              answering = snapshot.statuses().keySet();
+              return snapshot;
             });
   }
 
@@ -136,17 +148,17 @@ public final class Coordinator {
     }
   }
 
-  private CompletableFuture<Void> act(ShardMap map, Census census) {
+  private CompletableFuture<Void> act(ShardMap map, StatusSnapshot snapshot) {
     // A hint may have been lost.
-    census
+    snapshot
         .nodes(status -> status.getShardMapVersion() < map.version())
         .forEach(nodeId -> peers.hint(map.node(nodeId)));
-    GroupStatus meta = census.leader(ShardMap.META_SHARD_ID);
+    GroupStatus meta = snapshot.leader(ShardMap.META_SHARD_ID);
     if (meta == null) {
       // This node did not even hear itself, so the silence of others means nothing.
       return done();
     }
-    Plan plan = placer.plan(Progress.noted(map, census), census.seen(map, meta.getTerm()));
+    Plan plan = placer.plan(Progress.noted(map, snapshot), snapshot.seen(map, meta.getTerm()));
     return write(map, plan.next())
         .thenCompose(
             inForce -> {
@@ -155,12 +167,12 @@ public final class Coordinator {
               }
               return inForce ? moveLeaders(plan) : done();
             })
-        .thenCompose(none -> raise(map, census.statuses()));
+        .thenCompose(none -> raise(map, snapshot.statuses()));
   }
 
   /**
-   * Completes with whether the next map is in force. A census says nothing about changes that were
-   * decided after it: then the next round acts.
+   * Completes with whether the next map is in force. A status snapshot says nothing about changes
+   * that were decided after it: then the next round acts.
    */
   private CompletableFuture<Boolean> write(ShardMap seen, ShardMap next) {
     return next.equals(seen)

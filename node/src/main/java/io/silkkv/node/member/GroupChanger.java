@@ -2,11 +2,12 @@ package io.silkkv.node.member;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.silkkv.node.shard.Group;
+import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.replica.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Replicated;
@@ -132,7 +133,7 @@ public final class GroupChanger {
               });
     }
     Set<String> voters = group.members().voters();
-    // A silent node delays the census, so it is asked only when its answer counts.
+    // A silent node delays the status snapshot, so it is asked only when its answer counts.
     boolean removal = group.founded() && voters.containsAll(planned.wanted());
     List<String> answering = group.successors();
     List<NodeInfo> asked =
@@ -144,20 +145,21 @@ public final class GroupChanger {
                         : !voters.contains(r.peerId()))
             .map(r -> map.node(r.nodeId()))
             .toList();
-    return Census.take(peers, asked)
+    return StatusSnapshot.take(peers, asked)
         .thenCompose(
-            census -> {
+            snapshot -> {
               if (!mayAct(group, term, planned)
-                  || (removal && !canSpare(group, map, planned, census))) {
+                  || (removal && !canSpare(group, map, planned, snapshot))) {
                 return done();
               }
               return step(
-                  group, map, planned, removal ? null : newcomer(group, map, planned, census));
+                  group, map, planned, removal ? null : newcomer(group, map, planned, snapshot));
             });
   }
 
   /** Whether a majority of the staying replicas, and each new one that is up, has all shards. */
-  private static boolean canSpare(Group group, ShardMap map, Replicated planned, Census census) {
+  private static boolean canSpare(
+      Group group, ShardMap map, Replicated planned, StatusSnapshot snapshot) {
     if (planned.staying().size() == planned.replicas().size()) {
       // Those that go have lost their disks.
       return true;
@@ -165,7 +167,7 @@ public final class GroupChanger {
     List<Long> shards = map.shardsOf(group.number()).stream().map(Shard::shardId).toList();
     int whole = 0;
     for (ReplicaRef each : planned.staying()) {
-      GroupStatus status = census.group(each.nodeId(), group.number());
+      GroupStatus status = snapshot.group(each.nodeId(), group.number());
       if (status == null) {
         continue;
       }
@@ -185,12 +187,12 @@ public final class GroupChanger {
 
   /** The newest that is ready to receive, because a repair may be queued behind a stuck change. */
   private static @Nullable String newcomer(
-      Group group, ShardMap map, Replicated planned, Census census) {
+      Group group, ShardMap map, Replicated planned, StatusSnapshot snapshot) {
     // A node with an older map may be about to delete the replica of an earlier, withdrawn add.
-    Set<String> informed = census.nodes(status -> status.getShardMapVersion() >= map.version());
+    Set<String> informed = snapshot.nodes(status -> status.getShardMapVersion() >= map.version());
     String newest = null;
     for (ReplicaRef each : planned.staying()) {
-      if (informed.contains(each.nodeId()) && census.runs(each.nodeId(), group.number())) {
+      if (informed.contains(each.nodeId()) && snapshot.runs(each.nodeId(), group.number())) {
         newest = each.peerId();
       }
     }

@@ -1,5 +1,6 @@
 package io.silkkv.node.member;
 
+import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Membership;

@@ -16,7 +16,10 @@ import java.util.HashSet;
 import java.util.Objects;
 import java.util.Set;
 
-/** Ends the pending operations of a shard map that a census shows to be done. Pure functions. */
+/**
+ * Ends the pending operations of a shard map that a status snapshot shows to be done. Pure
+ * functions.
+ */
 final class Progress {
   private Progress() {}
 
@@ -31,24 +34,24 @@ final class Progress {
   /**
    * The next map; the same one when there is no news.
    *
-   * @param census taken after the map was read
+   * @param snapshot taken after the map was read
    */
-  static ShardMap noted(ShardMap map, Census census) {
+  static ShardMap noted(ShardMap map, StatusSnapshot snapshot) {
     ShardMap next = map;
     for (Group group : map.groups()) {
-      next = members(next, group, census, map.version());
+      next = members(next, group, snapshot, map.version());
       for (Shard shard : map.dueSplits(group.number())) {
-        next = split(next, shard, census);
+        next = split(next, shard, snapshot);
       }
       for (Merge merge : map.dueMerges(group.number())) {
-        next = isMerged(group, merge, census) ? Merging.done(next, merge) : next;
+        next = isMerged(group, merge, snapshot) ? Merging.done(next, merge) : next;
       }
     }
     for (Handover handover : map.handovers()) {
-      GroupStatus source = census.releaser(handover);
+      GroupStatus source = snapshot.releaser(handover);
       Group target = Objects.requireNonNull(map.group(handover.to()));
       // Once it is done, the source drops the shard and may purge its log.
-      if (source != null && census.majorityHolds(target, handover.shardId())) {
+      if (source != null && snapshot.majorityHolds(target, handover.shardId())) {
         next = Handovers.done(next, handover, source.getTerm(), source.getAppliedIndex());
       }
     }
@@ -56,15 +59,16 @@ final class Progress {
   }
 
   /** The leader too: it lets calls wait for the new shard only while the merge is pending. */
-  private static boolean isMerged(Group group, Merge merge, Census census) {
-    GroupStatus leader = census.leader(group.number());
+  private static boolean isMerged(Group group, Merge merge, StatusSnapshot snapshot) {
+    GroupStatus leader = snapshot.leader(group.number());
     return leader != null
         && leader.getHeldList().contains(merge.newShardId())
-        && census.majorityHolds(group, merge.newShardId());
+        && snapshot.majorityHolds(group, merge.newShardId());
   }
 
-  private static ShardMap members(ShardMap map, Group group, Census census, long seenVersion) {
-    GroupStatus leader = census.leader(group.number());
+  private static ShardMap members(
+      ShardMap map, Group group, StatusSnapshot snapshot, long seenVersion) {
+    GroupStatus leader = snapshot.leader(group.number());
     if (!group.changing() || leader == null || !leader.getVotersSettled()) {
       return map;
     }
@@ -74,7 +78,7 @@ final class Progress {
     }
     // A replica follows the log, and so gets its vote, even while it lacks a shard.
     for (ReplicaRef learner : group.learners()) {
-      GroupStatus status = census.group(learner.nodeId(), group.number());
+      GroupStatus status = snapshot.group(learner.nodeId(), group.number());
       if (status == null || !status.getWhole()) {
         voters.remove(learner.peerId());
       }
@@ -82,10 +86,10 @@ final class Progress {
     return Membership.settled(map, group, voters);
   }
 
-  private static ShardMap split(ShardMap map, Shard shard, Census census) {
+  private static ShardMap split(ShardMap map, Shard shard, StatusSnapshot snapshot) {
     long child = Objects.requireNonNull(shard.split()).newShardId();
     GroupStatus leader =
-        census.leader(map.allows(Feature.SHARED_GROUPS) ? shard.groupNumber() : child);
+        snapshot.leader(map.allows(Feature.SHARED_GROUPS) ? shard.groupNumber() : child);
     return leader != null && leader.getLeaderReady() && leader.getHeldList().contains(child)
         ? Splitting.done(map, shard.shardId(), Set.copyOf(leader.getVotersList()))
         : map;

@@ -1,5 +1,6 @@
 package io.silkkv.node.member;
 
+import io.silkkv.node.cluster.Peers;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.util.List;
@@ -19,7 +20,7 @@ final class Removals {
   private final Peers peers;
   private @Nullable Question open;
 
-  private record Question(Set<Long> groups, CompletableFuture<Census> answers) {}
+  private record Question(Set<Long> groups, CompletableFuture<StatusSnapshot> answers) {}
 
   Removals(String peerId, Peers peers) {
     this.peerId = peerId;
@@ -41,11 +42,11 @@ final class Removals {
     if (open != null) {
       return Optional.empty();
     }
-    Census census = question.answers().join();
+    StatusSnapshot snapshot = question.answers().join();
     // A group ends only after a majority of another has taken over its last shard.
     return Optional.of(
         question.groups().stream()
-            .filter(number -> map.group(number) == null || census.doesWithout(number, peerId))
+            .filter(number -> map.group(number) == null || snapshot.doesWithout(number, peerId))
             .collect(Collectors.toSet()));
   }
 
@@ -57,6 +58,6 @@ final class Removals {
             .map(replica -> map.node(replica.nodeId()))
             .distinct()
             .toList();
-    return new Question(groups, Census.take(peers, members));
+    return new Question(groups, StatusSnapshot.take(peers, members));
   }
 }

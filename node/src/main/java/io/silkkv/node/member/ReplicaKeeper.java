@@ -1,12 +1,13 @@
 package io.silkkv.node.member;
 
 import io.silkkv.engine.api.Slice;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.ReplicaRef;

@@ -2,13 +2,13 @@ package io.silkkv.node.member;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.node.shard.Group;
-import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Limits;

@@ -4,6 +4,7 @@ import io.silkkv.engine.Turns;
 import io.silkkv.engine.Turns.Standing;
 import io.silkkv.engine.api.Strain;
 import io.silkkv.engine.api.Turn;
+import io.silkkv.node.cluster.StatusSource;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
@@ -41,7 +42,7 @@ public final class TurnTaker {
 
   private final String peerId;
   private final ShardMapHolder maps;
-  private final Peers peers;
+  private final StatusSource peers;
   private final Scheduler scheduler;
   private final boolean enabled;
   private final LongSupplier nanoTime;
@@ -56,7 +57,7 @@ public final class TurnTaker {
   public TurnTaker(
       String peerId,
       ShardMapHolder maps,
-      Peers peers,
+      StatusSource peers,
       Scheduler scheduler,
       boolean enabled,
       LongSupplier nanoTime) {
@@ -121,13 +122,15 @@ public final class TurnTaker {
       return CompletableFuture.completedFuture(null);
     }
     String nodeId = nodes.get(rank).nodeId();
-    return Census.take(peers, nodes).thenAccept(census -> act(nodeId, groups, nodes, census));
+    return StatusSnapshot.take(peers, nodes)
+        .thenAccept(snapshot -> act(nodeId, groups, nodes, snapshot));
   }
 
-  private void act(String nodeId, List<Group> groups, List<NodeInfo> nodes, Census census) {
-    Map<String, Standing> neighbours = new HashMap<>(census.standings());
+  private void act(
+      String nodeId, List<Group> groups, List<NodeInfo> nodes, StatusSnapshot snapshot) {
+    Map<String, Standing> neighbours = new HashMap<>(snapshot.standings());
     boolean spare =
-        neighbours.size() == nodes.size() && groups.stream().allMatch(census::isHealthy);
+        neighbours.size() == nodes.size() && groups.stream().allMatch(snapshot::isHealthy);
     Standing self = neighbours.remove(nodeId);
     take(self == null || !spare ? Turn.PLAIN : Turns.next(self, List.copyOf(neighbours.values())));
   }

@@ -45,7 +45,7 @@ public final class Placer {
   private final Map<String, Long> heardAt = new HashMap<>();
 
   /**
-   * What a census found.
+   * What a status snapshot found.
    *
    * @param metaTerm the Raft term in which this node leads the meta shard
    * @param statuses of the nodes that answered

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The last figures of the nodes that answer, joined by shard. Immutable. */
@@ -22,7 +23,7 @@ final class Soundings {
   private final Map<Long, Map<String, ReplicaFigures>> byShard = new HashMap<>();
 
   Soundings(ShardMap map, Map<String, GetFiguresResponse> byNode) {
-    this.byNode = Map.copyOf(byNode);
+    this.byNode = Collections.unmodifiableMap(new TreeMap<>(byNode));
     byNode.forEach(
         (nodeId, figures) -> {
           for (ReplicaFigures replica : figures.getReplicasList()) {

@@ -1,11 +1,14 @@
 package io.silkkv.node.request;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.runtime.Threads;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -29,14 +32,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class RequestQueues implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RequestQueues.class);
-  private static final int JOIN_MILLIS = 1_000;
 
   private final RequestOptions options;
   private final LongSupplier nanoTime;
   private final LongAdder shortReads = new LongAdder();
   private final ReentrantLock lock = new ReentrantLock();
-  private final List<Condition> wakeUps = new ArrayList<>();
-  private final List<Thread> threads = new ArrayList<>();
+
+  /** One thread each, which ends when it is idle. */
+  private final List<ExecutorService> workers = new ArrayList<>();
+
+  /** The workers that will look at their queues again. */
+  @GuardedBy("lock")
+  private final BitSet awake = new BitSet();
 
   @GuardedBy("lock")
   private final QueueBoard board;
@@ -44,35 +51,15 @@ public final class RequestQueues implements AutoCloseable {
   @GuardedBy("lock")
   private boolean closed;
 
-  private RequestQueues(RequestOptions options, LongSupplier nanoTime) {
+  public RequestQueues(RequestOptions options, Platform platform) {
     this.options = options;
-    this.nanoTime = nanoTime;
+    this.nanoTime = platform.nanoTime();
     this.board = new QueueBoard(options, nanoTime.getAsLong());
-  }
-
-  /** Starts the workers. */
-  public static RequestQueues start(RequestOptions options, LongSupplier nanoTime) {
-    RequestQueues queues = new RequestQueues(options, nanoTime);
-    queues.startWorkers();
-    return queues;
-  }
-
-  private void startWorkers() {
-    lock.lock();
-    try {
-      for (int worker = 0; worker < board.workers(); worker++) {
-        wakeUps.add(lock.newCondition());
-        int number = worker;
-        String kind = board.affinity(worker).label().replace('_', '-');
-        String name = "silkkv-" + (options.separation() ? kind : "request") + "-" + (worker + 1);
-        Thread thread = new Thread(() -> work(number), name);
-        thread.setDaemon(true);
-        threads.add(thread);
-      }
-    } finally {
-      lock.unlock();
+    for (int worker = 0; worker < board.workers(); worker++) {
+      RequestClass affinity = board.affinity(worker);
+      String kind = options.separation() ? affinity.label().replace('_', '-') : "request";
+      workers.add(platform.pool("silkkv-" + kind + "-" + (worker + 1), 1, 1));
     }
-    threads.forEach(Thread::start);
   }
 
   public RequestOptions options() {
@@ -115,16 +102,23 @@ public final class RequestQueues implements AutoCloseable {
   }
 
   private boolean enqueue(QueuedRequest request, RequestClass kind, long sinceNanos) {
+    int worker;
     lock.lock();
     try {
-      int worker = closed ? -1 : board.add(request, kind, sinceNanos);
-      if (worker >= 0) {
-        wakeUps.get(worker).signal();
+      worker = closed ? -1 : board.add(request, kind, sinceNanos);
+      if (worker < 0 || awake.get(worker)) {
+        return worker >= 0;
       }
-      return worker >= 0;
+      awake.set(worker);
     } finally {
       lock.unlock();
     }
+    try {
+      workers.get(worker).execute(() -> work(worker));
+    } catch (RejectedExecutionException closedSince) {
+      LOG.debug("a request was ended with its queue", closedSince);
+    }
+    return true;
   }
 
   /** Figures of all classes, in their order. */
@@ -182,28 +176,19 @@ public final class RequestQueues implements AutoCloseable {
     }
   }
 
-  /** Waits for the worker's next request; null when there will be none. */
+  /** The worker's next request; null when it may rest. */
   private @Nullable QueuedRequest take(int worker) {
     lock.lock();
     try {
-      while (!closed) {
-        QueuedRequest next = board.take(worker, nanoTime.getAsLong());
-        if (next != null) {
-          return next;
-        }
-        wakeUps.get(worker).await();
-      }
-      return null;
-    } catch (InterruptedException e) {
-      // Only close() interrupts.
-      Thread.currentThread().interrupt();
-      return null;
+      QueuedRequest next = board.take(worker, nanoTime.getAsLong());
+      awake.set(worker, next != null);
+      return next;
     } finally {
       lock.unlock();
     }
   }
 
-  /** Ends what waits, interrupts what runs, and gives it a second to end. */
+  /** Ends what waits, interrupts what runs, and gives it a moment to end. */
   @Override
   public void close() {
     List<QueuedRequest> waiting;
@@ -211,22 +196,12 @@ public final class RequestQueues implements AutoCloseable {
     try {
       closed = true;
       waiting = board.clear();
-      wakeUps.forEach(Condition::signalAll);
+
     } finally {
       lock.unlock();
     }
     waiting.forEach(QueuedRequest::stopped);
-    threads.forEach(Thread::interrupt);
-    try {
-      long end = nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(JOIN_MILLIS);
-      for (Thread thread : threads) {
-        thread.join(Math.max(1, TimeUnit.NANOSECONDS.toMillis(end - nanoTime.getAsLong())));
-        if (thread.isAlive()) {
-          LOG.warn("{} still works while the node stops", thread.getName());
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    workers.forEach(ExecutorService::shutdownNow);
+    workers.forEach(Threads::awaitEnd);
   }
 }

@@ -7,11 +7,12 @@ import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.FixedOptionException;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Handovers;
@@ -59,13 +60,13 @@ import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.SplitShardResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
 import io.silkkv.v1.TransferLeadershipResponse;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,9 +82,9 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   /** A second in all: a new leader may not have heard from the target of a transfer yet. */
   private static final int TARGET_LOOKS = 10;
 
-  private static final Executor NEXT_LOOK =
-      CompletableFuture.delayedExecutor(100, TimeUnit.MILLISECONDS);
+  private static final Duration LOOK_PAUSE = Duration.ofMillis(100);
 
+  private final Executor nextLook;
   private final String nodeId;
   private final String peerId;
   private final ReplicaDirectory replicas;
@@ -100,7 +101,9 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       ShardMapHolder maps,
       StatusReport status,
       MembershipCalls membership,
-      Runnable refreshMap) {
+      Runnable refreshMap,
+      ControlLoop loop) {
+    this.nextLook = task -> loop.after(LOOK_PAUSE, task);
     this.nodeId = identity.nodeId();
     this.peerId = identity.peerId();
     this.events = identity.events();
@@ -357,13 +360,13 @@ final class AdminService extends AdminGrpc.AdminImplBase {
   }
 
   /** Only to a voter that answers: Raft refuses writes for as long as it waits for the target. */
-  private static CompletableFuture<Void> transfer(Replica replica, ReplicaRef target, int looks) {
+  private CompletableFuture<Void> transfer(Replica replica, ReplicaRef target, int looks) {
     if (replica.group().successors().contains(target.peerId())) {
       return replica.group().transferLeadership(target.peerId());
     }
     if (looks > 0) {
       return CompletableFuture.completedFuture(looks - 1)
-          .thenComposeAsync(left -> transfer(replica, target, left), NEXT_LOOK);
+          .thenComposeAsync(left -> transfer(replica, target, left), nextLook);
     }
     String why =
         "node "

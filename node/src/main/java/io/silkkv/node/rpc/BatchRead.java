@@ -2,7 +2,7 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.VersionedValue;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.GetResponse;
 import java.util.ArrayList;

@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.router.Link;

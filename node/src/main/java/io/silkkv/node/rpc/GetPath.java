@@ -6,7 +6,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestOptions;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;

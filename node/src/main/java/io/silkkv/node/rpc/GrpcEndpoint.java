@@ -8,7 +8,9 @@ import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.silkkv.node.admission.Connections;
+import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.node.tls.ClientPortTls;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Limits;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.KvGrpc;
@@ -16,10 +18,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,9 +34,9 @@ public final class GrpcEndpoint implements AutoCloseable {
   private static final int OTHER_QUEUE = 1024;
 
   private final Server server;
-  private final ThreadPoolExecutor otherCalls;
+  private final ExecutorService otherCalls;
 
-  private GrpcEndpoint(Server server, ThreadPoolExecutor otherCalls) {
+  private GrpcEndpoint(Server server, ExecutorService otherCalls) {
     this.server = server;
     this.otherCalls = otherCalls;
   }
@@ -55,7 +55,7 @@ public final class GrpcEndpoint implements AutoCloseable {
       NodeTls tls,
       ServerInterceptor... interceptors)
       throws IOException {
-    ThreadPoolExecutor otherCalls = otherCalls();
+    ExecutorService otherCalls = otherCalls();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(address)
             .bossEventLoopGroup(threads.loops())
@@ -106,22 +106,8 @@ public final class GrpcEndpoint implements AutoCloseable {
     otherCalls.shutdownNow();
   }
 
-  private static ThreadPoolExecutor otherCalls() {
-    AtomicInteger number = new AtomicInteger();
-    ThreadPoolExecutor threads =
-        new ThreadPoolExecutor(
-            OTHER_THREADS,
-            OTHER_THREADS,
-            30,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(OTHER_QUEUE),
-            task -> {
-              Thread thread = new Thread(task, "silkkv-admin-" + number.incrementAndGet());
-              thread.setDaemon(true);
-              return thread;
-            });
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
+  private static ExecutorService otherCalls() {
+    return Threads.pool(Threads.numbered("silkkv-admin"), OTHER_THREADS, OTHER_QUEUE);
   }
 
   /** Keeps Kv where it arrives and moves everything else away. */

@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.v1.ErrorDetail;
+import java.util.Comparator;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -75,13 +76,12 @@ final class InFlight {
     waiting.remove(call);
   }
 
-  /** Ends the calls whose deadline has passed. */
+  /** Ends the calls whose deadline has passed, the oldest first. */
   void expire(long nowNanos) {
-    for (PendingCall call : waiting) {
-      if (call.deadlineNanos() - nowNanos <= 0) {
-        fail(call, Failures.deadlineExceeded(call));
-      }
-    }
+    waiting.stream()
+        .filter(call -> call.deadlineNanos() - nowNanos <= 0)
+        .sorted(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos))
+        .forEach(call -> fail(call, Failures.deadlineExceeded(call)));
   }
 
   /** Ends all calls; for the node's stop. */

@@ -6,6 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.access.Caller;
 import io.silkkv.node.admission.InboundCall;
+import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
@@ -30,7 +31,7 @@ final class KvService extends KvGrpc.KvImplBase {
   private final CallClock clock;
   private final PinnedViews views;
   private final RequestPathOptions options;
-  private final GrpcThreads threads;
+  private final EventLoops threads;
   private final CallCounters counters;
 
   KvService(
@@ -38,7 +39,7 @@ final class KvService extends KvGrpc.KvImplBase {
       CallClock clock,
       PinnedViews views,
       RequestPathOptions options,
-      GrpcThreads threads,
+      EventLoops threads,
       CallCounters counters) {
     this.counters = counters;
     this.path = path;

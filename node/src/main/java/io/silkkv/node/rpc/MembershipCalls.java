@@ -2,12 +2,13 @@ package io.silkkv.node.rpc;
 
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.node.member.Census;
-import io.silkkv.node.member.Peers;
+import io.silkkv.node.cluster.Peers;
+import io.silkkv.node.member.StatusSnapshot;
 import io.silkkv.node.shard.MapWriter;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.BusyException;
 import io.silkkv.router.FeatureLevels;
 import io.silkkv.router.KvErrors;
@@ -79,9 +80,9 @@ final class MembershipCalls {
 
   /** Changes a shard, unless the change could not finish or would cost its quorum. */
   CompletableFuture<ShardMap> changeShard(long shardId, UnaryOperator<ShardMap> change) {
-    return withCensus(
+    return withStatuses(
         ShardMap::nodes,
-        (map, census) -> {
+        (map, snapshot) -> {
           ShardMap next = change.apply(map);
           Shard before = Objects.requireNonNull(map.byId(shardId));
           Shard after = Objects.requireNonNull(next.byId(shardId));
@@ -89,23 +90,23 @@ final class MembershipCalls {
           if (!after.equals(before)
               || !next.merges().equals(map.merges())
               || !next.handovers().equals(map.handovers())) {
-            check(before, after, census);
+            check(before, after, snapshot);
           }
           return next;
         });
   }
 
-  private static void check(Shard before, Shard after, Census census) {
-    if (after.withdrawing() && !census.allowsWithdrawal()) {
+  private static void check(Shard before, Shard after, StatusSnapshot snapshot) {
+    if (after.withdrawing() && !snapshot.allowsWithdrawal()) {
       throw new IllegalArgumentException(
           "a node of an older release cannot withdraw a change; upgrade all nodes first");
     }
     boolean onlyWithdraws =
         before.changing()
             && after.replicas().stream().allMatch(r -> before.replicaOf(r.peerId()) != null);
-    String obstacle = onlyWithdraws ? "" : census.obstacle(after);
+    String obstacle = onlyWithdraws ? "" : snapshot.obstacle(after);
     if (!obstacle.isEmpty()) {
-      GroupStatus leader = census.leader(after.groupNumber());
+      GroupStatus leader = snapshot.leader(after.groupNumber());
       Reason reason =
           leader == null || !leader.getLeaderReady() ? Reason.NO_LEADER : Reason.UNAVAILABLE;
       throw KvErrors.toStatus(
@@ -116,13 +117,13 @@ final class MembershipCalls {
   /** Takes note of a node that started, unless it would take the place of one that runs. */
   CompletableFuture<ShardMap> join(JoinClusterRequest request) {
     String nodeId = request.getNode().getNodeId();
-    return withCensus(
+    return withStatuses(
             map -> map.findNode(nodeId) == null ? List.of() : List.of(map.node(nodeId)),
-            (map, census) -> {
+            (map, snapshot) -> {
               NodeInfo node = NodeInfo.fromProto(request.getNode());
               FeatureLevels.checkJoin(map, nodeId, request.getSupportedFeatureLevel());
               ShardMap next = Membership.join(map, node);
-              NodeStatus there = census.statuses().get(nodeId);
+              NodeStatus there = snapshot.statuses().get(nodeId);
               // The old address may lead to the joining node itself, which is not ready until it
               // has joined.
               if (!next.equals(map)
@@ -155,13 +156,14 @@ final class MembershipCalls {
     }
   }
 
-  private CompletableFuture<ShardMap> withCensus(
-      Function<ShardMap, List<NodeInfo>> asked, BiFunction<ShardMap, Census, ShardMap> change) {
+  private CompletableFuture<ShardMap> withStatuses(
+      Function<ShardMap, List<NodeInfo>> asked,
+      BiFunction<ShardMap, StatusSnapshot, ShardMap> change) {
     // A new meta leader may not know all nodes yet, so the map is read first.
     return writer
         .change(UnaryOperator.identity())
-        .thenCompose(map -> Census.take(peers, asked.apply(map)))
-        .thenCompose(census -> writer.change(map -> change.apply(map, census)));
+        .thenCompose(map -> StatusSnapshot.take(peers, asked.apply(map)))
+        .thenCompose(snapshot -> writer.change(map -> change.apply(map, snapshot)));
   }
 
   /**
@@ -194,7 +196,7 @@ final class MembershipCalls {
     if (failure instanceof StatusRuntimeException) {
       return KvErrors.fromStatus(failure);
     }
-    if (failure instanceof MapWriter.NotHereException) {
+    if (failure instanceof MetaStore.NotHereException) {
       Replica meta = replicas.replica(ShardMap.META_SHARD_ID);
       String leader = meta == null ? "" : StatusReport.leaderNode(maps.map(), meta.state());
       return KvErrors.notLeader(ShardMap.META_SHARD_ID, leader.isEmpty() ? null : leader);

@@ -7,22 +7,27 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.IoFigures;
+import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.GcPauses;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestQueues;
-import io.silkkv.node.shard.Group;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
+import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.node.view.ViewFigures;
-import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.raftsm.WriteLanes;
 import io.silkkv.raftsm.read.ReadFigures;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
@@ -34,12 +39,10 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.TurnStatus;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -78,9 +81,14 @@ public final class NodeServices implements AutoCloseable {
   private final ReadTotals readTotals;
   private final ShardLoads loads = new ShardLoads();
   private final PinnedViews views;
+  private final MetaStore meta;
   private final MapWriter mapWriter;
   private final HealthStatusManager healthService = new HealthStatusManager();
+  private final ControlLoop loop;
+
+  /** Its own thread: no step of the control loop may delay a deadline. */
   private final ScheduledExecutorService timer;
+
   private final List<BindableService> services;
   private final CallCounters counters;
   private final AtomicBoolean shuttingDown = new AtomicBoolean();
@@ -121,6 +129,7 @@ public final class NodeServices implements AutoCloseable {
    * @param replicas the replicas that live here
    * @param maps the map to start from; kept current from now on
    * @param channels connections to other nodes; closed by its owner after this
+   * @param loop likewise
    */
   public NodeServices(
       Identity identity,
@@ -129,24 +138,20 @@ public final class NodeServices implements AutoCloseable {
       NodeChannels channels,
       RequestPathOptions options,
       NodeHealth health,
-      LongSupplier nanoTime) {
+      ControlLoop loop) {
     this.nodeId = identity.nodeId();
     this.maps = maps;
-    this.nanoTime = nanoTime;
-    this.counters = counters(options, nanoTime);
-    this.timer = Executors.newSingleThreadScheduledExecutor(NodeServices::timerThread);
-    this.bootstrap =
-        new MapBootstrap(
-            maps,
-            replicas,
-            new MapPolling(
-                nodeId, maps, this::readMeta, (at, asked) -> MapCall.ask(channels, at, asked, 1)),
-            new MapBootstrap.Policy(identity.createCluster(), options.mapRefresh()),
-            timer,
-            nanoTime);
+    this.loop = loop;
+    this.nanoTime = loop.nanoTime();
+    Platform platform = loop.platform();
+    this.timer = platform.timer("silkkv-call-timer");
+    this.counters = counters(options, platform);
+    this.meta = new MetaStore(replicas, this::readMeta);
+    PeerClient peers = new PeerClient(channels);
+    this.bootstrap = bootstrap(identity, replicas, peers, options);
     this.inFlight = new InFlight(options.callsPerNode(), options.bytesPerNode());
     this.replicas = replicas;
-    this.queues = RequestQueues.start(options.requests(), nanoTime);
+    this.queues = new RequestQueues(options.requests(), platform);
     Retries retries = new Retries(inFlight, channels.threads().loops(), nanoTime, this::dispatch);
     ShardLocator locator =
         new ShardLocator(new ServingMap(maps, replicas), retries, bootstrap::refreshSoon);
@@ -173,7 +178,7 @@ public final class NodeServices implements AutoCloseable {
             new ScanPath(
                 limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder));
     this.status = new StatusReport(identity, replicas, maps, health, this::requests, nanoTime);
-    this.mapWriter = new MapWriter(replicas, maps, timer);
+    this.mapWriter = new MapWriter(meta, maps, loop.lane());
     this.services =
         List.of(
             new KvService(path, clock, views, options, channels.threads(), counters),
@@ -182,8 +187,9 @@ public final class NodeServices implements AutoCloseable {
                 replicas,
                 maps,
                 status,
-                new MembershipCalls(mapWriter, replicas, maps, new AdminPeers(channels)),
-                bootstrap::refreshSoon),
+                new MembershipCalls(mapWriter, replicas, maps, peers),
+                bootstrap::refreshSoon,
+                loop),
             healthService.getHealthService(),
             ProtoReflectionServiceV1.newInstance());
     maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
@@ -191,16 +197,21 @@ public final class NodeServices implements AutoCloseable {
         "", maps.confirmed() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
   }
 
-  private static CallCounters counters(RequestPathOptions options, LongSupplier nanoTime) {
-    SlowLog slowLog = new SlowLog(options.slowCall(), InstantSource.system());
-    return new CallCounters(
-        new CallWaits(GcPauses.ofThisProcess(nanoTime.getAsLong()), slowLog), nanoTime);
+  private MapBootstrap bootstrap(
+      Identity identity, ReplicaDirectory local, PeerClient peers, RequestPathOptions options) {
+    var polling =
+        new MapPolling(nodeId, maps, this::readMeta, (at, asked) -> peers.shardMap(at, asked, 1));
+    return new MapBootstrap(
+        maps,
+        new MetaStore(local, polling),
+        new MapBootstrap.Policy(identity.createCluster(), options.mapRefresh()),
+        loop);
   }
 
-  private static Thread timerThread(Runnable task) {
-    Thread thread = new Thread(task, "silkkv-call-timer");
-    thread.setDaemon(true);
-    return thread;
+  private static CallCounters counters(RequestPathOptions options, Platform platform) {
+    SlowLog slowLog = new SlowLog(options.slowCall(), platform.wallClock());
+    GcPauses pauses = GcPauses.ofThisProcess(platform.nanoTime().getAsLong());
+    return new CallCounters(new CallWaits(pauses, slowLog), platform.nanoTime());
   }
 
   private void dispatch(PendingCall call) {
@@ -210,6 +221,11 @@ public final class NodeServices implements AutoCloseable {
   /** Kv, Admin, health and reflection. */
   public List<BindableService> services() {
     return services;
+  }
+
+  /** Holds the shard map, users and roles. */
+  public MetaStore meta() {
+    return meta;
   }
 
   /** Changes the shard map, where this node leads the meta shard. */
@@ -230,7 +246,7 @@ public final class NodeServices implements AutoCloseable {
   /** Begins to read the shard map and to end calls whose deadline passes. */
   public void start() {
     bootstrap.start();
-    counters.waits().slowLog().start();
+    counters.waits().slowLog().start(loop);
     Runnable sweep =
         () -> {
           inFlight.expire(nanoTime.getAsLong());
@@ -327,7 +343,6 @@ public final class NodeServices implements AutoCloseable {
     forwarder.close();
     queues.close();
     views.close();
-    counters.waits().slowLog().close();
   }
 
   /**
@@ -335,7 +350,7 @@ public final class NodeServices implements AutoCloseable {
    * barriers come for free. When that fails, through another node's: a replica here may have left
    * the group, and then knows of no leader, before this node has read the map that says so.
    */
-  public CompletableFuture<Optional<ByteString>> readMeta(ByteString key) {
+  private CompletableFuture<Optional<ByteString>> readMeta(ByteString key) {
     return readMeta(key, this::dispatch)
         .exceptionallyCompose(failure -> readMeta(key, forwarder::forwardToAnother));
   }

@@ -5,6 +5,7 @@ import io.grpc.Channel;
 import io.grpc.Context;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
+import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
@@ -36,7 +37,7 @@ final class PeerStream implements AutoCloseable {
   private final String peerNode;
   private final Supplier<Channel> channel;
   private final LeaderHints leaders;
-  private final GrpcThreads threads;
+  private final EventLoops threads;
   private final LongSupplier nanoTime;
   private final AtomicLong lastCallId = new AtomicLong();
 
@@ -50,7 +51,7 @@ final class PeerStream implements AutoCloseable {
       String peerNode,
       Supplier<Channel> channel,
       LeaderHints leaders,
-      GrpcThreads threads,
+      EventLoops threads,
       LongSupplier nanoTime) {
     this.peerNode = peerNode;
     this.channel = channel;

@@ -1,12 +1,14 @@
 package io.silkkv.node.rpc;
 
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.ClusterSettings;
-import io.silkkv.node.figures.Surveyor;
+import io.silkkv.node.figures.LoadSampler;
 import io.silkkv.node.placement.Placer;
-import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Holds;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
@@ -26,13 +28,15 @@ import org.jspecify.annotations.Nullable;
 
 /** {@code silkkv.v1.Placement}. Thread-safe. */
 public final class PlacementService extends PlacementGrpc.PlacementImplBase {
+  private static final long EXPLAIN_SECONDS = 2;
+
   private final Self self;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
   private final Placer placer;
-  private final Surveyor surveyor;
+  private final LoadSampler sampler;
   private final MembershipCalls membership;
-  private final PlacementPeers peers;
+  private final PeerClient peers;
 
   /** What this node's configuration says. */
   public record Self(String nodeId, String zone, ClusterSettings given) {}
@@ -42,17 +46,16 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
       ReplicaDirectory replicas,
       ShardMapHolder maps,
       Placer placer,
-      Surveyor surveyor,
+      LoadSampler sampler,
       NodeServices services,
       NodeChannels channels) {
     this.self = self;
     this.replicas = replicas;
     this.maps = maps;
     this.placer = placer;
-    this.surveyor = surveyor;
-    this.membership =
-        new MembershipCalls(services.mapWriter(), replicas, maps, new AdminPeers(channels));
-    this.peers = new PlacementPeers(channels);
+    this.sampler = sampler;
+    this.peers = new PeerClient(channels);
+    this.membership = new MembershipCalls(services.mapWriter(), replicas, maps, peers);
   }
 
   @Override
@@ -87,7 +90,8 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
         CompletableFuture.failedFuture(new IllegalStateException("not the coordinator"));
     ExplainPlacementRequest passed = request.toBuilder().setForwarded(true).build();
     for (String nodeId : request.getForwarded() ? List.<String>of() : coordinators(meta)) {
-      report = report.exceptionallyCompose(failure -> peers.explain(nodeId, passed));
+      report =
+          report.exceptionallyCompose(failure -> peers.explain(nodeId, passed, EXPLAIN_SECONDS));
     }
     return report;
   }
@@ -133,7 +137,7 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
         GetFiguresResponse.newBuilder()
             .setZone(self.zone)
             .putAllSettings(self.given.texts())
-            .addAllReplicas(surveyor.survey(maps.map(), request))
+            .addAllReplicas(sampler.survey(maps.map(), request))
             .build());
     out.onCompleted();
   }

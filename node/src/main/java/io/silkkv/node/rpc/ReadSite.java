@@ -2,7 +2,7 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.raftsm.replica.Replica;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

@@ -2,10 +2,11 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.Stage;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.read.FollowerReads;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.ReadIndexRequest;
 import io.silkkv.v1.ReadIndexResponse;
@@ -36,7 +37,7 @@ final class ReadSites {
   private final Forwarder forwarder;
   private final ReadWork work;
   private final ShardLoads loads;
-  private final GrpcThreads threads;
+  private final EventLoops threads;
   private final LongSupplier nanoTime;
   private final LongAdder anyReplica = new LongAdder();
   private final LongAdder stale = new LongAdder();
@@ -47,7 +48,7 @@ final class ReadSites {
       Forwarder forwarder,
       ReadWork work,
       ShardLoads loads,
-      GrpcThreads threads,
+      EventLoops threads,
       LongSupplier nanoTime) {
     this.replicas = replicas;
     this.locator = locator;

@@ -1,8 +1,8 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.node.shard.Replica;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.Merge;

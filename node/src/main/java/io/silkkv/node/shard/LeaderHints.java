@@ -1,5 +1,7 @@
 package io.silkkv.node.shard;
 
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;

@@ -1,5 +1,7 @@
 package io.silkkv.node.shard;
 
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
 import java.util.Collection;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package io.silkkv.node.storage;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.silkkv.engine.io.AtomicFile;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
-import io.silkkv.engine.io.WritableFile;
 import io.silkkv.router.Moves;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.NodeMoves;
@@ -380,6 +380,17 @@ public final class DataDirectory implements MeasuredDirectory {
     }
   }
 
+  /** Stores a map, and forgets the moves that it records. A failure is only logged. */
+  public void keep(ShardMap map) {
+    try {
+      writeShardMap(map.toProto().toByteArray());
+      writeMoves(readMoves().pendingIn(map));
+    } catch (IOException e) {
+      // Only a copy: the meta shard holds the map, and the next update tries again.
+      LOG.warn("the shard map could not be stored in {}", root, e);
+    }
+  }
+
   /** Addresses that the stored map may lack. */
   public synchronized Moves readMoves() throws IOException {
     Path file = root.resolve(MOVES_FILE);
@@ -477,19 +488,9 @@ public final class DataDirectory implements MeasuredDirectory {
     }
   }
 
-  /** Write beside, sync, rename over, sync the directory: the old or the new, never a mixture. */
   static void replace(FileSystem fileSystem, Path root, String name, byte[] bytes)
       throws IOException {
-    Path draft = root.resolve(name + ".new");
-    if (fileSystem.exists(draft)) {
-      fileSystem.delete(draft);
-    }
-    try (WritableFile file = fileSystem.create(draft, IoClass.LOG)) {
-      file.write(ByteBuffer.wrap(bytes));
-      file.sync();
-    }
-    fileSystem.rename(draft, root.resolve(name));
-    fileSystem.syncDirectory(root);
+    new AtomicFile(fileSystem, root.resolve(name)).write(bytes);
   }
 
   /** Releases the lock. */

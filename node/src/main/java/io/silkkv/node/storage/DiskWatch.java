@@ -3,12 +3,11 @@ package io.silkkv.node.storage;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.raftsm.runtime.Threads;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -127,13 +126,7 @@ public final class DiskWatch implements AutoCloseable {
     this.probe = new DiskProbe(files, directory.resolve(PROBE_FILE));
     this.space = new FreeSpace(reserveBytes);
     this.slowDisk = new SlowDisk(TimeUnit.MILLISECONDS.toNanos(slowMillis));
-    this.thread =
-        Executors.newSingleThreadScheduledExecutor(
-            task -> {
-              Thread made = new Thread(task, "silkkv-disk");
-              made.setDaemon(true);
-              return made;
-            });
+    this.thread = Threads.timer("silkkv-disk", 1);
   }
 
   /** Looks at the free space once, and begins to look always. */
@@ -157,11 +150,7 @@ public final class DiskWatch implements AutoCloseable {
     long untilFull = seen.full() ? PERIOD_MILLIS : room() / BYTES_PER_MILLI;
     long millis = Math.max(SHORTEST_PERIOD_MILLIS, Math.min(PERIOD_MILLIS, untilFull));
     waitedMillis += millis;
-    try {
-      var unused = thread.schedule(() -> round(store), millis, TimeUnit.MILLISECONDS);
-    } catch (RejectedExecutionException closed) {
-      LOG.debug("the watch of {} has ended", directory, closed);
-    }
+    var unused = thread.schedule(() -> round(store), millis, TimeUnit.MILLISECONDS);
   }
 
   private void round(FileStore store) {

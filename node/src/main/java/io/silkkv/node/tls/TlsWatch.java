@@ -5,9 +5,10 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.silkkv.raftsm.PeriodicTask;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.TlsMode;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -15,9 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,22 +23,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reloads a node's certificates, and shows TLS in the log and in metrics. Thread-safe. */
-public final class TlsWatch implements MeterBinder, AutoCloseable {
+public final class TlsWatch implements MeterBinder {
   private static final Logger LOG = LoggerFactory.getLogger(TlsWatch.class);
 
   /** Different refusals that are logged per minute. All are counted. */
   private static final int LOGGED_REASONS = 32;
 
   private final NodeTls tls;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(TlsWatch::thread);
   private final AtomicLong reloads = new AtomicLong();
   private final Map<NodeTls.Port, AtomicLong> refusals =
       Stream.of(NodeTls.Port.values())
           .collect(Collectors.toUnmodifiableMap(port -> port, port -> new AtomicLong()));
   private final Set<String> logged = ConcurrentHashMap.newKeySet();
 
-  /** Why the files on disk are not in use; empty when they are. Written by the timer. */
+  /** Why the files on disk are not in use; empty when they are. Written by one reload at a time. */
   private volatile String problem = "";
 
   private TlsWatch(NodeTls tls) {
@@ -48,7 +44,7 @@ public final class TlsWatch implements MeterBinder, AutoCloseable {
   }
 
   /** Loads Netty's native TLS, so it comes after the directory for native libraries is set. */
-  public static TlsWatch start(NodeTls tls, long reloadMillis) {
+  public static TlsWatch start(NodeTls tls, long reloadMillis, ControlLoop loop) {
     TlsWatch watch = new TlsWatch(tls);
     if (tls.mode() != TlsMode.OFF) {
       LOG.info("tls.mode is {}; certificates expire: {}", tls.mode(), tls.expiries());
@@ -58,19 +54,10 @@ public final class TlsWatch implements MeterBinder, AutoCloseable {
             String.valueOf(OpenSsl.unavailabilityCause()));
       }
       tls.onRefusal(watch::refused);
-      new PeriodicTask("reloading certificates", watch::reload)
-          .repeat(watch.timer, reloadMillis, reloadMillis);
-      long minute = TimeUnit.MINUTES.toMillis(1);
-      new PeriodicTask("forgetting refused peers", watch.logged::clear)
-          .repeat(watch.timer, minute, minute);
+      loop.blocking("certificates", Duration.ofMillis(reloadMillis), watch::reload);
+      loop.every("refused peers", Duration.ofMinutes(1), watch.logged::clear);
     }
     return watch;
-  }
-
-  private static Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "silkkv-tls");
-    thread.setDaemon(true);
-    return thread;
   }
 
   private void reload() {
@@ -81,7 +68,7 @@ public final class TlsWatch implements MeterBinder, AutoCloseable {
       }
       problem = "";
     } catch (RuntimeException e) {
-      // Whatever a file makes a parser throw, the timer must go on.
+      // Whatever a file makes a parser throw, it is told once.
       String found = String.valueOf(e.getMessage());
       if (!found.equals(problem)) {
         LOG.warn("Cannot reload the TLS files, the old ones stay in use: {}", found);
@@ -133,10 +120,5 @@ public final class TlsWatch implements MeterBinder, AutoCloseable {
   private double expiry(String file) {
     Instant expiry = tls.expiries().get(file);
     return expiry == null ? Double.NaN : (double) expiry.getEpochSecond();
-  }
-
-  @Override
-  public void close() {
-    timer.shutdown();
   }
 }

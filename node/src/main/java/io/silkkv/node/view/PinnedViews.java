@@ -2,7 +2,7 @@ package io.silkkv.node.view;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.ReadView;
-import io.silkkv.node.shard.Replica;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Shard;
 import java.util.ArrayList;
 import java.util.HashMap;

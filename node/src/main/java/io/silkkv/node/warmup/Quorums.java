@@ -1,7 +1,7 @@
 package io.silkkv.node.warmup;
 
-import io.silkkv.node.member.Census;
-import io.silkkv.node.member.Peers;
+import io.silkkv.node.cluster.Peers;
+import io.silkkv.node.member.StatusSnapshot;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -57,7 +57,8 @@ public final class Quorums implements BooleanSupplier {
     List<NodeInfo> others =
         map.nodes().stream().filter(node -> !node.nodeId().equals(nodeId)).toList();
     CompletableFuture<Boolean> answer =
-        Census.take(peers, others).thenApply(census -> waits(others, census.statuses().keySet()));
+        StatusSnapshot.take(peers, others)
+            .thenApply(snapshot -> waits(others, snapshot.statuses().keySet()));
     asked = answer;
     askedAt = nanoTime.getAsLong();
     return answer;

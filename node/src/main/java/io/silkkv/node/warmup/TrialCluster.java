@@ -3,6 +3,7 @@ package io.silkkv.node.warmup;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -120,7 +121,7 @@ final class TrialCluster implements AutoCloseable {
   /** All at once: one after the other, each would wait for the rest. */
   @Override
   public void close() {
-    Executor ownThread = task -> new Thread(task, "silkkv-warm-up").start();
+    Executor ownThread = task -> Threads.thread("silkkv-warm-up", task).start();
     CompletableFuture.allOf(
             nodes.stream()
                 .map(node -> CompletableFuture.runAsync(node.close(), ownThread))

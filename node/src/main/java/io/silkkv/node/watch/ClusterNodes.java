@@ -10,6 +10,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -37,11 +39,18 @@ final class ClusterNodes implements Cluster {
   private final LocalHistory local;
   private final Duration lease;
   private final Executor loop;
+  private final ScheduledExecutorService timer;
 
   /**
    * @param lease how long a shard is recorded after it was asked to
    */
-  ClusterNodes(WatchService.Node node, LocalHistory local, Duration lease, Executor loop) {
+  ClusterNodes(
+      WatchService.Node node,
+      LocalHistory local,
+      Duration lease,
+      Executor loop,
+      ScheduledExecutorService timer) {
+    this.timer = timer;
     this.node = node;
     this.local = local;
     this.lease = lease;
@@ -112,20 +121,21 @@ final class ClusterNodes implements Cluster {
     if (replica == null || shardId == ShardMap.META_SHARD_ID || !map().allows(Feature.WATCH)) {
       return CompletableFuture.failedFuture(notHere(shardId));
     }
-    return replica
-        .propose(Command.watching(lease.toMillis()))
-        .thenApply(
-            result -> {
-              if (!(result instanceof CommandResult.Applied applied)) {
-                throw notHere(shardId);
-              }
-              Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
-              return KeepHistoryResponse.newBuilder()
-                  .setSequence(applied.version())
-                  .setEnd(ByteString.copyFrom(end.toByteBuffer()))
-                  .build();
-            })
-        .orTimeout(CALL_SECONDS, TimeUnit.SECONDS);
+    var kept =
+        replica
+            .propose(Command.watching(lease.toMillis()))
+            .thenApply(
+                result -> {
+                  if (!(result instanceof CommandResult.Applied applied)) {
+                    throw notHere(shardId);
+                  }
+                  Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
+                  return KeepHistoryResponse.newBuilder()
+                      .setSequence(applied.version())
+                      .setEnd(ByteString.copyFrom(end.toByteBuffer()))
+                      .build();
+                });
+    return Threads.within(Duration.ofSeconds(CALL_SECONDS), kept, timer);
   }
 
   private RuntimeException notHere(long shardId) {

@@ -83,7 +83,8 @@ final class LocalHistory {
       return;
     }
     var unused =
-        CompletableFuture.supplyAsync(() -> stored(read.shardId(), read.after()), fileReads)
+        CompletableFuture.completedFuture(read)
+            .thenApplyAsync(asked -> stored(asked.shardId(), asked.after()), fileReads)
             .whenCompleteAsync(
                 (page, failure) -> {
                   if (failure == null) {

@@ -7,12 +7,14 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.silkkv.node.rpc.NodeChannels;
+import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.raftsm.PeriodicTask;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.history.NodeHistory;
+import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.v1.WatchGrpc;
 import io.silkkv.v1.WatchRequest;
 import io.silkkv.v1.WatchResponse;
@@ -20,8 +22,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -39,9 +40,12 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   private static final long WRITE_MILLIS = 100;
   private static final Duration LONGEST_RENEWAL = Duration.ofSeconds(10);
 
-  private final ScheduledThreadPoolExecutor thread = threads(1, "silkkv-watch");
-  private final ScheduledThreadPoolExecutor writer = threads(1, "silkkv-history-write");
-  private final ScheduledThreadPoolExecutor readers = threads(2, "silkkv-history-read");
+  /** A read may wait for each watch, and for each of another node. */
+  private static final int QUEUED_READS = 65_536;
+
+  private final ScheduledExecutorService thread;
+  private final ScheduledExecutorService writer;
+  private final ExecutorService readers;
   private final NodeHistory history;
   private final LocalHistory local;
   private final ClusterNodes nodes;
@@ -62,7 +66,11 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       NodeChannels channels,
       Runnable refreshMap) {}
 
-  private WatchService(Node node, int maxWatches, LongSupplier nanoTime) {
+  private WatchService(Node node, int maxWatches, Platform platform) {
+    LongSupplier nanoTime = platform.nanoTime();
+    this.thread = platform.timer("silkkv-watch");
+    this.writer = platform.timer("silkkv-history-write");
+    this.readers = platform.pool("silkkv-history-read", 2, QUEUED_READS);
     this.history = node.server().history();
     Duration age = history.options().age();
     Duration renewal = Collections.min(List.of(age.dividedBy(4), LONGEST_RENEWAL));
@@ -73,30 +81,17 @@ public final class WatchService extends WatchGrpc.WatchImplBase
         };
     this.local = new LocalHistory(history, follows, readers, this::onThread, nanoTime);
     // The whole age is left when the last watcher goes, even after a renewal has failed.
-    this.nodes = new ClusterNodes(node, local, age.plus(renewal.multipliedBy(2)), this::onThread);
+    this.nodes =
+        new ClusterNodes(node, local, age.plus(renewal.multipliedBy(2)), this::onThread, thread);
     this.watches = new Watches(nodes, maxWatches, renewal, nanoTime);
   }
 
   /** Also begins to write the node's history, which the watchers of any node may need. */
-  public static WatchService start(Node node, int maxWatches, LongSupplier nanoTime) {
-    WatchService service = new WatchService(node, maxWatches, nanoTime);
+  public static WatchService start(Node node, int maxWatches, Platform platform) {
+    WatchService service = new WatchService(node, maxWatches, platform);
     new PeriodicTask("writing the history", service.history::tick)
         .repeat(service.writer, 0, WRITE_MILLIS);
     return service;
-  }
-
-  private static ScheduledThreadPoolExecutor threads(int count, String name) {
-    var threads =
-        new ScheduledThreadPoolExecutor(
-            count,
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            },
-            new ThreadPoolExecutor.DiscardPolicy());
-    threads.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-    return threads;
   }
 
   /** {@code silkkv.v1.History}. */
@@ -163,12 +158,6 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   public void close() {
     List<ExecutorService> all = List.of(thread, writer, readers);
     all.forEach(ExecutorService::shutdown);
-    try {
-      for (ExecutorService threads : all) {
-        boolean unused = threads.awaitTermination(2, TimeUnit.SECONDS);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    all.forEach(Threads::awaitEnd);
   }
 }

@@ -2,8 +2,8 @@ package io.silkkv.node.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.raftsm.metrics.RaftMetrics.Kind;
-import io.silkkv.raftsm.metrics.RaftMetrics.Sample;
+import io.silkkv.raftsm.ratis.metrics.RaftMetrics.Kind;
+import io.silkkv.raftsm.ratis.metrics.RaftMetrics.Sample;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.placement.Journal;
 import io.silkkv.node.placement.Placer;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
+import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
@@ -23,7 +25,6 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -67,7 +68,7 @@ class CoordinatorTest {
                 Slice.wrap(map.toProto().toByteArray())));
     maps = new ShardMapHolder(map, false);
     maps.update(map);
-    writer = new MapWriter(new FakeReplicas().add(meta.on("n1")), maps, Runnable::run);
+    writer = new MapWriter(new FakeReplicas().add(meta.on("n1")).metaStore(), maps, Runnable::run);
     coordinator = coordinator(cluster);
     map.all().forEach(shard -> cluster.leaders.put(shard.shardId(), "n1"));
     cluster.follow(map);
@@ -81,7 +82,7 @@ class CoordinatorTest {
             CALM,
             0,
             clock::get);
-    return new Coordinator(maps, writer, peers, placer, clock::get);
+    return new Coordinator(maps, writer, peers, placer, Runnable::run, clock::get);
   }
 
   private void round() {
@@ -228,7 +229,7 @@ class CoordinatorTest {
     assertThat(writer.change(map -> map))
         .failsWithin(Duration.ofSeconds(5))
         .withThrowableOfType(ExecutionException.class)
-        .withCauseInstanceOf(MapWriter.NotHereException.class);
+        .withCauseInstanceOf(MetaStore.NotHereException.class);
   }
 
   @Test
@@ -278,33 +279,19 @@ class CoordinatorTest {
   }
 
   @Test
-  void anUpgradedClusterGathersItsShards() {
-    start(20);
-    SimulatedGroups groups = new SimulatedGroups(new Random(1));
-    coordinator = coordinator(groups);
-    for (int i = 0; i < 200; i++) {
-      groups.step(maps.map());
-      round();
-    }
-    assertThat(maps.map().shardsOf(2)).hasSize(20);
-    assertThat(maps.map().groups()).hasSize(2);
-  }
-
-  @Test
   void quickRoundsAskOnlyLiveNodesWhileSomethingIsPendingAndBackOff() {
-    SimulatedGroups groups = new SimulatedGroups(new Random(1));
-    coordinator = coordinator(groups);
-    groups.down.add("n4");
-    groups.step(maps.map());
+
+    cluster.down.add("n4");
+
     round();
-    groups.statusCalls = 0;
+    cluster.statusCalls = 0;
     hurry(100);
-    assertThat(groups.statusCalls).isZero();
+    assertThat(cluster.statusCalls).isZero();
     writer.change(map -> Membership.add(map, 2, "n4")).join();
     hurry(5);
-    assertThat(groups.statusCalls).isEqualTo(3 * 5);
+    assertThat(cluster.statusCalls).isEqualTo(3 * 5);
     hurry(3_000);
-    assertThat(groups.statusCalls).isLessThan(3 * 60);
+    assertThat(cluster.statusCalls).isLessThan(3 * 60);
   }
 
   private void hurry(int times) {

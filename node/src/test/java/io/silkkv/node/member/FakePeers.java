@@ -1,5 +1,6 @@
 package io.silkkv.node.member;
 
+import io.silkkv.node.cluster.Peers;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
@@ -35,6 +36,7 @@ public final class FakePeers implements Peers {
 
   final Map<String, Supplier<TurnStatus>> turns = new HashMap<>();
   boolean founded;
+  int statusCalls;
   long haltedAt;
   long mapVersion;
 
@@ -46,6 +48,7 @@ public final class FakePeers implements Peers {
 
   @Override
   public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
+    statusCalls++;
     if (down.contains(node.nodeId())) {
       return CompletableFuture.completedFuture(Optional.empty());
     }

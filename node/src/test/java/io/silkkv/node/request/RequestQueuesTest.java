@@ -7,6 +7,7 @@ import static io.silkkv.node.request.RequestClass.SHORT_READ;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.request.QueuedRequest.Next;
+import io.silkkv.raftsm.runtime.Platform;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 class RequestQueuesTest {
   private static final int LIMIT_SECONDS = 60;
 
-  private final RequestQueues queues = RequestQueues.start(options(1, 1_000), System::nanoTime);
+  private final RequestQueues queues =
+      new RequestQueues(options(1, 1_000), Platform.system(System::nanoTime));
 
   @AfterEach
   void stop() {
@@ -36,7 +38,7 @@ class RequestQueuesTest {
     RequestClass[] kinds = {LONG_WRITE, LONG_READ, DISK_READ};
     AtomicInteger[] runs = new AtomicInteger[senders * each];
     CountDownLatch done = new CountDownLatch(runs.length);
-    RequestQueues large = RequestQueues.start(options(3, 100_000), System::nanoTime);
+    RequestQueues large = new RequestQueues(options(3, 100_000), Platform.system(System::nanoTime));
     List<Thread> threads = new ArrayList<>();
     for (int sender = 0; sender < senders; sender++) {
       int first = sender * each;
@@ -156,7 +158,7 @@ class RequestQueuesTest {
 
   @Test
   void whoFindsNoPlaceIsToldWhichBoundIsMet() throws Exception {
-    RequestQueues small = RequestQueues.start(options(1, 2), System::nanoTime);
+    RequestQueues small = new RequestQueues(options(1, 2), Platform.system(System::nanoTime));
     CountDownLatch started = new CountDownLatch(1);
     CountDownLatch gate = new CountDownLatch(1);
     small.submit(

@@ -14,6 +14,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.raftsm.Refusals;

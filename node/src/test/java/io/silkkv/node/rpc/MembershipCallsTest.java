@@ -48,7 +48,8 @@ class MembershipCallsTest {
                 Slice.wrap(first.toProto().toByteArray())));
     FakeReplicas replicas = new FakeReplicas().add(meta.on("n1"));
     calls =
-        new MembershipCalls(new MapWriter(replicas, maps, Runnable::run), replicas, maps, peers);
+        new MembershipCalls(
+            new MapWriter(replicas.metaStore(), maps, Runnable::run), replicas, maps, peers);
     peers.follow(first);
   }
 

@@ -11,12 +11,16 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.admission.Connections;
+import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.request.RequestOptions;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.node.view.ViewOptions;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
@@ -176,6 +180,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     final EngineSettings engine;
+    private final ControlLoop loop = new ControlLoop(Platform.system(System::nanoTime));
 
     private Node(String nodeId, int port, ShardMap known, RequestPathOptions options)
         throws IOException {
@@ -202,7 +207,7 @@ final class TestCluster implements AutoCloseable {
               channels,
               options,
               new Health(),
-              System::nanoTime);
+              loop);
       endpoint =
           GrpcEndpoint.start(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
@@ -234,6 +239,7 @@ final class TestCluster implements AutoCloseable {
     public void close() {
       client.shutdownNow();
       services.close();
+      loop.close();
       endpoint.close();
       channels.close();
       threads.close();

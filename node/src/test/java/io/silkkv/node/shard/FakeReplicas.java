@@ -1,7 +1,10 @@
 package io.silkkv.node.shard;
 
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
 import java.util.Collection;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
 
@@ -44,5 +47,10 @@ public final class FakeReplicas implements ReplicaDirectory {
   @Override
   public Collection<Replica> replicas() {
     return replicas.values();
+  }
+
+  /** For writers: it answers no read through another node. */
+  public MetaStore metaStore() {
+    return new MetaStore(this, key -> new CompletableFuture<>());
   }
 }

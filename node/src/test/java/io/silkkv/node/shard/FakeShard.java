@@ -18,6 +18,8 @@ import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

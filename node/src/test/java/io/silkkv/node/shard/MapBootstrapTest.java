@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
@@ -15,8 +17,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -26,12 +26,12 @@ class MapBootstrapTest {
   private static final Slice KEY = Slice.wrap(MapBootstrap.MAP_KEY.toByteArray());
 
   private final FakeShard meta = new FakeShard(1);
-  private final List<ScheduledExecutorService> timers = new ArrayList<>();
+  private final List<ControlLoop> loops = new ArrayList<>();
   private final AtomicInteger reads = new AtomicInteger();
 
   @AfterEach
   void stop() {
-    timers.forEach(ScheduledExecutorService::shutdownNow);
+    loops.forEach(ControlLoop::close);
   }
 
   @Test
@@ -153,16 +153,14 @@ class MapBootstrapTest {
 
   private MapBootstrap bootstrap(
       String nodeId, ShardMapHolder maps, boolean create, Duration refresh) {
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    timers.add(timer);
+    ControlLoop loop = new ControlLoop(Platform.system(System::nanoTime));
+    loops.add(loop);
     MapBootstrap bootstrap =
         new MapBootstrap(
             maps,
-            new FakeReplicas().add(meta.on(nodeId)),
-            this::read,
+            new MetaStore(new FakeReplicas().add(meta.on(nodeId)), this::read),
             new MapBootstrap.Policy(create, refresh),
-            timer,
-            System::nanoTime);
+            loop);
     bootstrap.start();
     return bootstrap;
   }

@@ -17,7 +17,7 @@ import io.grpc.protobuf.services.HealthStatusManager;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.admission.Connections;
 import io.silkkv.node.rpc.GrpcEndpoint;
-import io.silkkv.node.rpc.GrpcThreads;
+import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.ClientTls;

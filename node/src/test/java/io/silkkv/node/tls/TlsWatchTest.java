@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.tls.ClientAuth;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.TestAuthority;
@@ -33,8 +35,8 @@ class TlsWatchTest {
   void brokenFilesRaiseTheAlarmUntilGoodOnesCome() throws IOException {
     Issued own = nodes.issue("n1");
     NodeTls tls = nodes.nodeTls(TlsMode.REQUIRE, own, clients, ClientAuth.REQUIRED);
-    try (TlsWatch watch = TlsWatch.start(tls, 10)) {
-      watch.bindTo(meters);
+    try (ControlLoop loop = new ControlLoop(Platform.system(System::nanoTime))) {
+      TlsWatch.start(tls, 10, loop).bindTo(meters);
       nodes.issueExpired("n1").replace(own);
       awaitFailing(1);
       assertThat(meters.get("silkkv.tls.expiry.timestamp.seconds").gauges())

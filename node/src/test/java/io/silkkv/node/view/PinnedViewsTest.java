@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.node.shard.FakeShard;
-import io.silkkv.node.shard.Replica;
 import io.silkkv.node.view.PinnedViews.Pinned;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;

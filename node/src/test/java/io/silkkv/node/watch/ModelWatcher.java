@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** A client of one watch, which keeps its cursor and what it has got. */
-final class ModelWatcher {
+public final class ModelWatcher {
   final List<List<WatchChange>> updates = new ArrayList<>();
   WatchCursor cursor;
   @Nullable ErrorDetail error;
@@ -78,12 +78,18 @@ final class ModelWatcher {
     error = update.hasError() ? update.getError() : error;
     caughtUp |= update.getCaughtUp();
     if (update.hasOpened()) {
-      cursor = update.getOpened();
+
       openedAt = openedAt < 0 ? cluster.batches.size() : openedAt;
     }
     if (update.getChangesCount() > 0) {
       updates.add(update.getChangesList());
     }
+    cursor = advanced(cursor, update);
+  }
+
+  /** What a client makes of its cursor after an update. */
+  public static WatchCursor advanced(WatchCursor before, WatchUpdate update) {
+    WatchCursor cursor = update.hasOpened() ? update.getOpened() : before;
     List<WatchPosition> positions = new ArrayList<>(cursor.getPositionsList());
     for (WatchPosition newer : update.getPositionsList()) {
       positions.removeIf(
@@ -93,7 +99,7 @@ final class ModelWatcher {
       positions.add(newer);
     }
     positions.sort(Comparator.comparing(WatchPosition::getStart, KeyOrder::compare));
-    cursor = cursor.toBuilder().clearPositions().addAllPositions(positions).build();
+    return cursor.toBuilder().clearPositions().addAllPositions(positions).build();
   }
 
   private final class Call implements WatchSession.Call {

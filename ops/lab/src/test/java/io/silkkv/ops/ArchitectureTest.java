@@ -1,7 +1,10 @@
 package io.silkkv.ops;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -14,6 +17,9 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.Timer;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /** The shape of the code base: who may know whom, and what must not creep in. */
 @AnalyzeClasses(
@@ -108,10 +114,10 @@ class ArchitectureTest {
           .allowEmptyShould(true);
 
   @ArchTest
-  static final ArchRule ratisStaysInTwoPlaces =
+  static final ArchRule onlyOnePackageTreeImportsRatis =
       noClasses()
           .that()
-          .resideOutsideOfPackages(RAFT_SM, "io.silkkv.node.raft..")
+          .resideOutsideOfPackage("io.silkkv.raftsm.ratis..")
           .should()
           .dependOnClassesThat()
           .resideInAPackage("org.apache.ratis..")
@@ -149,6 +155,34 @@ class ArchitectureTest {
           .dependOnClassesThat()
           .resideInAPackage("io.silkkv.engine.io")
           .allowEmptyShould(true);
+
+  @ArchTest
+  static final ArchRule onlyOneClassCreatesTheThreadsOfANode =
+      noClasses()
+          .that()
+          .resideInAnyPackage(NODE, RAFT_SM)
+          .and()
+          .doNotHaveFullyQualifiedName("io.silkkv.raftsm.runtime.Threads")
+          .should()
+          .callConstructorWhere(
+              target(owner(assignableTo(Thread.class).or(assignableTo(ExecutorService.class)))))
+          .orShould()
+          .dependOnClassesThat()
+          .belongToAnyOf(Executors.class, Timer.class);
+
+  /** A joining node has no shard map yet, by which the others are reached. */
+  @ArchTest
+  static final ArchRule onlyOnePackageOfANodePollsPeers =
+      noClasses()
+          .that()
+          .resideInAPackage(NODE)
+          .and()
+          .resideOutsideOfPackage("io.silkkv.node.cluster")
+          .and()
+          .doNotHaveSimpleName("SeedDiscovery")
+          .should()
+          .dependOnClassesThat()
+          .haveNameMatching(".*\\$(Admin|Placement|Console)\\w*Stub");
 
   @ArchTest
   static final ArchRule namesSayWhatAClassIs =

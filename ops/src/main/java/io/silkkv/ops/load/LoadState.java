@@ -1,5 +1,6 @@
 package io.silkkv.ops.load;
 
+import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
@@ -110,10 +110,8 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
 
   /** Stores it; a crash leaves the old or the new state. */
   public void write(Path loadFile) throws IOException {
-    Path file = fileFor(loadFile);
-    Path draft = UserFiles.withSuffix(file, ".new");
-    Files.writeString(
-        draft,
+    AtomicText.write(
+        fileFor(loadFile),
         String.format(
             Locale.ROOT,
             """
@@ -131,6 +129,5 @@ public record LoadState(String clusterId, BulkLoader.Totals done) {
             done.loaded(),
             done.skipped(),
             done.fingerprint()));
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.certs.CertificateDirectory;
@@ -11,7 +12,6 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.List;
@@ -153,7 +153,7 @@ public final class ClusterDirectory implements AutoCloseable {
   /** Stores what the cluster is; a crash leaves the old or the new file. */
   public void write(Stored stored) throws IOException {
     ClusterSpec spec = stored.spec();
-    replace(
+    AtomicText.write(
         root.resolve("cluster.yaml"),
         String.format(
             Locale.ROOT,
@@ -196,7 +196,7 @@ public final class ClusterDirectory implements AutoCloseable {
                         quote(spec.raftAddress(id)),
                         quote(spec.httpAddress(id))))
             .collect(Collectors.joining());
-    replace(
+    AtomicText.write(
         configFile(nodeId),
         String.format(
                 Locale.ROOT,
@@ -254,12 +254,6 @@ public final class ClusterDirectory implements AutoCloseable {
 
   private static String quoteAll(List<String> texts) {
     return texts.stream().map(ClusterDirectory::quote).collect(Collectors.joining(", ", "[", "]"));
-  }
-
-  private static void replace(Path file, String text) throws IOException {
-    Path draft = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(draft, text);
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 
   public Path configFile(String nodeId) {

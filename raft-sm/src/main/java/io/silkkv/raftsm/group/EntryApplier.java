@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Moves a roster through the log, and offers each shard its steps. A store that cannot take one is
- * left behind; the others go on. A store moves before its seat, so that readers never find it
- * behind by mistake. Not thread-safe.
+ * left behind; the others go on. A store moves before its roster entry, so that readers never find
+ * it behind by mistake. Not thread-safe.
  */
 final class EntryApplier {
   private static final CommandResult MOVED = new CommandResult.Moved();
@@ -80,8 +80,8 @@ final class EntryApplier {
       }
       results = Collections.singletonList(accepted ? DONE : MOVED);
     }
-    if (!roster.founded() && seat(roster.group()).last().index() < at.index()) {
-      skip(seat(roster.group()), at);
+    if (!roster.founded() && listed(roster.group()).last().index() < at.index()) {
+      skip(listed(roster.group()), at);
     }
     roster.passed(at);
     return results;
@@ -100,14 +100,16 @@ final class EntryApplier {
     Map<Long, Iterator<CommandResult>> outcomes = new HashMap<>();
     parts.forEach(
         (shardId, commands) -> {
-          Seat seat = roster.served(shardId);
+          RosterEntry listed = roster.served(shardId);
           List<CommandResult> outcome;
-          if (seat == null) {
+          if (listed == null) {
             outcome = Collections.nCopies(commands.size(), MOVED);
           } else {
             outcome =
                 offer(
-                    seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), commands), at);
+                    listed,
+                    new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), commands),
+                    at);
             boolean all = parts.size() == 1 || loggedBytes == 0;
             stores.get(shardId).loggedBytes().addAndGet(all ? loggedBytes : bytes(commands));
           }
@@ -133,30 +135,30 @@ final class EntryApplier {
 
   /** No result for a shard that has left: only its next owner knows whether this is a repeat. */
   private @Nullable CommandResult ingest(LogEntry.Ingestion entry, Position at) {
-    Seat seat = roster.served(entry.shardId());
-    if (seat == null) {
+    RosterEntry listed = roster.served(entry.shardId());
+    if (listed == null) {
       return null;
     }
-    CommandResult result = stores.ingest(entry, at.index(), seat.step(at));
-    passed(seat, at);
+    CommandResult result = stores.ingest(entry, at.index(), listed.step(at));
+    passed(listed, at);
     return result;
   }
 
   private @Nullable CommandResult soloSplit(LogEntry.SoloSplit entry, Position at)
       throws IOException {
-    Seat seat = seat(roster.group());
+    RosterEntry listed = listed(roster.group());
     Split split = entry.split();
-    ReplicaStore parent = stores.get(seat.shardId());
+    ReplicaStore parent = stores.get(listed.shardId());
     boolean first = parent.holds(split.at());
-    if (first && !stores.newShards().layDown(parent, seat.last().index(), split.newShardId())) {
-      passed(seat, at);
+    if (first && !stores.newShards().layDown(parent, listed.last().index(), split.newShardId())) {
+      passed(listed, at);
       return null;
     }
     List<CommandResult> result =
-        offer(seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at);
+        offer(listed, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at);
     if (first) {
       parent.flushSoon();
-      owner.split(seat.shardId(), split.newShardId());
+      owner.split(listed.shardId(), split.newShardId());
     }
     return result == null ? null : result.get(0);
   }
@@ -166,38 +168,43 @@ final class EntryApplier {
     if (change instanceof RosterChange.Found found) {
       found(found.shardIds(), at);
     } else if (change instanceof RosterChange.Divide divide) {
-      divide(entry, seat(divide.shardId()), divide.split(), at);
+      divide(entry, listed(divide.shardId()), divide.split(), at);
     } else if (change instanceof RosterChange.Merge merge) {
       merge(merge, at);
     } else if (change instanceof RosterChange.Release release) {
-      Seat seat = seat(release.shardId());
+      RosterEntry listed = listed(release.shardId());
       skip(
-          new Seat(seat.shardId(), seat.offset(), seat.since(), seat.last(), release.handoverId()),
+          new RosterEntry(
+              listed.shardId(),
+              listed.offset(),
+              listed.since(),
+              listed.last(),
+              release.handoverId()),
           at);
-      stores.get(seat.shardId()).flushSoon();
+      stores.get(listed.shardId()).flushSoon();
     } else if (change instanceof RosterChange.Adopt adopt) {
       Position released = new Position(adopt.term(), adopt.index());
       skip(
-          new Seat(
+          new RosterEntry(
               adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
           at);
     } else {
-      drop(seat(((RosterChange.Drop) change).shardId()));
+      drop(listed(((RosterChange.Drop) change).shardId()));
     }
   }
 
   /** No later snapshot waits for the flush that the release began. As a rule it has ended. */
-  private void drop(Seat seat) {
-    ReplicaStore store = stores.get(seat.shardId());
-    if (store.reaches(seat.last().index()) && store.flushed().index() < seat.last().index()) {
+  private void drop(RosterEntry listed) {
+    ReplicaStore store = stores.get(listed.shardId());
+    if (store.reaches(listed.last().index()) && store.flushed().index() < listed.last().index()) {
       // A store reports its own failures.
       var unused = store.flush().exceptionally(failure -> LogPosition.NONE).join();
     }
-    roster.remove(seat.shardId());
+    roster.remove(listed.shardId());
   }
 
   private void found(List<Long> shardIds, Position at) {
-    Seat founder = seat(roster.group());
+    RosterEntry founder = listed(roster.group());
     ReplicaStore store = stores.get(founder.shardId());
     store.share(founder.step(at));
     store.flushSoon();
@@ -208,34 +215,34 @@ final class EntryApplier {
     for (long shardId : shardIds) {
       if (shardId != founder.shardId()) {
         stores.get(shardId).open(true);
-        roster.put(Seat.of(shardId, Position.NONE));
+        roster.put(RosterEntry.of(shardId, Position.NONE));
       }
     }
   }
 
   /** The parent gives up the keys only once the child has them durably. */
-  private void divide(LogEntry.Change entry, Seat seat, Split split, Position at)
+  private void divide(LogEntry.Change entry, RosterEntry listed, Split split, Position at)
       throws IOException {
-    long before = seat.last().index();
+    long before = listed.last().index();
     ReplicaStore child = stores.get(split.newShardId());
     if (child.applied().index() < before) {
-      stores.newShards().copy(stores.get(seat.shardId()), before, child);
+      stores.newShards().copy(stores.get(listed.shardId()), before, child);
     }
     boolean made = false;
     if (child.applied().index() >= before) {
       made =
-          offer(seat, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at)
+          offer(listed, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at)
               != null;
     } else {
-      passed(seat, at);
+      passed(listed, at);
     }
     Command trim = Command.of(new WriteBatch().deleteRange(Slice.EMPTY, split.at()));
     offer(
-        new Seat(split.newShardId(), seat.offset(), before, seat.last(), 0),
+        new RosterEntry(split.newShardId(), listed.offset(), before, listed.last(), 0),
         new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), List.of(trim)),
         at);
     if (made) {
-      owner.split(seat.shardId(), split.newShardId());
+      owner.split(listed.shardId(), split.newShardId());
     }
   }
 
@@ -253,37 +260,37 @@ final class EntryApplier {
     }
     roster.remove(merge.left());
     roster.remove(merge.right());
-    roster.put(new Seat(merge.newShardId(), Position.ZERO, at.index(), at, 0));
+    roster.put(new RosterEntry(merge.newShardId(), Position.ZERO, at.index(), at, 0));
     if (!owner.hasTime() && !child.reaches(at.index())) {
       owner.missed(merge.newShardId(), -1);
     }
   }
 
   private NewShards.Parent parent(long shardId, Slice start, Slice end) {
-    return new NewShards.Parent(stores.get(shardId), seat(shardId).last().index(), start, end);
+    return new NewShards.Parent(stores.get(shardId), listed(shardId).last().index(), start, end);
   }
 
   @CanIgnoreReturnValue
-  private @Nullable List<CommandResult> offer(Seat seat, ShardEntry entry, Position at) {
-    List<CommandResult> results = stores.get(seat.shardId()).apply(entry, seat.step(at));
-    passed(seat, at);
+  private @Nullable List<CommandResult> offer(RosterEntry listed, ShardEntry entry, Position at) {
+    List<CommandResult> results = stores.get(listed.shardId()).apply(entry, listed.step(at));
+    passed(listed, at);
     return results;
   }
 
-  private void skip(Seat seat, Position at) {
-    stores.get(seat.shardId()).skip(seat.step(at));
-    passed(seat, at);
+  private void skip(RosterEntry listed, Position at) {
+    stores.get(listed.shardId()).skip(listed.step(at));
+    passed(listed, at);
   }
 
-  private void passed(Seat seat, Position at) {
-    Seat next = seat.after(at);
-    if (!stores.get(seat.shardId()).reaches(next.last().index())) {
-      owner.missed(seat.shardId(), seat.last().index());
+  private void passed(RosterEntry listed, Position at) {
+    RosterEntry next = listed.after(at);
+    if (!stores.get(listed.shardId()).reaches(next.last().index())) {
+      owner.missed(listed.shardId(), listed.last().index());
     }
     roster.put(next);
   }
 
-  private Seat seat(long shardId) {
-    return Objects.requireNonNull(roster.seat(shardId));
+  private RosterEntry listed(long shardId) {
+    return Objects.requireNonNull(roster.entry(shardId));
   }
 }

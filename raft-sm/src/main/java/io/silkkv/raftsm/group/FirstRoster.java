@@ -10,7 +10,8 @@ public final class FirstRoster {
   public static Roster of(long group, long mapVersion, List<Long> shardIds, Position at) {
     Roster roster = Roster.solo(group, at);
     roster.remove(group);
-    shardIds.forEach(shardId -> roster.put(new Seat(shardId, Position.ZERO, at.index(), at, 0)));
+    shardIds.forEach(
+        shardId -> roster.put(new RosterEntry(shardId, Position.ZERO, at.index(), at, 0)));
     roster.changed(mapVersion, at.index());
     return roster;
   }

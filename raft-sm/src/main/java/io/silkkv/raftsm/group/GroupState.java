@@ -51,7 +51,7 @@ public final class GroupState implements AutoCloseable {
   @GuardedBy("lock")
   private EntryApplier applier;
 
-  /** Claimed shards without a seat, and an index from which on they had none. */
+  /** Claimed shards without a roster entry, and an index from which on they had none. */
   @GuardedBy("lock")
   private final Map<Long, Long> left = new HashMap<>();
 
@@ -106,7 +106,9 @@ public final class GroupState implements AutoCloseable {
 
   /** A shard that was never written to needs no files from anybody. */
   static void openStores(Roster roster, ShardStores.Claims stores) {
-    roster.seats().forEach(seat -> stores.get(seat.shardId()).open(seat.last().index() < 0));
+    roster
+        .entries()
+        .forEach(listed -> stores.get(listed.shardId()).open(listed.last().index() < 0));
   }
 
   /**
@@ -188,22 +190,22 @@ public final class GroupState implements AutoCloseable {
 
   /** Whether the group serves a shard, and its store has all that is applied. */
   public boolean serves(long shardId) {
-    Seat seat = isCurrent() ? roster.served(shardId) : null;
-    return seat != null && isUpToDate(seat);
+    RosterEntry listed = isCurrent() ? roster.served(shardId) : null;
+    return listed != null && isUpToDate(listed);
   }
 
-  /** Whether the store of a seat has taken its last step. */
-  public boolean isUpToDate(Seat seat) {
-    ReplicaStore store = stores.find(seat.shardId());
-    return store != null && store.reaches(seat.last().index());
+  /** Whether the store of a roster entry has taken its last step. */
+  public boolean isUpToDate(RosterEntry listed) {
+    ReplicaStore store = stores.find(listed.shardId());
+    return store != null && store.reaches(listed.last().index());
   }
 
   /** The stores that are damaged or behind. */
   public List<ReplicaStore> unsound() {
     List<ReplicaStore> found = new ArrayList<>();
-    for (Seat seat : roster.seats()) {
-      ReplicaStore store = stores.find(seat.shardId());
-      if (store != null && (store.damage() != null || !store.reaches(seat.last().index()))) {
+    for (RosterEntry listed : roster.entries()) {
+      ReplicaStore store = stores.find(listed.shardId());
+      if (store != null && (store.damage() != null || !store.reaches(listed.last().index()))) {
         found.add(store);
       }
     }
@@ -359,7 +361,7 @@ public final class GroupState implements AutoCloseable {
   @GuardedBy("lock")
   private void noteWhoLeft() {
     for (ReplicaStore store : stores.all()) {
-      if (roster.seat(store.shardId()) == null) {
+      if (roster.entry(store.shardId()) == null) {
         left.putIfAbsent(store.shardId(), roster.index());
       } else {
         left.remove(store.shardId());

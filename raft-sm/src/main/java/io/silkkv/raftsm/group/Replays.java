@@ -5,6 +5,7 @@ import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -97,7 +98,7 @@ final class Replays {
   /** Replays for the stores that can go on. */
   synchronized void runDue() throws IOException {
     Roster from = null;
-    for (Map.Entry<Long, Gap> each : Map.copyOf(gaps).entrySet()) {
+    for (Map.Entry<Long, Gap> each : new TreeMap<>(gaps).entrySet()) {
       Gap gap = each.getValue();
       if (isDue(each.getKey(), gap)
           && gaps.remove(each.getKey(), gap)

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * roster   = version:u8 (1)  group:varint  position  map-version:varint  changed-at:index
- *            count:varint  seat*  crc32c:u32
- * seat     = shard:varint  offset:position  since:index  last:position  handover:varint
+ *            count:varint  entry*  crc32c:u32
+ * entry    = shard:varint  offset:position  since:index  last:position  handover:varint
  * position = term:varint  index
  * index    = varint                                       (one more than the index)
  * </pre>
@@ -35,7 +35,7 @@ public final class Roster {
   private static final int SMALLEST_SEAT_BYTES = 7;
 
   private final long group;
-  private final Map<Long, Seat> seats = new ConcurrentHashMap<>();
+  private final Map<Long, RosterEntry> entries = new ConcurrentHashMap<>();
   private volatile Position position;
 
   /** That of the last change; 0 while solo. */
@@ -52,7 +52,7 @@ public final class Roster {
 
   public static Roster solo(long group, Position position) {
     Roster roster = new Roster(group, position, 0, -1);
-    roster.put(Seat.of(group, position));
+    roster.put(RosterEntry.of(group, position));
     return roster;
   }
 
@@ -77,24 +77,24 @@ public final class Roster {
     return changedAt;
   }
 
-  public @Nullable Seat seat(long shardId) {
-    return seats.get(shardId);
+  public @Nullable RosterEntry entry(long shardId) {
+    return entries.get(shardId);
   }
 
   /** Null unless the group serves the shard. */
-  public @Nullable Seat served(long shardId) {
-    Seat seat = seats.get(shardId);
-    return seat == null || seat.released() ? null : seat;
+  public @Nullable RosterEntry served(long shardId) {
+    RosterEntry listed = entries.get(shardId);
+    return listed == null || listed.released() ? null : listed;
   }
 
   /** In no order. */
-  public Collection<Seat> seats() {
-    return Collections.unmodifiableCollection(seats.values());
+  public Collection<RosterEntry> entries() {
+    return Collections.unmodifiableCollection(entries.values());
   }
 
   /**
-   * Whether a change takes effect. A repeat does not fit the seats. One that comes so late that it
-   * fits them again was planned in an older map than the changes since.
+   * Whether a change takes effect. A repeat does not fit the roster entries. One that comes so late
+   * that it fits them again was planned in an older map than the changes since.
    */
   boolean accepts(long plannedIn, RosterChange change) {
     if (plannedIn < Math.max(1, mapVersion)
@@ -102,28 +102,28 @@ public final class Roster {
       return false;
     }
     if (change instanceof RosterChange.Divide divide) {
-      return served(divide.shardId()) != null && seat(divide.split().newShardId()) == null;
+      return served(divide.shardId()) != null && entry(divide.split().newShardId()) == null;
     } else if (change instanceof RosterChange.Merge merge) {
       return served(merge.left()) != null
           && served(merge.right()) != null
-          && seat(merge.newShardId()) == null;
+          && entry(merge.newShardId()) == null;
     } else if (change instanceof RosterChange.Release release) {
       return served(release.shardId()) != null;
     } else if (change instanceof RosterChange.Adopt adopt) {
-      Seat old = seat(adopt.shardId());
+      RosterEntry old = entry(adopt.shardId());
       return old == null || (old.released() && old.last().index() < adopt.index());
     } else if (change instanceof RosterChange.Drop drop) {
-      return seat(drop.shardId()) != null && served(drop.shardId()) == null;
+      return entry(drop.shardId()) != null && served(drop.shardId()) == null;
     }
     return true;
   }
 
-  void put(Seat seat) {
-    seats.put(seat.shardId(), seat);
+  void put(RosterEntry listed) {
+    entries.put(listed.shardId(), listed);
   }
 
   void remove(long shardId) {
-    seats.remove(shardId);
+    entries.remove(shardId);
   }
 
   void changed(long plannedIn, long index) {
@@ -137,19 +137,19 @@ public final class Roster {
 
   Roster copy() {
     Roster copy = new Roster(group, position, mapVersion, changedAt);
-    copy.seats.putAll(seats);
+    copy.entries.putAll(entries);
     return copy;
   }
 
   /** Equal rosters give equal bytes. */
   public byte[] encode() {
-    ByteWriter out = new ByteWriter(64 + 24 * seats.size()).u8(VERSION).varint(group);
+    ByteWriter out = new ByteWriter(64 + 24 * entries.size()).u8(VERSION).varint(group);
     write(position, out);
-    out.varint(mapVersion).varint(changedAt + 1).varint(seats.size());
-    for (Seat seat : new TreeMap<>(seats).values()) {
-      write(seat.offset(), out.varint(seat.shardId()));
-      write(seat.last(), out.varint(seat.since() + 1));
-      out.varint(seat.handoverId());
+    out.varint(mapVersion).varint(changedAt + 1).varint(entries.size());
+    for (RosterEntry listed : new TreeMap<>(entries).values()) {
+      write(listed.offset(), out.varint(listed.shardId()));
+      write(listed.last(), out.varint(listed.since() + 1));
+      out.varint(listed.handoverId());
     }
     byte[] body = out.finish();
     return ByteBuffer.allocate(body.length + 4)
@@ -173,7 +173,7 @@ public final class Roster {
     }
     Roster roster = new Roster(group, read(in), in.varint(), in.varint() - 1);
     for (int left = in.count(SMALLEST_SEAT_BYTES); left > 0; left--) {
-      roster.put(new Seat(in.varint(), read(in), in.varint() - 1, read(in), in.varint()));
+      roster.put(new RosterEntry(in.varint(), read(in), in.varint() - 1, read(in), in.varint()));
     }
     in.end();
     return roster;

@@ -1,9 +1,9 @@
 package io.silkkv.raftsm.group;
 
+import io.silkkv.engine.io.AtomicFile;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
-import io.silkkv.engine.io.WritableFile;
 import io.silkkv.raftsm.command.EntryFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,19 +58,12 @@ public record RosterFiles(FileSystem files, long group, List<Path> directories) 
     }
   }
 
-  /** Durable when it returns. Each attempt writes new files, so no failed fsync is repeated. */
+  /** Durable when it returns. */
   public void write(Roster roster) throws IOException {
     byte[] bytes = roster.encode();
     for (Path directory : directories) {
-      Path next = directory.resolve(NEXT);
       files.createDirectories(directory);
-      deleteIfThere(next);
-      try (WritableFile out = files.create(next, IoClass.LOG)) {
-        out.write(ByteBuffer.wrap(bytes));
-        out.sync();
-      }
-      files.rename(next, directory.resolve(NAME));
-      files.syncDirectory(directory);
+      new AtomicFile(files, directory.resolve(NAME), directory.resolve(NEXT)).write(bytes);
     }
   }
 

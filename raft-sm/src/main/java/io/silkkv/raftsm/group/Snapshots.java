@@ -103,8 +103,8 @@ public final class Snapshots {
 
   /** Whether a store lacks steps that no log on this node has. */
   public boolean hasPassed(ReplicaStore store) {
-    Seat seat = durable().seat(store.shardId());
-    return seat != null && !store.reaches(seat.last().index());
+    RosterEntry listed = durable().entry(store.shardId());
+    return listed != null && !store.reaches(listed.last().index());
   }
 
   /** An entry was applied to a roster. */
@@ -154,14 +154,14 @@ public final class Snapshots {
       return false;
     }
     Waiver now = waiver;
-    for (Seat seat : roster.seats()) {
-      ReplicaStore store = stores.find(seat.shardId());
+    for (RosterEntry listed : roster.entries()) {
+      ReplicaStore store = stores.find(listed.shardId());
       if (store == null) {
         return false;
       }
-      long last = seat.last().index();
+      long last = listed.last().index();
       boolean waived =
-          now.shards().contains(seat.shardId())
+          now.shards().contains(listed.shardId())
               && !store.reaches(last)
               && roster.index() <= now.upTo().getAsLong();
       if (!waived && !store.hasFlushed(last)) {
@@ -260,9 +260,9 @@ public final class Snapshots {
   /** Without those that are behind: no flush helps them, and a later roster may not need them. */
   private List<ReplicaStore> unflushed(Roster roster) {
     List<ReplicaStore> found = new ArrayList<>();
-    for (Seat seat : roster.seats()) {
-      ReplicaStore store = stores.find(seat.shardId());
-      long last = seat.last().index();
+    for (RosterEntry listed : roster.entries()) {
+      ReplicaStore store = stores.find(listed.shardId());
+      long last = listed.last().index();
       if (store != null && store.reaches(last) && store.flushed().index() < last) {
         found.add(store);
       }

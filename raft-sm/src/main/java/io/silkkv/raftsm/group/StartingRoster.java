@@ -35,11 +35,12 @@ public record StartingRoster(
   }
 
   /** The served shards whose stores lack what they had flushed. */
-  public List<Seat> lostShards() {
-    return roster.seats().stream()
+  public List<RosterEntry> lostShards() {
+    return roster.entries().stream()
         .filter(
-            seat -> !seat.released() && !stores.get(seat.shardId()).reaches(seat.last().index()))
-        .sorted(Comparator.comparingLong(Seat::shardId))
+            listed ->
+                !listed.released() && !stores.get(listed.shardId()).reaches(listed.last().index()))
+        .sorted(Comparator.comparingLong(RosterEntry::shardId))
         .toList();
   }
 
@@ -58,17 +59,18 @@ public record StartingRoster(
    * @param alone whether no peer could give a lost shard
    */
   public void acceptLoss(long logEnd, boolean alone) throws IOException {
-    List<Seat> served = roster.seats().stream().filter(seat -> !seat.released()).toList();
-    for (Seat seat : served) {
-      Position reached = Position.of(stores.get(seat.shardId()).applied()).minus(seat.offset());
+    List<RosterEntry> served =
+        roster.entries().stream().filter(listed -> !listed.released()).toList();
+    for (RosterEntry listed : served) {
+      Position reached = Position.of(stores.get(listed.shardId()).applied()).minus(listed.offset());
       if (reached.index() > Math.max(logEnd, roster.index())) {
         roster.passed(reached);
       }
     }
-    for (Seat seat : roster.seats()) {
-      ReplicaStore store = stores.get(seat.shardId());
-      if (alone && !store.reaches(seat.last().index())) {
-        store.share(new Step(-1, seat.last().term(), seat.last().index()));
+    for (RosterEntry listed : roster.entries()) {
+      ReplicaStore store = stores.get(listed.shardId());
+      if (alone && !store.reaches(listed.last().index())) {
+        store.share(new Step(-1, listed.last().term(), listed.last().index()));
         LogPosition unused = store.flush().join();
       }
     }

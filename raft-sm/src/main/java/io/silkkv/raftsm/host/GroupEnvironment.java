@@ -6,6 +6,7 @@ import io.silkkv.raftsm.ReplicaOptions;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.repair.PeerCopies;
 import io.silkkv.raftsm.shard.ShardStores;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
@@ -17,6 +18,8 @@ import java.util.function.LongSupplier;
  *
  * @param served whether a peer fetches the shard or the roster of a number from here, or did a
  *     moment ago
+ * @param later runs tasks that may block after a delay
+ * @param rostersChanged runs after each change of a roster, before the event; must be quick
  * @param loggedBytes counts entries that are written to the logs
  */
 public record GroupEnvironment(
@@ -28,6 +31,8 @@ public record GroupEnvironment(
     LongPredicate served,
     LogLimits logLimits,
     Function<ReplicaThreads.Work, Executor> threads,
+    Function<Duration, Executor> later,
+    Runnable rostersChanged,
     LongSupplier nanoTime,
     LongAdder loggedBytes) {
   GroupState.Setup stateSetup() {

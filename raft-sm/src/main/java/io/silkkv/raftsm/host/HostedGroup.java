@@ -1,11 +1,17 @@
 package io.silkkv.raftsm.host;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
-import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.LogTail;
+import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.group.StartingRoster;
 import io.silkkv.raftsm.repair.CheckpointDownload;
 import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
@@ -13,27 +19,33 @@ import io.silkkv.raftsm.repair.Newcomers;
 import io.silkkv.raftsm.repair.WholePeers;
 import io.silkkv.raftsm.transfer.Progress;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The parts of a group's replica that exist once Ratis has handed over the directory of its log.
- * Thread-safe.
+ * A group's replica above its Raft library, which makes it and tells it what happens. Thread-safe;
+ * entries are applied by one thread at a time. A failure to apply is reported as fatal.
  */
 public final class HostedGroup {
   private static final Logger LOG = LoggerFactory.getLogger(HostedGroup.class);
-  private static final long INSTALL_LIMIT_SECONDS = 60;
 
   /** Flushed log that is kept at most for the receiver of a checkpoint. */
   private static final long HELD_LOG_BYTES = 1L << 30;
 
   private final long number;
-  private final ReplicaFiles own;
+  private final VoteBan ban;
+  private final BooleanSupplier mayPurge;
+  private final ReplicaNews news;
+  private final ReplayedLog replayed;
   private final GroupMember member;
   private final GroupEnvironment environment;
   private final GroupState state;
@@ -42,11 +54,24 @@ public final class HostedGroup {
   private final GroupRepair repair;
   private final CheckpointDownload download;
 
-  HostedGroup(
-      GroupState state, ReplicaFiles own, GroupMember member, GroupEnvironment environment) {
-    this.number = state.roster().group();
-    this.state = state;
-    this.own = own;
+  /**
+   * @param passed the entry after which the log goes on
+   * @param mayPurge whether the library can do without its log so far; may block
+   */
+  public HostedGroup(
+      StartingRoster start,
+      long passed,
+      LogTail log,
+      GroupMember member,
+      VoteBan ban,
+      BooleanSupplier mayPurge,
+      GroupEnvironment environment) {
+    this.number = start.roster().group();
+    this.news = new ReplicaNews(number, environment.listener(), environment.rostersChanged());
+    this.state = new GroupState(start, passed, log, news, environment.stateSetup());
+    this.replayed = new ReplayedLog(environment.loggedBytes());
+    this.ban = ban;
+    this.mayPurge = mayPurge;
     this.member = member;
     this.environment = environment;
     this.peers = new WholePeers(number, member, environment.copies());
@@ -66,7 +91,7 @@ public final class HostedGroup {
             environment.listener(),
             member::votes,
             environment.threads().apply(ReplicaThreads.Work.CHECKPOINT_INSTALL),
-            CompletableFuture.delayedExecutor(INSTALL_LIMIT_SECONDS, TimeUnit.SECONDS));
+            environment.later());
   }
 
   public GroupState state() {
@@ -96,15 +121,61 @@ public final class HostedGroup {
     return peers.handOver(peerId);
   }
 
-  CheckpointDownload download() {
+  public ReplayedLog replayed() {
+    return replayed;
+  }
+
+  /**
+   * Applies the next committed entry.
+   *
+   * @param entry decodes it, if need be
+   * @param bytes its size
+   * @return as {@link GroupState#apply}
+   */
+  @CanIgnoreReturnValue
+  public List<@Nullable CommandResult> apply(Supplier<LogEntry> entry, Position at, int bytes) {
+    try {
+      return state.apply(entry.get(), at, bytes, replayed.isReplayed(at.index()));
+    } catch (IOException failure) {
+      cannotApply(at, failure);
+      throw new UncheckedIOException(failure);
+    } catch (RuntimeException | Error failure) {
+      cannotApply(at, failure);
+      throw failure;
+    }
+  }
+
+  private void cannotApply(Position at, Throwable failure) {
+    String what = this + " cannot apply log entry " + at.index() + " of term " + at.term();
+    environment.listener().fatal(what, failure);
+  }
+
+  /** Another replica leads than before, or this one. */
+  public void ledBy(String peerId) {
+    news.ledBy(peerId);
+    download.leaderIs(peerId);
+  }
+
+  /** A configuration is applied. */
+  public void votersAre(long index, Stream<String> peerIds) {
+    news.votersAre(index, peerIds);
+  }
+
+  /** For a replica that its leader cannot serve from the log. */
+  public CheckpointDownload download() {
     return download;
+  }
+
+  /** The library goes on behind a received checkpoint. */
+  public void installed(long index) {
+    news.installed(index);
   }
 
   /** This replica has applied all that a leader had committed after it started. */
   public void caughtUp() {
     try {
-      if (own.ban().inForce()) {
-        own.ban().lift();
+      if (ban.inForce()) {
+        ban.lift();
         member.mayVote(true);
         String index = Long.toString(state.roster().index());
         environment
@@ -116,8 +187,9 @@ public final class HostedGroup {
     }
   }
 
-  void tick() {
-    state.tick(() -> !holdsLog() && own.members().durable());
+  /** Begins the background work that is due. Call it every 100 ms; never waits. */
+  public void tick() {
+    state.tick(() -> !holdsLog() && mayPurge.getAsBoolean());
     repair.tick();
     newcomers.tick();
   }
@@ -131,15 +203,20 @@ public final class HostedGroup {
     return state.snapshots().unflushedBytes() < HELD_LOG_BYTES
         && environment.logLimits().allowHolding(state)
         && (served.test(number)
-            || state.roster().seats().stream().mapToLong(Seat::shardId).anyMatch(served));
+            || state.roster().entries().stream().mapToLong(RosterEntry::shardId).anyMatch(served));
   }
 
   /** What was flushed before a stop is not replayed after it. */
-  void close() {
+  public void close() {
     download.close();
-    if (!state.isClosed() && own.members().durable()) {
+    if (!state.isClosed() && mayPurge.getAsBoolean()) {
       state.snapshot();
     }
     state.close();
+  }
+
+  @Override
+  public String toString() {
+    return "group " + number;
   }
 }

@@ -30,7 +30,7 @@ public final class ReplayedLog {
    *
    * @param lastIndex the last entry of the log as of now
    */
-  void begin(LongSupplier lastIndex) {
+  public void begin(LongSupplier lastIndex) {
     if (endAtStart == UNKNOWN) {
       endAtStart = lastIndex.getAsLong();
     }
@@ -41,7 +41,7 @@ public final class ReplayedLog {
   }
 
   /** An entry was applied. */
-  void applied(long index, int bytes) {
+  public void applied(long index, int bytes) {
     if (isReplayed(index)) {
       replayedEntries.incrementAndGet();
     } else {

@@ -12,21 +12,19 @@ final class ReplicaNews implements GroupListener {
   private final ReplicaListener listener;
   private volatile String lastVoters = "";
 
-  /** Set when the group is opened. */
-  private volatile Runnable whenChanged = () -> {};
+  private final Runnable whenChanged;
 
-  ReplicaNews(long group, ReplicaListener listener) {
+  /**
+   * @param whenChanged runs after each change of the roster, before the event
+   */
+  ReplicaNews(long group, ReplicaListener listener, Runnable whenChanged) {
     this.group = group;
     this.listener = listener;
+    this.whenChanged = whenChanged;
   }
 
   void installed(long index) {
     tell(ReplicaEvent.Kind.INSTALLED, "index", Long.toString(index));
-  }
-
-  /** What runs after each change of the roster, before the event. */
-  void whenChanged(Runnable task) {
-    whenChanged = task;
   }
 
   @Override

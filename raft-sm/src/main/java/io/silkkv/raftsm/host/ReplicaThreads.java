@@ -1,15 +1,15 @@
 package io.silkkv.raftsm.host;
 
+import io.silkkv.raftsm.runtime.Platform;
+import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -43,23 +43,14 @@ public final class ReplicaThreads implements AutoCloseable {
   private final Map<Work, ExecutorService> pools = new EnumMap<>(Work.class);
 
   /** Holds a few tasks per group. */
-  private final ScheduledThreadPoolExecutor timer;
+  private final ScheduledExecutorService timer;
 
-  public ReplicaThreads(String peerId) {
+  public ReplicaThreads(String peerId, Platform platform) {
     for (Work work : Work.values()) {
       String name = work.name().toLowerCase(Locale.ROOT).replace('_', '-');
-      var pool =
-          new ThreadPoolExecutor(
-              work.threads,
-              work.threads,
-              30,
-              TimeUnit.SECONDS,
-              new LinkedBlockingQueue<>(QUEUED_TASKS),
-              named(peerId + "-" + name));
-      pool.allowCoreThreadTimeOut(true);
-      pools.put(work, pool);
+      pools.put(work, platform.pool(peerId + "-" + name, work.threads, QUEUED_TASKS));
     }
-    timer = new ScheduledThreadPoolExecutor(1, named(peerId + "-propose-timer"));
+    timer = platform.timer(peerId + "-propose-timer");
   }
 
   public Executor of(Work work) {
@@ -68,14 +59,17 @@ public final class ReplicaThreads implements AutoCloseable {
 
   /** Runs a short task later. */
   public void afterMicros(int micros, Runnable task) {
+    if (timer.isShutdown()) {
+      throw new RejectedExecutionException("the replicas have stopped");
+    }
     var unused = timer.schedule(task, micros, TimeUnit.MICROSECONDS);
   }
 
-  private static ThreadFactory named(String name) {
+  /** Runs tasks that may block after a delay, unless the node stops first. */
+  public Executor later(Duration delay) {
+    Executor pool = of(Work.CHECKPOINT_INSTALL);
     return task -> {
-      Thread thread = new Thread(task, name);
-      thread.setDaemon(true);
-      return thread;
+      var unused = timer.schedule(() -> pool.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     };
   }
 

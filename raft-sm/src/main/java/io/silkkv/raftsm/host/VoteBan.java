@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Has no state but the files. A ban begins before the group runs and ends while it does.
  */
-final class VoteBan {
+public final class VoteBan {
   private static final Logger LOG = LoggerFactory.getLogger(VoteBan.class);
 
   private final long group;
@@ -35,7 +35,7 @@ final class VoteBan {
   private final Path file;
   private final Path acceptance;
 
-  VoteBan(long group, String peerId, FileSystem files, Path groupDirectory) {
+  public VoteBan(long group, String peerId, FileSystem files, Path groupDirectory) {
     this.group = group;
     this.peerId = peerId;
     this.files = files;
@@ -44,15 +44,15 @@ final class VoteBan {
     this.acceptance = directory.resolve("accept-loss");
   }
 
-  boolean isAlone(Set<String> voters) {
+  public boolean isAlone(Set<String> voters) {
     return voters.equals(Set.of(peerId));
   }
 
-  boolean inForce() throws IOException {
+  public boolean inForce() throws IOException {
     return files.exists(file);
   }
 
-  boolean lossAccepted() throws IOException {
+  public boolean lossAccepted() throws IOException {
     return files.exists(acceptance);
   }
 
@@ -63,7 +63,7 @@ final class VoteBan {
    * @param voters empty when they are not known
    * @throws LogDamagedException when there is no other replica to get it from
    */
-  void lost(String what, Set<String> voters) throws IOException {
+  public void lost(String what, Set<String> voters) throws IOException {
     if (lossAccepted()) {
       LOG.error("group {}: {}. That is given up, as {} says", group, what, acceptance);
       return;
@@ -92,7 +92,7 @@ final class VoteBan {
   }
 
   /** Ends the ban, and with it an acceptance: that was not meant for what may be lost some day. */
-  void lift() throws IOException {
+  public void lift() throws IOException {
     for (Path mark : List.of(file, acceptance)) {
       if (files.exists(mark)) {
         files.delete(mark);

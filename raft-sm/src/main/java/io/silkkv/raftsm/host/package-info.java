@@ -1,7 +1,4 @@
-/**
- * The border to Ratis: its server, the state machine of each group, and the checks before a group
- * starts.
- */
+/** A group's replica above its Raft library, and what the groups of a node share. */
 @NullMarked
 package io.silkkv.raftsm.host;
 

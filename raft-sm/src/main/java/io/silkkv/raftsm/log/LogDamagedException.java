@@ -33,7 +33,7 @@ public final class LogDamagedException extends IOException {
   }
 
   /** Files that another peer wrote. This one would vote in its own name with the other's log. */
-  static LogDamagedException foreign(Path file) {
+  public static LogDamagedException foreign(Path file) {
     return new LogDamagedException(
         file
             + " belongs to another peer than the one in IDENTITY. Put this node's own files"
@@ -45,7 +45,7 @@ public final class LogDamagedException extends IOException {
    * The term and the vote of a replica. Without them it could vote twice, or acknowledge entries of
    * a leader whose successor it has elected already.
    */
-  static LogDamagedException vote(Path file, String reason) {
+  public static LogDamagedException vote(Path file, String reason) {
     return new LogDamagedException(
         "the vote of a replica is lost: "
             + file
@@ -57,7 +57,7 @@ public final class LogDamagedException extends IOException {
   }
 
   /** Who the members of a group are. Without them a replica could elect a leader of its own. */
-  static LogDamagedException members(Path file) {
+  public static LogDamagedException members(Path file) {
     return new LogDamagedException(
         "the members of a group are lost: "
             + file

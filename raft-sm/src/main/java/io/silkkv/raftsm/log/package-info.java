@@ -1,11 +1,4 @@
-/**
- * Ratis' log files, before Ratis opens them. Every start reads all of them ({@link
- * io.silkkv.raftsm.log.LogCheck}): Ratis would cut off or delete what it cannot read. What is
- * damaged goes to a {@link io.silkkv.raftsm.log.LogShelf}, and what Ratis then finds is a whole
- * log. The same holds for the vote ({@link io.silkkv.raftsm.log.Votes}): it is recorded a second
- * time while the node runs, and Ratis' own record is mended from it before Ratis reads it. The same
- * holds for the members of the group ({@link io.silkkv.raftsm.log.StoredMembers}).
- */
+/** What a program sees of the Raft log: how much is kept, and that it is damaged. */
 @NullMarked
 package io.silkkv.raftsm.log;
 

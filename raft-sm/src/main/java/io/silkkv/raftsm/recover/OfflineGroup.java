@@ -1,18 +1,17 @@
 package io.silkkv.raftsm.recover;
 
 import io.silkkv.engine.api.LogPosition;
-import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.group.GroupListener;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
-import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.group.StartingRoster;
-import io.silkkv.raftsm.log.LogCheck;
-import io.silkkv.raftsm.log.Segment;
-import io.silkkv.raftsm.log.StoredLog;
+import io.silkkv.raftsm.ratis.log.LogCheck;
+import io.silkkv.raftsm.ratis.log.Segment;
+import io.silkkv.raftsm.ratis.log.StoredLog;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.v1.ShardCopy;
 import java.io.IOException;
@@ -24,8 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a group's whole log to the scratch copy. A replica does not know how much of its log was
@@ -56,7 +53,7 @@ final class OfflineGroup implements GroupListener, LogTail {
     this.missingTables = missingTables;
     Path directory = disk.log(id).path();
     number = id.getLeastSignificantBits();
-    log = new StoredLog(disk.files(), directory);
+    log = new StoredLog(number, disk.files(), directory);
     firstIndex = Segment.firstIndex(disk.files(), directory);
     StartingRoster start = StartingRoster.read(disk.scratchRoster(id), stores);
     long flushed = start.roster().index();
@@ -86,7 +83,7 @@ final class OfflineGroup implements GroupListener, LogTail {
   List<RosterChange.Adopt> adoptions() throws IOException {
     List<RosterChange.Adopt> found = new ArrayList<>();
     long index = state.roster().index();
-    for (Entry entry = read(++index); entry != null; entry = read(++index)) {
+    for (Entry entry = log.entry(++index); entry != null; entry = log.entry(++index)) {
       if (entry.content() instanceof LogEntry.Change change
           && change.change() instanceof RosterChange.Adopt adopt) {
         found.add(adopt);
@@ -98,7 +95,7 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   void applyAll(KnownRanges ranges, List<RosterChange.Adopt> adoptions) throws IOException {
     for (long index = firstIndex; index <= state.roster().index() + 1; index++) {
-      Entry entry = read(index);
+      Entry entry = log.entry(index);
       if (entry == null) {
         continue;
       }
@@ -121,19 +118,19 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   /** Whether a later leader had released a shard by this entry's index. */
   private boolean isOverruled(Position entry, RosterChange.Adopt adopt) {
-    Seat seat = state.roster().served(adopt.shardId());
-    return seat != null
-        && entry.index() + seat.offset().index() >= adopt.index()
-        && entry.term() + seat.offset().term() < adopt.term();
+    RosterEntry listed = state.roster().served(adopt.shardId());
+    return listed != null
+        && entry.index() + listed.offset().index() >= adopt.index()
+        && entry.term() + listed.offset().term() < adopt.term();
   }
 
   /** Whether a checkpoint of a later leader arrived before this entry was cut off. */
   private boolean isOverruled(Position entry) {
-    for (Seat seat : state.roster().seats()) {
-      LogPosition has = state.stores().get(seat.shardId()).applied();
-      if (!seat.released()
-          && has.index() < entry.index() + seat.offset().index()
-          && has.term() > entry.term() + seat.offset().term()) {
+    for (RosterEntry listed : state.roster().entries()) {
+      LogPosition has = state.stores().get(listed.shardId()).applied();
+      if (!listed.released()
+          && has.index() < entry.index() + listed.offset().index()
+          && has.term() > entry.term() + listed.offset().term()) {
         return true;
       }
     }
@@ -176,11 +173,11 @@ final class OfflineGroup implements GroupListener, LogTail {
 
   /** Notes how far a copy reaches, if it has all of this log. */
   void vouchFor(ShardCopy.Builder copy) {
-    Seat seat = state.roster().served(copy.getShardId());
+    RosterEntry listed = state.roster().served(copy.getShardId());
     Position end = state.roster().position();
-    if (seat != null && end.index() >= 0 && seat.last().index() == copy.getClock().getIndex()) {
+    if (listed != null && end.index() >= 0 && listed.last().index() == copy.getClock().getIndex()) {
       copy.setClock(
-          position(end.term() + seat.offset().term(), end.index() + seat.offset().index()));
+          position(end.term() + listed.offset().term(), end.index() + listed.offset().index()));
     } else if (!splitOff.contains(copy.getShardId())) {
       return;
     }
@@ -211,9 +208,9 @@ final class OfflineGroup implements GroupListener, LogTail {
               + state.stores().tablesGivenUp()
               + " ingested tables; repeat the last ingest or restore");
     }
-    state.roster().seats().stream()
-        .filter(seat -> !state.isUpToDate(seat))
-        .map(Seat::shardId)
+    state.roster().entries().stream()
+        .filter(listed -> !state.isUpToDate(listed))
+        .map(RosterEntry::shardId)
         .sorted()
         .forEach(
             shardId ->
@@ -226,21 +223,9 @@ final class OfflineGroup implements GroupListener, LogTail {
     return warnings;
   }
 
-  private @Nullable Entry read(long index) throws IOException {
-    LogEntryProto entry = log.entry(index);
-    if (entry == null) {
-      return null;
-    }
-    return new Entry(
-        entry.getTerm(),
-        entry.hasStateMachineLogEntry()
-            ? EntryCodec.decode(number, entry.getStateMachineLogEntry().getLogData().toByteArray())
-            : new LogEntry.Blank());
-  }
-
   @Override
   public Entry entry(long index) throws IOException {
-    Entry entry = read(index);
+    Entry entry = log.entry(index);
     if (entry == null) {
       throw new IOException("entry " + index + " of group " + number + " cannot be read");
     }

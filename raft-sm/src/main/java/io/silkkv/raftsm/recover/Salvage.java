@@ -17,7 +17,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.RosterChange;
-import io.silkkv.raftsm.log.LogDirectory;
+import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.recover.KnownRanges.Range;
 import io.silkkv.raftsm.shard.EngineOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;

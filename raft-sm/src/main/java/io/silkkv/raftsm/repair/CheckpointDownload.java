@@ -4,13 +4,15 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.group.Position;
+import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,15 +30,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointDownload implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointDownload.class);
-  private static final long FIRST_PAUSE_MILLIS = 250;
-  private static final long LONGEST_PAUSE_MILLIS = 5_000;
+  private static final Backoff PAUSES = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
+
+  /** In this time a new leader asks for a checkpoint, or makes Ratis install a ready one. */
+  private static final Duration INSTALL_LIMIT = Duration.ofSeconds(60);
 
   private final long group;
   private final GroupFetch fetch;
   private final BooleanSupplier redundancyLost;
   private final ReplicaListener listener;
   private final Executor executor;
-  private final Executor installLimit;
+  private final Function<Duration, Executor> later;
 
   /** What Ratis waits for; null when the attempt was given up or its checkpoint is ready. */
   @GuardedBy("this")
@@ -53,7 +57,7 @@ public final class CheckpointDownload implements AutoCloseable {
   private boolean closed;
 
   @GuardedBy("this")
-  private long pauseMillis = FIRST_PAUSE_MILLIS;
+  private int failures;
 
   /** One request of Ratis and the answer that it waits for. */
   private record Attempt(String from, CompletableFuture<Optional<Position>> answer) {}
@@ -62,8 +66,7 @@ public final class CheckpointDownload implements AutoCloseable {
    * @param listener told when a checkpoint is ready and Ratis does not install it
    * @param redundancyLost whether the group misses this replica
    * @param executor runs attempts; each holds a thread until it ends
-   * @param installLimit runs a task after the time in which a new leader asks for a checkpoint, or
-   *     makes Ratis install a ready one
+   * @param later runs tasks after a delay
    */
   public CheckpointDownload(
       long group,
@@ -71,13 +74,13 @@ public final class CheckpointDownload implements AutoCloseable {
       ReplicaListener listener,
       BooleanSupplier redundancyLost,
       Executor executor,
-      Executor installLimit) {
+      Function<Duration, Executor> later) {
     this.group = group;
     this.fetch = fetch;
     this.listener = listener;
     this.redundancyLost = redundancyLost;
     this.executor = executor;
-    this.installLimit = installLimit;
+    this.later = later;
   }
 
   /**
@@ -122,7 +125,7 @@ public final class CheckpointDownload implements AutoCloseable {
         current = null;
         ready = position == null ? null : attempt;
         received = position;
-        pauseMillis = FIRST_PAUSE_MILLIS;
+        failures = 0;
       }
       attempt.answer().complete(Optional.ofNullable(position));
     } catch (InterruptedException stopping) {
@@ -152,6 +155,7 @@ public final class CheckpointDownload implements AutoCloseable {
           .answer()
           .completeExceptionally(new IllegalStateException("the leader is now " + peerId));
     }
+    Executor installLimit = later.apply(INSTALL_LIMIT);
     if (waiting != null && !waiting.from().equals(peerId)) {
       installLimit.execute(() -> requireInstalled(waiting));
     }
@@ -216,12 +220,12 @@ public final class CheckpointDownload implements AutoCloseable {
             attempt.from(),
             "cause",
             failure.toString()));
-    long pause;
+    Duration pause;
     synchronized (this) {
-      pause = pauseMillis;
-      pauseMillis = Math.min(2 * pause, LONGEST_PAUSE_MILLIS);
+      pause = PAUSES.after(++failures);
     }
-    CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS)
+    later
+        .apply(pause)
         .execute(
             () ->
                 attempt

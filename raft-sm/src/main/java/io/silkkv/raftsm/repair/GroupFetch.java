@@ -5,7 +5,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import java.io.IOException;
 import java.util.List;
@@ -70,13 +70,13 @@ public final class GroupFetch {
       state.snapshots().store();
     }
     boolean shardsLater = roster.founded() && mayFollowAtOnce.test(peerId);
-    for (Seat seat : roster.seats()) {
+    for (RosterEntry listed : roster.entries()) {
       if (!wanted.getAsBoolean() || state.isClosed()) {
         throw new IOException("the checkpoint of " + peerId + " is not wanted any more");
       }
       // A store that is further than its files would lack nothing, until a crash.
-      if (!shardsLater || state.stores().get(seat.shardId()).reaches(seat.last().index())) {
-        shard(seat.shardId(), peerId, seat.last().index(), urgent);
+      if (!shardsLater || state.stores().get(listed.shardId()).reaches(listed.last().index())) {
+        shard(listed.shardId(), peerId, listed.last().index(), urgent);
       }
     }
     state.install(roster);

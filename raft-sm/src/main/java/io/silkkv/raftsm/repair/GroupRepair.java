@@ -10,10 +10,12 @@ import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
 import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.Roster;
-import io.silkkv.raftsm.group.Seat;
+import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transfer.NoRoomException;
+import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -45,8 +47,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupRepair {
   private static final Logger LOG = LoggerFactory.getLogger(GroupRepair.class);
-  private static final int FIRST_PAUSE_TICKS = 5;
-  private static final int LONGEST_PAUSE_TICKS = 150;
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final Backoff PAUSES = new Backoff(Duration.ofMillis(500), Duration.ofSeconds(15));
   private static final int TICKS_PER_QUESTION = 10;
 
   /** A shard that is behind may be about to get its steps from its last group on this node. */
@@ -72,8 +74,8 @@ public final class GroupRepair {
   private int ticksToQuestion;
 
   // Below: used by the attempt while it is under way, else by the thread that ticks.
-  private int pauseTicks = FIRST_PAUSE_TICKS;
-  private int ticksLeft;
+  private int fruitlessAttempts;
+  private long ticksLeft;
   private String lastSource = "";
 
   /** A store has been behind at one index for so many ticks. */
@@ -118,7 +120,7 @@ public final class GroupRepair {
     }
     askPeers();
     boolean busy = attempts.isUnderWay();
-    board.keepOnly(shardId -> !state.isCurrent() || state.roster().seat(shardId) != null);
+    board.keepOnly(shardId -> !state.isCurrent() || state.roster().entry(shardId) != null);
     for (long shardId : board.open()) {
       if (isSound(shardId) && (!busy || board.waits(shardId))) {
         board.healed(shardId, "raft", state.roster().index(), 0);
@@ -128,11 +130,10 @@ public final class GroupRepair {
       return;
     }
     if (board.open().isEmpty()) {
-      pauseTicks = FIRST_PAUSE_TICKS;
+      fruitlessAttempts = 0;
       ticksLeft = 0;
     } else if (ticksLeft-- <= 0) {
-      ticksLeft = pauseTicks;
-      pauseTicks = Math.min(2 * pauseTicks, LONGEST_PAUSE_TICKS);
+      ticksLeft = PAUSES.after(++fruitlessAttempts).dividedBy(TICK);
       attempts.begin(this::attempt);
     }
   }
@@ -194,10 +195,12 @@ public final class GroupRepair {
   }
 
   private boolean isSound(long shardId) {
-    Seat seat = state.roster().seat(shardId);
+    RosterEntry listed = state.roster().entry(shardId);
     ReplicaStore store = state.stores().find(shardId);
     return state.isCurrent()
-        && (seat == null || store == null || (store.damage() == null && state.isUpToDate(seat)));
+        && (listed == null
+            || store == null
+            || (store.damage() == null && state.isUpToDate(listed)));
   }
 
   private void attempt() {
@@ -271,18 +274,18 @@ public final class GroupRepair {
     logNeededAfter = state.roster().index();
     try {
       Roster from = state.copy();
-      Seat seat = from.seat(shardId);
+      RosterEntry listed = from.entry(shardId);
       ReplicaStore store = state.stores().find(shardId);
-      if (seat == null || store == null) {
+      if (listed == null || store == null) {
         return;
       }
-      receive(store, seat.last().index(), peer, from.index());
+      receive(store, listed.last().index(), peer, from.index());
       long replayed = state.catchUp(shardId, from);
       // If not, its log went meanwhile. The next copy brings the files that have changed.
       if (isSound(shardId)) {
         board.healed(shardId, peer, store.flushed().index(), replayed);
       }
-      pauseTicks = FIRST_PAUSE_TICKS;
+      fruitlessAttempts = 0;
       ticksLeft = 0;
     } finally {
       logNeededAfter = Long.MAX_VALUE;
@@ -336,7 +339,7 @@ public final class GroupRepair {
                 store.verify(directory);
                 return position;
               });
-          pauseTicks = FIRST_PAUSE_TICKS;
+          fruitlessAttempts = 0;
           break;
         } catch (IOException | RuntimeException e) {
           LOG.debug("shard {}: {} is no further", store.shardId(), peer, e);

@@ -125,7 +125,8 @@ public final class ReplicaStore implements AutoCloseable {
     this.history = setup.histories().apply(shardId);
     this.clock =
         new RunningClock(
-            setup.nanoTime(), new SplittableRandom(UUID.randomUUID().getLeastSignificantBits()));
+            setup.platform().nanoTime(),
+            new SplittableRandom(setup.platform().newId().getLeastSignificantBits()));
   }
 
   /** Whether there is data of a replica in its directory. */
@@ -706,7 +707,7 @@ public final class ReplicaStore implements AutoCloseable {
 
     @Override
     public void flushed(LogPosition position) {
-      // Groups ask for themselves.
+      // Snapshots polls the flushed position of each store.
     }
 
     @Override

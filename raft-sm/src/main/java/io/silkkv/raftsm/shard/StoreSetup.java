@@ -3,17 +3,16 @@ package io.silkkv.raftsm.shard;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.history.ChangeRecorder;
+import io.silkkv.raftsm.runtime.Platform;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
-import java.util.function.LongSupplier;
 
 /**
  * What the stores of a node share.
  *
  * @param shardsDirectory holds a directory for each shard, named by its id
  * @param fatal told when an engine cannot go on
- * @param nanoTime a clock that never goes back
  * @param histories gives each new store its recorder, by the shard's id
  */
 public record StoreSetup(
@@ -23,7 +22,7 @@ public record StoreSetup(
     EngineMerger merger,
     SessionOptions sessions,
     BiConsumer<String, Throwable> fatal,
-    LongSupplier nanoTime,
+    Platform platform,
     LongFunction<ChangeRecorder> histories) {
   /** For stores that no leader asks for the time, and nobody watches. */
   public StoreSetup(
@@ -40,7 +39,7 @@ public record StoreSetup(
         merger,
         sessions,
         fatal,
-        () -> 0,
+        Platform.system(() -> 0),
         shardId -> ChangeRecorder.NONE);
   }
 

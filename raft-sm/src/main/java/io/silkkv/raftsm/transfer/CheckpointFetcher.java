@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.v1.GetProgressRequest;
 import io.silkkv.v1.GetProgressResponse;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,19 +31,18 @@ import org.jspecify.annotations.Nullable;
  * that meets a full or broken disk leaves nothing behind: what it had is better fetched again than
  * kept where logs need the space. Thread-safe; two fetches must not share a directory.
  */
-public final class CheckpointFetcher implements AutoCloseable {
+public final class CheckpointFetcher {
   private final FileSystem files;
   private final Function<String, ? extends Channel> channels;
   private final TransferOptions options;
   private final Executor executor;
-  private final CountDownLatch closed = new CountDownLatch(1);
+
   private final Fetch.Tools tools;
 
   /**
    * @param channels finds the node that holds a replica, by its peer id
-   * @param executor runs fetches; each holds a thread until it ends
+   * @param executor runs fetches; each holds a thread until it ends or is interrupted
    * @param room bytes of the disk that checkpoints may fill now; must not wait
-   * @param nanoTime a clock that never goes back
    */
   public CheckpointFetcher(
       FileSystem files,
@@ -52,12 +51,12 @@ public final class CheckpointFetcher implements AutoCloseable {
       Executor executor,
       ReplicationMeter meter,
       LongSupplier room,
-      LongSupplier nanoTime) {
+      Platform platform) {
     this.files = files;
     this.channels = channels;
     this.options = options;
     this.executor = executor;
-    this.tools = new Fetch.Tools(meter, closed, room, nanoTime);
+    this.tools = new Fetch.Tools(meter, room, platform);
   }
 
   /**
@@ -151,11 +150,5 @@ public final class CheckpointFetcher implements AutoCloseable {
       result.completeExceptionally(unknownPeer);
     }
     return result;
-  }
-
-  /** Ends the pauses between attempts; the executor's owner interrupts what is under way. */
-  @Override
-  public void close() {
-    closed.countDown();
   }
 }

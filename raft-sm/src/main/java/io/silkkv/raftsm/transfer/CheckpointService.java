@@ -10,6 +10,7 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.v1.CheckpointFile;
 import io.silkkv.v1.FileChunk;
@@ -31,7 +32,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -61,7 +61,6 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
    * @param files the file system of the data directory
    * @param shardsDirectory parent of all shard directories
    * @param readers runs disk reads
-   * @param nanoTime a clock that never goes back
    */
   public record Environment(
       FileSystem files,
@@ -69,7 +68,11 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       TransferOptions options,
       Executor readers,
       ReplicationMeter meter,
-      LongSupplier nanoTime) {}
+      Platform platform) {
+    LongSupplier nanoTime() {
+      return platform.nanoTime();
+    }
+  }
 
   private final Environment environment;
   private final FileSystem files;
@@ -106,15 +109,15 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       return;
     }
     for (String shard : files.list(environment.shardsDirectory())) {
-      Path checkpoints = environment.shardsDirectory().resolve(shard).resolve(CHECKPOINTS);
       // Others, such as lost+found, are not ours and may be unreadable.
-      if (shard.matches("\\d+") && files.exists(checkpoints)) {
-        for (String id : files.list(checkpoints)) {
-          LOG.info("removing checkpoint {} of shard {}: left by an earlier process", id, shard);
-          Directories.delete(files, checkpoints.resolve(id));
-        }
+      if (shard.matches("\\d+")) {
+        PinnedFiles.removeAllIn(files, checkpointsOf(shard));
       }
     }
+  }
+
+  private Path checkpointsOf(Object shard) {
+    return environment.shardsDirectory().resolve(shard.toString()).resolve(CHECKPOINTS);
   }
 
   /** Ends pins that nobody used for the idle limit. Call every second or so. */
@@ -128,7 +131,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     }
     for (Pin pin : idle) {
       LOG.info("checkpoint {} ends: nobody reads it", pin.id());
-      remove(pin);
+      pin.release();
     }
   }
 
@@ -152,9 +155,8 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     synchronized (this) {
       pins.values().removeIf(pin -> pin.shardId() == shardId && gone.add(pin));
     }
-    gone.forEach(this::remove);
-    Directories.delete(
-        files, environment.shardsDirectory().resolve(Long.toString(shardId)).resolve(CHECKPOINTS));
+    gone.forEach(Pin::release);
+    Directories.delete(files, checkpointsOf(shardId));
   }
 
   /** How many checkpoints are pinned. */
@@ -271,53 +273,43 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   }
 
   private OpenCheckpointResponse take(long shardId, CheckpointSource source, long minIndex) {
-    UUID id = UUID.randomUUID();
-    Path parent =
-        environment.shardsDirectory().resolve(Long.toString(shardId)).resolve(CHECKPOINTS);
-    Path directory = parent.resolve(id.toString());
-    boolean pinned = false;
+    UUID id = environment.platform().newId();
+    PinnedFiles pinned;
     try {
-      files.createDirectories(parent);
-      LogPosition position = source.engine().checkpoint(directory);
-      Map<String, Long> sizes = new TreeMap<>();
-      for (String name : files.list(directory)) {
-        sizes.put(name, files.size(directory.resolve(name)));
-      }
-      Pin pin =
-          new Pin(id, shardId, directory, position, sizes, environment.nanoTime().getAsLong());
-      if (position.index() < minIndex) {
-        throw status(
-            Status.FAILED_PRECONDITION,
-            "shard "
-                + shardId
-                + " is flushed up to index "
-                + position.index()
-                + " here, before "
-                + minIndex);
-      }
-      synchronized (this) {
-        pins.put(id.toString(), pin);
-      }
-      pinned = true;
-      LOG.info("checkpoint {} of shard {} at {}: {} files", id, shardId, position, sizes.size());
-      return response(pin);
+      pinned =
+          PinnedFiles.of(source.engine(), files, checkpointsOf(shardId).resolve(id.toString()));
     } catch (IOException e) {
       throw status(Status.INTERNAL, "cannot take a checkpoint of shard " + shardId + ": " + e);
-    } finally {
-      if (!pinned) {
-        remove(directory);
-      }
     }
+    long index = pinned.position().index();
+    if (index < minIndex) {
+      pinned.close();
+      throw status(
+          Status.FAILED_PRECONDITION,
+          "shard " + shardId + " is flushed up to index " + index + " here, before " + minIndex);
+    }
+    Pin pin = new Pin(id, shardId, pinned, environment.nanoTime().getAsLong());
+    synchronized (this) {
+      pins.put(id.toString(), pin);
+    }
+    LOG.info(
+        "checkpoint {} of shard {} at {}: {} files",
+        id,
+        shardId,
+        pinned.position(),
+        pinned.sizes().size());
+    return response(pin);
   }
 
   private static OpenCheckpointResponse response(Pin pin) {
     OpenCheckpointResponse.Builder response =
         OpenCheckpointResponse.newBuilder()
             .setCheckpointId(pin.id().toString())
-            .setTerm(pin.position().term())
-            .setIndex(pin.position().index())
-            .setSequence(pin.position().sequence());
-    new TreeMap<>(pin.files())
+            .setTerm(pin.files().position().term())
+            .setIndex(pin.files().position().index())
+            .setSequence(pin.files().position().sequence());
+    pin.files()
+        .sizes()
         .forEach(
             (name, size) ->
                 response.addFiles(CheckpointFile.newBuilder().setName(name).setSize(size)));
@@ -334,18 +326,11 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       observer.onError(unknown(request.getCheckpointId()));
       return null;
     }
-    // Only names that the checkpoint has: a name is never a path of the caller's choice.
-    Long size = pin.files().get(request.getName());
-    if (size == null || request.getOffset() < 0 || request.getOffset() > size) {
+    try {
+      Path unused = pin.files().file(request.getName(), request.getOffset(), 0);
+    } catch (IllegalArgumentException e) {
       observer.onError(
-          status(
-              Status.INVALID_ARGUMENT,
-              "checkpoint "
-                  + pin.id()
-                  + " has no file '"
-                  + request.getName()
-                  + "' with offset "
-                  + request.getOffset()));
+          status(Status.INVALID_ARGUMENT, "checkpoint " + pin.id() + ": " + e.getMessage()));
       return null;
     }
     pin.used(environment.nanoTime().getAsLong());
@@ -362,7 +347,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       execute(
           () -> {
             try {
-              byte[] sha256 = SpareTables.digest(files, pin.directory().resolve(request.getName()));
+              byte[] sha256 = SpareTables.digest(files, pin.files().file(request.getName(), 0, 0));
               pin.used(environment.nanoTime().getAsLong());
               observer.onNext(
                   FileDigest.newBuilder().setSha256(ByteString.copyFrom(sha256)).build());
@@ -384,7 +369,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
       return;
     }
     try {
-      ReadableFile file = files.openUncached(pin.directory().resolve(request.getName()));
+      ReadableFile file = files.openUncached(pin.files().file(request.getName(), 0, 0));
       ServerCallStreamObserver<FileChunk> receiver = (ServerCallStreamObserver<FileChunk>) observer;
       FileStream stream =
           new FileStream(pin, request.getName(), file, request.getOffset(), receiver, environment);
@@ -413,27 +398,13 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
           .execute(
               () -> {
                 if (pin != null) {
-                  remove(pin);
+                  pin.release();
                 }
                 observer.onNext(ReleaseCheckpointResponse.getDefaultInstance());
                 observer.onCompleted();
               });
     } catch (RejectedExecutionException stopping) {
       observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
-    }
-  }
-
-  private void remove(Pin pin) {
-    pin.release();
-    remove(pin.directory());
-  }
-
-  /** A directory that cannot be removed costs disk space until the next start, nothing else. */
-  private void remove(Path checkpoint) {
-    try {
-      Directories.delete(files, checkpoint);
-    } catch (IOException e) {
-      LOG.warn("cannot remove checkpoint {}; the next start does", checkpoint, e);
     }
   }
 

@@ -10,8 +10,11 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transfer.FetchPlan.Item;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.pace.Backoff;
+import io.silkkv.router.pace.RateLimit;
 import io.silkkv.v1.FileChunk;
 import io.silkkv.v1.OpenCheckpointRequest;
 import io.silkkv.v1.OpenCheckpointResponse;
@@ -21,9 +24,9 @@ import io.silkkv.v1.TransferGrpc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -43,7 +46,7 @@ final class Fetch {
   private static final long OPEN_SECONDS = 60;
 
   private static final long RELEASE_SECONDS = 5;
-  private static final long ROOM_MILLIS = 250;
+  private static final Duration ROOM_PAUSE = Duration.ofMillis(250);
 
   /** The other node does not pin this checkpoint any more. */
   private static final class CheckpointGone extends Exception {
@@ -71,19 +74,17 @@ final class Fetch {
   private final TransferOptions options;
   private final boolean urgent;
   private final ReplicationMeter meter;
-  private final CountDownLatch closed;
+
   private final LongSupplier room;
-  private final LongSupplier nanoTime;
-  private Pacer pacer;
+  private final Platform platform;
+  private RateLimit pacer;
 
   /**
    * What all fetches of a node share.
    *
-   * @param closed ends pauses
    * @param room bytes of the disk that checkpoints may fill now
    */
-  record Tools(
-      ReplicationMeter meter, CountDownLatch closed, LongSupplier room, LongSupplier nanoTime) {}
+  record Tools(ReplicationMeter meter, LongSupplier room, Platform platform) {}
 
   Fetch(FileSystem files, Channel channel, TransferOptions options, boolean urgent, Tools tools) {
     this.files = files;
@@ -91,14 +92,14 @@ final class Fetch {
     this.options = options;
     this.urgent = urgent;
     this.meter = tools.meter();
-    this.closed = tools.closed();
+
     this.room = tools.room();
-    this.nanoTime = tools.nanoTime();
+    this.platform = tools.platform();
     this.pacer = pacer(urgent);
   }
 
-  private Pacer pacer(boolean fast) {
-    return new Pacer(fast ? options.urgentRate() : options.rate(), nanoTime);
+  private RateLimit pacer(boolean fast) {
+    return new RateLimit(fast ? options.urgentRate() : options.rate(), platform.nanoTime());
   }
 
   LogPosition run(long shardId, String peerId, long minIndex, Path directory)
@@ -209,7 +210,7 @@ final class Fetch {
     }
     if (needed > room.getAsLong()) {
       // The room is as of the last look at the disk, and files were deleted just now.
-      boolean unused = closed.await(ROOM_MILLIS, TimeUnit.MILLISECONDS);
+      platform.sleep(ROOM_PAUSE);
     }
     if (needed > room.getAsLong()) {
       throw new NoRoomException(
@@ -336,10 +337,7 @@ final class Fetch {
         }
         out.write(checked(chunk, plan, item, out));
         meter.checkpointReceived(chunk.getData().size());
-        long wait = pacer.waitAfter(chunk.getData().size());
-        if (wait > 0 && closed.await(wait, TimeUnit.NANOSECONDS)) {
-          throw new TransferException("this node is stopping", null);
-        }
+        platform.sleep(Duration.ofNanos(pacer.waitAfter(chunk.getData().size())));
       }
     } catch (TimeoutException e) {
       throw failed(plan, item, out, "stalled for " + options.stallLimit().toMillis() + " ms", e);
@@ -410,11 +408,6 @@ final class Fetch {
   }
 
   private void pause(int failures) throws InterruptedException {
-    long first = options.firstBackoff().toMillis();
-    long millis =
-        Math.min(options.longestBackoff().toMillis(), first << Math.min(20, failures - 1));
-    if (closed.await(millis, TimeUnit.MILLISECONDS)) {
-      throw new TransferException("this node is stopping", null);
-    }
+    platform.sleep(new Backoff(options.firstBackoff(), options.longestBackoff()).after(failures));
   }
 }

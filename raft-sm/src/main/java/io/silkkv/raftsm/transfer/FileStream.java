@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends one file from an offset to its end. Reads only while the receiver has room, so that a slow
- * receiver costs one chunk of memory. Steps run one at a time on the reader threads: the counter of
- * wishes is the lock.
+ * receiver costs one chunk of memory. Steps run one at a time on the reader threads: whoever raises
+ * {@link #wishes} from zero runs them.
  */
 final class FileStream {
   private static final Logger LOG = LoggerFactory.getLogger(FileStream.class);

@@ -1,8 +1,5 @@
 package io.silkkv.raftsm.transfer;
 
-import io.silkkv.engine.api.LogPosition;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,28 +8,15 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Pin {
   private final UUID id;
   private final long shardId;
-  private final Path directory;
-  private final LogPosition position;
-
-  /** File names and their sizes in bytes. */
-  private final Map<String, Long> files;
-
+  private final PinnedFiles files;
   private final Set<FileStream> streams = ConcurrentHashMap.newKeySet();
   private volatile long usedAt;
   private volatile boolean released;
 
-  Pin(
-      UUID id,
-      long shardId,
-      Path directory,
-      LogPosition position,
-      Map<String, Long> files,
-      long now) {
+  Pin(UUID id, long shardId, PinnedFiles files, long now) {
     this.id = id;
     this.shardId = shardId;
-    this.directory = directory;
-    this.position = position;
-    this.files = Map.copyOf(files);
+    this.files = files;
     this.usedAt = now;
   }
 
@@ -44,15 +28,7 @@ final class Pin {
     return shardId;
   }
 
-  Path directory() {
-    return directory;
-  }
-
-  LogPosition position() {
-    return position;
-  }
-
-  Map<String, Long> files() {
+  PinnedFiles files() {
     return files;
   }
 
@@ -80,5 +56,6 @@ final class Pin {
   void release() {
     released = true;
     streams.forEach(FileStream::wake);
+    files.close();
   }
 }

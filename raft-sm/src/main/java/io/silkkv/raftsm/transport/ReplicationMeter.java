@@ -26,22 +26,22 @@ public final class ReplicationMeter {
   private final LongAdder raftMessagesReceived = new LongAdder();
 
   /** An AppendEntries request (or heartbeat) was built for a follower. */
-  void appendSent(int bytes) {
+  public void appendSent(int bytes) {
     appendsSent.increment();
     appendBytesSent.add(bytes);
   }
 
   /** Bytes of a request from another peer: entries, heartbeats, votes. */
-  void received(long bytes) {
+  public void received(long bytes) {
     raftBytesReceived.add(bytes);
   }
 
-  void messageReceived() {
+  public void messageReceived() {
     raftMessagesReceived.increment();
   }
 
   /** Bytes of our replies to another peer. */
-  void replied(long bytes) {
+  public void replied(long bytes) {
     raftReplyBytesSent.add(bytes);
   }
 

@@ -1,11 +1,4 @@
-/**
- * What SilkKV adds to the Raft library's gRPC transport: {@link
- * io.silkkv.raftsm.transport.ReplicationMeter bytes are counted}, a leader knows how recently a
- * majority acknowledged it ({@link io.silkkv.raftsm.transport.ReadGate}), and voters keep the
- * promise that makes this knowledge a lease ({@link io.silkkv.raftsm.transport.VoteGuard}). No vote
- * leaves a node before it is recorded ({@link io.silkkv.raftsm.log.Votes}): neither an answer to a
- * candidate nor the node's own candidacy ({@link io.silkkv.raftsm.transport.CandidateServices}).
- */
+/** What a program sees of the traffic between replicas. */
 @NullMarked
 package io.silkkv.raftsm.transport;
 

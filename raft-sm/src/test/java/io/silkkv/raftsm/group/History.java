@@ -183,7 +183,7 @@ final class History implements AutoCloseable {
     Owner to = new Owner(from.shardId(), 5 - from.group());
     change(from.group(), new RosterChange.Release(from.shardId(), mapVersion + 1));
     assertThat(leader.group(from.group()).serves(from.shardId())).isFalse();
-    Position last = leader.group(from.group()).roster().seat(from.shardId()).last();
+    Position last = leader.group(from.group()).roster().entry(from.shardId()).last();
     change(to.group(), new RosterChange.Adopt(from.shardId(), last.term(), last.index()));
     owners.put(owners.floorKey(key), to);
     change(from.group(), new RosterChange.Drop(from.shardId()));
@@ -240,15 +240,15 @@ final class History implements AutoCloseable {
   private static List<String> served(SimulatedNode node) {
     List<String> found = new ArrayList<>();
     for (long group : SimulatedNode.GROUPS) {
-      for (Seat seat : node.group(group).roster().seats()) {
-        assertThat(node.group(group).serves(seat.shardId()))
-            .as("group %d serves %s", group, seat)
+      for (RosterEntry listed : node.group(group).roster().entries()) {
+        assertThat(node.group(group).serves(listed.shardId()))
+            .as("group %d serves %s", group, listed)
             .isTrue();
-        try (ReadView view = node.stores.find(seat.shardId()).engine().view();
+        try (ReadView view = node.stores.find(listed.shardId()).engine().view();
             Cursor cursor = view.cursor(null, null)) {
           for (cursor.first(); cursor.valid(); cursor.next()) {
             found.add(
-                new Owner(seat.shardId(), group)
+                new Owner(listed.shardId(), group)
                     + cursor.key().toUtf8()
                     + cursor.value().toUtf8()
                     + "@"

@@ -69,8 +69,8 @@ class RosterTest {
       Roster roster = history.leader.group(2).roster();
       byte[] bytes = roster.encode();
 
-      assertThat(Roster.decode(2, bytes).seats())
-          .containsExactlyInAnyOrderElementsOf(roster.seats());
+      assertThat(Roster.decode(2, bytes).entries())
+          .containsExactlyInAnyOrderElementsOf(roster.entries());
       assertThat(Roster.decode(2, bytes).encode()).isEqualTo(bytes);
       assertThatThrownBy(() -> Roster.decode(3, bytes)).hasMessageContaining("group 3");
       for (int i = 0; i < bytes.length; i++) {

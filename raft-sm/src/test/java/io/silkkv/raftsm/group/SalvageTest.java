@@ -20,7 +20,7 @@ import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.ShardCommand;
 import io.silkkv.raftsm.command.Split;
-import io.silkkv.raftsm.log.LogFiles;
+import io.silkkv.raftsm.ratis.log.LogFiles;
 import io.silkkv.raftsm.recover.RecoveryFiles;
 import io.silkkv.raftsm.recover.Salvage;
 import io.silkkv.raftsm.shard.LsmOpener;

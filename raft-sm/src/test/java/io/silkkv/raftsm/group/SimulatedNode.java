@@ -139,7 +139,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   /** Flushes all, takes snapshots, and deletes what nobody needs then. */
   void settle() throws IOException {
     for (GroupState group : groups.values()) {
-      group.roster().seats().forEach(seat -> stores.find(seat.shardId()).flush().join());
+      group.roster().entries().forEach(listed -> stores.find(listed.shardId()).flush().join());
       group.snapshot();
     }
     for (long shardId : stores.unclaimed()) {

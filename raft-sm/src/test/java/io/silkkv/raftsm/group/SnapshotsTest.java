@@ -84,7 +84,7 @@ class SnapshotsTest {
     Snapshots snapshots = node.group(2).snapshots();
     Roster ahead = node.group(2).copy();
     Position next = new Position(1, ahead.index() + 1);
-    ahead.put(ahead.seat(4).after(next));
+    ahead.put(ahead.entry(4).after(next));
     ahead.passed(next);
     snapshots.mark(ahead);
     while (snapshots.unflushedBytes() < 2 * SimulatedNode.LOG_LIMIT) {

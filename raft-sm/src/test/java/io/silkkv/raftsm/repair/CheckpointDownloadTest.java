@@ -44,7 +44,7 @@ class CheckpointDownloadTest {
             (what, cause) -> fatals.add(what),
             () -> true,
             threads,
-            afterTheLimit::add);
+            delay -> afterTheLimit::add);
   }
 
   @AfterEach

@@ -12,6 +12,7 @@ import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.v1.FileChunk;
 import io.silkkv.v1.OpenCheckpointRequest;
 import io.silkkv.v1.OpenCheckpointResponse;
@@ -232,7 +233,7 @@ class CheckpointTransferTest {
             task -> assertThatThrownBy(task::run).isInstanceOf(NoClassDefFoundError.class),
             world.meter(),
             () -> Long.MAX_VALUE,
-            System::nanoTime);
+            Platform.system(System::nanoTime));
     assertThat(fetcher.fetch(TransferWorld.SHARD, "n1", 0, INCOMING, false))
         .isCompletedExceptionally();
   }

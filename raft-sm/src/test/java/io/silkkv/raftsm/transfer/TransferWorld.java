@@ -17,6 +17,7 @@ import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.v1.FileChunk;
 import java.io.IOException;
@@ -87,7 +88,7 @@ final class TransferWorld implements AutoCloseable {
     service =
         new CheckpointService(
             new CheckpointService.Environment(
-                sourceDisk, shards, OPTIONS, readers, meter, clock::get),
+                sourceDisk, shards, OPTIONS, readers, meter, Platform.system(clock::get)),
             id ->
                 id == SHARD
                     ? new CheckpointSource(shard, () -> damaged, () -> false, shard::flush)
@@ -189,7 +190,13 @@ final class TransferWorld implements AutoCloseable {
 
   CompletableFuture<LogPosition> fetch(FileSystem target, Path incoming, long minIndex) {
     return new CheckpointFetcher(
-            target, peer -> channel, OPTIONS, fetchers, meter, room::get, System::nanoTime)
+            target,
+            peer -> channel,
+            OPTIONS,
+            fetchers,
+            meter,
+            room::get,
+            Platform.system(System::nanoTime))
         .fetch(SHARD, "n1", minIndex, incoming, false);
   }
 

@@ -40,7 +40,10 @@ final class JavaApi {
 
   static Stream<String> factsOf(String... packages) {
     return new ClassFileImporter()
-        .withImportOption(new ImportOption.DoNotIncludeTests()).importPackages(packages).stream()
+            .withImportOption(new ImportOption.DoNotIncludeTests())
+            .withImportOption(location -> !location.contains("-tests.jar"))
+            .importPackages(packages)
+            .stream()
             .filter(type -> OFFERED.matcher(type.getName()).matches())
             .<Class<?>>map(JavaClass::reflect)
             .filter(JavaApi::isVisible)

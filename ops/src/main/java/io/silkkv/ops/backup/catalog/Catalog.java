@@ -6,6 +6,7 @@ import io.silkkv.ops.backup.store.OutageException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
+import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -28,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,7 +53,7 @@ public final class Catalog implements AutoCloseable {
   private static final DateTimeFormatter ID_TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS-", Locale.ROOT).withZone(ZoneOffset.UTC);
   private static final int BUFFER_BYTES = 256 << 10;
-  private static final long LONGEST_PAUSE_MILLIS = 15_000;
+  private static final Backoff OUTAGE = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(15));
 
   private final ObjectStore store;
   private final InstantSource clock;
@@ -178,7 +178,7 @@ public final class Catalog implements AutoCloseable {
    */
   public void download(Backup.File file, Path target, Duration patience) {
     Instant end = clock.instant().plus(patience);
-    for (long pause = 100; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+    for (int failures = 1; ; failures++) {
       try (OutputStream out = Files.newOutputStream(target)) {
         copy(file, out);
         return;
@@ -188,7 +188,7 @@ public final class Catalog implements AutoCloseable {
             || Thread.currentThread().isInterrupted()) {
           throw failure("download " + target + " from", e);
         }
-        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
+        LockSupport.parkNanos(OUTAGE.after(failures).toNanos());
       }
     }
   }

@@ -7,6 +7,7 @@ import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.pace.RateLimit;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -71,11 +72,11 @@ public final class BackupRun {
     try (BackupWriter writer = catalog.begin(watcher::note)) {
       var sources = new Sources(catalog.latestOf(foundingId).map(Backup::shards).orElse(List.of()));
       var cutter = new Cutter(admin, sources, nanoTime, clock, watcher::note);
-      var throttle = new Throttle(options.bytesPerSecond(), nanoTime);
+      var rate = new RateLimit(options.bytesPerSecond(), nanoTime);
       long copied = 0;
       for (int cuts = 1; ; cuts++) {
         Cutter.Made made = cutter.cut(options.patience());
-        Copy copy = new Copy(made.cut(), sources, writer, throttle);
+        Copy copy = new Copy(made.cut(), sources, writer, rate);
         try (Cut cut = made.cut()) {
           List<Backup.Shard> shards = copy.run(watcher);
           int level = cut.map().featureLevel();

@@ -5,6 +5,7 @@ import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.BackupWriter;
 import io.silkkv.ops.ingest.Background;
 import io.silkkv.router.Shard;
+import io.silkkv.router.pace.RateLimit;
 import io.silkkv.v1.ExportImageResponse;
 import io.silkkv.v1.ReadImageFileResponse;
 import java.io.IOException;
@@ -41,18 +42,18 @@ final class Copy {
   private final Cut cut;
   private final Sources sources;
   private final BackupWriter writer;
-  private final Throttle throttle;
+  private final RateLimit rate;
   private final Map<Long, Backup.Shard> finished = new ConcurrentHashMap<>();
   private final AtomicInteger exported = new AtomicInteger();
   private final AtomicLong totalBytes = new AtomicLong();
   private final AtomicLong reusedBytes = new AtomicLong();
   private final AtomicLong copiedBytes = new AtomicLong();
 
-  Copy(Cut cut, Sources sources, BackupWriter writer, Throttle throttle) {
+  Copy(Cut cut, Sources sources, BackupWriter writer, RateLimit rate) {
     this.cut = cut;
     this.sources = sources;
     this.writer = writer;
-    this.throttle = throttle;
+    this.rate = rate;
   }
 
   long copiedBytes() {
@@ -159,7 +160,7 @@ final class Copy {
       while (asked < file.bytes() || !reads.isEmpty()) {
         if (asked < file.bytes() && reads.size() < CHUNKS_IN_FLIGHT) {
           int length = (int) Math.min(CHUNK_BYTES, file.bytes() - asked);
-          LockSupport.parkNanos(throttle.reserve(length));
+          LockSupport.parkNanos(rate.waitAfter(length));
           reads.add(node.read(shardId, file.name(), asked, length));
           asked += length;
         } else {

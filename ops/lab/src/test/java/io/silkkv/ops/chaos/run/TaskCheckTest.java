@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import io.silkkv.raftsm.PeriodicTask;
+import io.silkkv.raftsm.runtime.PeriodicTask;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;

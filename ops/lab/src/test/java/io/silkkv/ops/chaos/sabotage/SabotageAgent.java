@@ -38,7 +38,7 @@ public final class SabotageAgent {
   private static final int HOLE = 40;
 
   /** The wait for them, when nobody writes any more. */
-  private static final int HOLE_POLLS = 200;
+  private static final int HOLE_POLLS = Integer.getInteger("silkkv.sabotage.polls", 200);
 
   private static final long HOLE_POLL_MILLIS = 10;
 
@@ -66,13 +66,13 @@ public final class SabotageAgent {
       case READ_WITHOUT_LEASE ->
           change(
               instrumentation,
-              "io.silkkv.raftsm.transport.ReadGate",
+              "io.silkkv.raftsm.consensus.ReadGate",
               named("leaseHeld"),
               Always.class);
       case SESSIONS_LOST -> {
         String table = "io.silkkv.raftsm.apply.SessionTable";
         change(instrumentation, table, named("begin"), Forgotten.class);
-        change(instrumentation, table, named("record"), NotRecorded.class);
+        change(instrumentation, table, named("record"), Skipped.class);
       }
       case SESSIONS_LOST_IN_A_SPLIT ->
           change(instrumentation, STORE, named("copyAt"), NotHandedOn.class);
@@ -122,7 +122,7 @@ public final class SabotageAgent {
     }
   }
 
-  private static void change(
+  static void change(
       Instrumentation instrumentation,
       String type,
       ElementMatcher<? super MethodDescription> method,
@@ -197,9 +197,9 @@ public final class SabotageAgent {
     }
   }
 
-  /** No outcome is kept. */
-  public static final class NotRecorded {
-    private NotRecorded() {}
+  /** The method does nothing. */
+  public static final class Skipped {
+    private Skipped() {}
 
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
     static boolean enter() {
@@ -226,11 +226,11 @@ public final class SabotageAgent {
     field(table, "resultCount").setInt(table, 0);
   }
 
-  private static Object read(Object from, String name) throws ReflectiveOperationException {
+  static Object read(Object from, String name) throws ReflectiveOperationException {
     return field(from, name).get(from);
   }
 
-  private static Field field(Object of, String name) throws ReflectiveOperationException {
+  static Field field(Object of, String name) throws ReflectiveOperationException {
     Field field = of.getClass().getDeclaredField(name);
     field.setAccessible(true);
     return field;

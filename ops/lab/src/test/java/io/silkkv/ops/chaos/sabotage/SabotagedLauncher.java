@@ -46,7 +46,7 @@ public final class SabotagedLauncher {
   }
 
   /** The agent's classes and the library that it uses, in one jar. */
-  private static void writeAgent(Path jar, Class<?> type) throws IOException {
+  static void writeAgent(Path jar, Class<?> type) throws IOException {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     manifest.getMainAttributes().put(new Attributes.Name("Premain-Class"), type.getName());

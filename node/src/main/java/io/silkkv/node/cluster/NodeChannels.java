@@ -1,0 +1,162 @@
+package io.silkkv.node.cluster;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.grpc.ChannelCredentials;
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.silkkv.node.admission.Connections;
+import io.silkkv.node.runtime.EventLoops;
+import io.silkkv.node.runtime.GrpcThreads;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Link;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.tls.NodeTls;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's gRPC connections to the other nodes of the shard map, one channel each for every
+ * link, opened when first used and opened anew when a node's address changes. Used for forwarding
+ * and for fetching checkpoints. Thread-safe.
+ */
+public final class NodeChannels implements AutoCloseable {
+  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
+
+  private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private final ShardMapHolder maps;
+  private final EventLoops threads;
+  private final Function<String, ManagedChannel> connect;
+  private final LongSupplier nanoTime;
+
+  @GuardedBy("channels")
+  private final Map<Use, Addressed> channels = new HashMap<>();
+
+  @GuardedBy("channels")
+  private boolean closed;
+
+  private record Use(String nodeId, Link link) {}
+
+  private record Addressed(String address, ManagedChannel channel, AtomicLong lastAttempt) {}
+
+  public NodeChannels(
+      ShardMapHolder maps, GrpcThreads threads, NodeTls tls, LongSupplier nanoTime) {
+    this(maps, threads, over(threads, tls.credentials()), nanoTime);
+  }
+
+  /**
+   * @param connect makes the channel to an address
+   */
+  public NodeChannels(
+      ShardMapHolder maps,
+      EventLoops threads,
+      Function<String, ManagedChannel> connect,
+      LongSupplier nanoTime) {
+    this.maps = maps;
+    this.threads = threads;
+    this.connect = connect;
+    this.nanoTime = nanoTime;
+  }
+
+  /**
+   * The channel to a node.
+   *
+   * @throws IllegalArgumentException when the shard map does not have the node
+   * @throws IllegalStateException after {@link #close}
+   */
+  public ManagedChannel channel(String nodeId, Link link) {
+    NodeInfo node = maps.map().node(nodeId);
+    Use use = new Use(nodeId, link);
+    synchronized (channels) {
+      if (closed) {
+        throw new IllegalStateException("this node's channels are closed");
+      }
+      @Nullable Addressed known = channels.get(use);
+      if (known != null && known.address().equals(node.address())) {
+        retrySoon(known);
+        return known.channel();
+      }
+      if (known != null) {
+        known.channel().shutdown();
+      }
+      ManagedChannel opened = connect.apply(node.address());
+      channels.put(
+          use, new Addressed(node.address(), opened, new AtomicLong(nanoTime.getAsLong())));
+      return opened;
+    }
+  }
+
+  /**
+   * A channel that failed waits longer and longer, up to minutes, before it connects again. Here a
+   * call is waiting and the peer may just have been restarted, so it connects now, though not more
+   * often than every {@link #RECONNECT_NANOS}.
+   */
+  private void retrySoon(Addressed known) {
+    if (known.channel().getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
+      return;
+    }
+    long now = nanoTime.getAsLong();
+    long last = known.lastAttempt().get();
+    if (now - last >= RECONNECT_NANOS && known.lastAttempt().compareAndSet(last, now)) {
+      known.channel().resetConnectBackoff();
+    }
+  }
+
+  /**
+   * The channel to the node that holds a Raft peer.
+   *
+   * @throws IllegalArgumentException when the shard map has no such peer
+   */
+  public ManagedChannel channelOfPeer(String peerId, Link link) {
+    for (NodeInfo node : maps.map().nodes()) {
+      if (node.peerId().equals(peerId)) {
+        return channel(node.nodeId(), link);
+      }
+    }
+    throw new IllegalArgumentException("no node of the shard map has Raft peer id " + peerId);
+  }
+
+  public EventLoops threads() {
+    return threads;
+  }
+
+  private static Function<String, ManagedChannel> over(
+      GrpcThreads threads, ChannelCredentials credentials) {
+    return address ->
+        NettyChannelBuilder.forTarget("dns:///" + address, credentials)
+            .userAgent(Connections.NODE_AGENT)
+            // The JVM's https.proxyHost is for the web, not for traffic inside a cluster.
+            .proxyDetector(target -> null)
+            .eventLoopGroup(threads.loops())
+            .channelType(threads.channelType())
+            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
+            // Replies are handled on the loop that read them; see GrpcThreads.
+            .directExecutor()
+            // A peer that stopped without closing its connections is noticed within these.
+            .keepAliveTime(10, TimeUnit.SECONDS)
+            .keepAliveTimeout(3, TimeUnit.SECONDS)
+            .maxInboundMessageSize(Limits.MESSAGE_BYTES)
+            .disableRetry()
+            .build();
+  }
+
+  /** Ends all connections at once. */
+  @Override
+  public void close() {
+    synchronized (channels) {
+      closed = true;
+      for (Addressed addressed : channels.values()) {
+        addressed.channel().shutdownNow();
+      }
+      channels.clear();
+    }
+  }
+}

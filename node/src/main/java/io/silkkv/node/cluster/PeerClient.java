@@ -1,0 +1,190 @@
+package io.silkkv.node.cluster;
+
+import io.grpc.Channel;
+import io.grpc.stub.AbstractStub;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.router.Feature;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Link;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.SoloGroups;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.ConsoleGrpc;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.ExplainPlacementRequest;
+import io.silkkv.v1.GetFiguresRequest;
+import io.silkkv.v1.GetFiguresResponse;
+import io.silkkv.v1.GetNodeStatusRequest;
+import io.silkkv.v1.GetShardMapRequest;
+import io.silkkv.v1.GetShardMapResponse;
+import io.silkkv.v1.GetVitalsRequest;
+import io.silkkv.v1.JoinClusterRequest;
+import io.silkkv.v1.JoinClusterResponse;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PlacementGrpc;
+import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.RefreshShardMapRequest;
+import io.silkkv.v1.RefreshShardMapResponse;
+import io.silkkv.v1.TransferLeadershipRequest;
+import io.silkkv.v1.TransferLeadershipResponse;
+import io.silkkv.v1.Vitals;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Asks the nodes of the shard map. A future fails when its answer does not come in time, unless its
+ * method says otherwise. Thread-safe.
+ */
+public record PeerClient(NodeChannels channels) implements Peers {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerClient.class);
+  private static final long SHORT_SECONDS = 2;
+  private static final GetNodeStatusRequest GROUPS_ONLY =
+      GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
+
+  /** A transfer waits until the target has caught up. */
+  private static final long TRANSFER_SECONDS = 15;
+
+  /** A survey may read index blocks from a busy disk. */
+  private static final long FIGURES_SECONDS = 10;
+
+  @Override
+  public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
+    return status(node.nodeId(), SHORT_SECONDS)
+        .handle((status, failure) -> Optional.ofNullable(status));
+  }
+
+  /** State of a node and its groups, without the shards' details. */
+  public CompletableFuture<NodeStatus> status(String nodeId, long seconds) {
+    return this.<NodeStatus>ask(
+            nodeId, seconds, (admin, out) -> admin.getNodeStatus(GROUPS_ONLY, out))
+        .thenApply(SoloGroups::fillIn);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> transferLeadership(
+      NodeInfo from, long shardId, String toNodeId) {
+    TransferLeadershipRequest request =
+        TransferLeadershipRequest.newBuilder()
+            .setShardId(shardId)
+            .setTargetNodeId(toNodeId)
+            .build();
+    return this.<TransferLeadershipResponse>ask(
+            from.nodeId(), TRANSFER_SECONDS, (admin, out) -> admin.transferLeadership(request, out))
+        .handle((response, failure) -> failure == null);
+  }
+
+  @Override
+  public void hint(NodeInfo node) {
+    var unused =
+        this.<RefreshShardMapResponse>ask(
+            node.nodeId(),
+            SHORT_SECONDS,
+            (admin, out) ->
+                admin.refreshShardMap(RefreshShardMapRequest.getDefaultInstance(), out));
+  }
+
+  @Override
+  public CompletableFuture<Boolean> join(NodeInfo asked, NodeInfo joining) {
+    JoinClusterRequest request =
+        JoinClusterRequest.newBuilder()
+            .setNode(joining.toProto())
+            .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+            .build();
+    return this.<JoinClusterResponse>ask(
+            asked.nodeId(), SHORT_SECONDS, (admin, out) -> admin.joinCluster(request, out))
+        .handle(
+            (response, failure) -> {
+              ErrorDetail detail = failure == null ? null : KvErrors.fromStatus(failure);
+              if (detail != null && detail.getReason() == Reason.INVALID_ARGUMENT) {
+                throw new IllegalArgumentException(detail.getMessage(), failure);
+              }
+              return detail == null;
+            });
+  }
+
+  public CompletableFuture<GetShardMapResponse> shardMap(
+      String nodeId, GetShardMapRequest request, long seconds) {
+    return ask(nodeId, seconds, (admin, out) -> admin.getShardMap(request, out));
+  }
+
+  /** Always completes; empty when the node does not answer. */
+  public CompletableFuture<Optional<GetFiguresResponse>> figures(
+      NodeInfo node, GetFiguresRequest what) {
+    CompletableFuture<GetFiguresResponse> answer =
+        call(
+            node.nodeId(),
+            Link.BULK,
+            PlacementGrpc::newStub,
+            FIGURES_SECONDS,
+            (stub, out) -> stub.getFigures(what, out));
+    return answer.handle((figures, failure) -> Optional.ofNullable(figures));
+  }
+
+  public CompletableFuture<PlacementReport> explain(
+      String nodeId, ExplainPlacementRequest request, long seconds) {
+    return call(
+        nodeId,
+        Link.BULK,
+        PlacementGrpc::newStub,
+        seconds,
+        (stub, out) -> stub.explainPlacement(request, out));
+  }
+
+  /** On the short link: a transfer that fills the other must not make a node look dead. */
+  public CompletableFuture<Vitals> vitals(String nodeId, long seconds) {
+    return call(
+        nodeId,
+        Link.SHORT,
+        ConsoleGrpc::newStub,
+        seconds,
+        (stub, out) -> stub.getVitals(GetVitalsRequest.getDefaultInstance(), out));
+  }
+
+  private <R> CompletableFuture<R> ask(
+      String nodeId, long seconds, BiConsumer<AdminGrpc.AdminStub, StreamObserver<R>> method) {
+    return call(nodeId, Link.SHORT, AdminGrpc::newStub, seconds, method);
+  }
+
+  /** It also fails when the node has left the map. */
+  private <S extends AbstractStub<S>, R> CompletableFuture<R> call(
+      String nodeId,
+      Link link,
+      Function<Channel, S> service,
+      long seconds,
+      BiConsumer<S, StreamObserver<R>> method) {
+    CompletableFuture<R> answer = new CompletableFuture<>();
+    try {
+      S stub = service.apply(channels.channel(nodeId, link));
+      method.accept(stub.withDeadlineAfter(seconds, TimeUnit.SECONDS), new One<>(nodeId, answer));
+    } catch (IllegalArgumentException | IllegalStateException gone) {
+      LOG.debug("{} cannot be asked", nodeId, gone);
+      answer.completeExceptionally(gone);
+    }
+    return answer;
+  }
+
+  /** Takes the one answer of a unary call. */
+  private record One<R>(String nodeId, CompletableFuture<R> answer) implements StreamObserver<R> {
+    @Override
+    public void onNext(R response) {
+      answer.complete(response);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      LOG.debug("{} does not answer as asked", nodeId, failure);
+      answer.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      answer.completeExceptionally(new IllegalStateException(nodeId + " sent no answer"));
+    }
+  }
+}

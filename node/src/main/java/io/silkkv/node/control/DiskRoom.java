@@ -1,0 +1,209 @@
+package io.silkkv.node.control;
+
+import io.silkkv.engine.api.EngineException;
+import io.silkkv.node.cluster.StatusSource;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Shard;
+import io.silkkv.v1.DiskStatus;
+import io.silkkv.v1.NodeStatus;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Whether the disks that hold a shard have room for more. A write fills the disks of all replicas,
+ * and a node whose disk has no byte left must stop: so a leader refuses writes that need room as
+ * soon as one of them is nearly full. Each node asks those that hold replicas of the groups which
+ * it leads every second; one that does not answer is not asked for its opinion.
+ *
+ * <p>While the own disk is nearly full, what memory holds is flushed: deletes free nothing before
+ * they are in files, which compaction looks at, and the log that they are in is kept until then.
+ * Nothing else would flush them, because a memtable of deletes never fills. Only as long as there
+ * is room for the files, though: a flush that waits for room holds up all later ones. Thread-safe.
+ */
+final class DiskRoom {
+  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Between flushes of a disk that is full: each makes a file. */
+  private static final long FLUSH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  /** What a flush takes besides its data: a filter, an index, blocks that are not full. */
+  private static final long FILE_BYTES = 64 << 10;
+
+  /** What a node said is believed so long. */
+  private static final long BELIEF_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+  private final String nodeId;
+  private final Supplier<DiskFigures> disk;
+  private final StatusSource peers;
+  private final ShardMapHolder maps;
+  private final ReplicaDirectory replicas;
+  private final Executor flushing;
+  private final LongSupplier nanoTime;
+
+  private record Said(String why, long at) {}
+
+  /** Other nodes without room. */
+  private final Map<String, Said> others = new ConcurrentHashMap<>();
+
+  /** Nodes without room, and why; nearly always empty. */
+  private volatile Map<String, String> full = Map.of();
+
+  /** Confined to the thread that ticks. */
+  private long askedAt;
+
+  private boolean asked;
+
+  /** When memory was last flushed to make room; confined to the thread that ticks. */
+  private long flushedAt;
+
+  private boolean fullBefore;
+
+  /** The flushes that were begun last; confined to the thread that ticks. */
+  private CompletableFuture<Void> begun = CompletableFuture.completedFuture(null);
+
+  /**
+   * @param disk of this node; must not wait
+   * @param flushing begins flushes, which may wait for an entry that is being applied
+   */
+  DiskRoom(
+      String nodeId,
+      Supplier<DiskFigures> disk,
+      StatusSource peers,
+      ShardMapHolder maps,
+      ReplicaDirectory replicas,
+      Executor flushing,
+      LongSupplier nanoTime) {
+    this.nodeId = nodeId;
+    this.disk = disk;
+    this.peers = peers;
+    this.maps = maps;
+    this.replicas = replicas;
+    this.flushing = flushing;
+    this.nanoTime = nanoTime;
+  }
+
+  /** What is known of this node's own disk. */
+  DiskFigures own() {
+    return disk.get();
+  }
+
+  /** Looks around; never waits. Call it often, from one thread. */
+  void tick() {
+    long now = nanoTime.getAsLong();
+    if (!asked || now - askedAt >= PERIOD_NANOS) {
+      asked = true;
+      askedAt = now;
+      for (NodeInfo node : concerned()) {
+        var unused = peers.status(node).thenAccept(status -> note(node.nodeId(), status));
+      }
+    }
+    others.values().removeIf(said -> now - said.at() > BELIEF_NANOS);
+    Map<String, String> found = new HashMap<>();
+    others.forEach((node, said) -> found.put(node, said.why()));
+    DiskFigures here = disk.get();
+    if (here.full()) {
+      found.put(nodeId, why(nodeId, here.freeBytes(), here.reserveBytes()));
+      if (begun.isDone() && (!fullBefore || now - flushedAt >= FLUSH_NANOS)) {
+        flushedAt = now;
+        begun = CompletableFuture.runAsync(() -> flushWhatFits(here.freeBytes()), flushing);
+      }
+    }
+    fullBefore = here.full();
+    full = Map.copyOf(found);
+  }
+
+  private void flushWhatFits(long freeBytes) {
+    long room = freeBytes;
+    for (Replica replica : replicas.replicas()) {
+      ReplicaState state = replica.state();
+      if (state.appliedIndex() <= state.flushedIndex()) {
+        continue;
+      }
+      long needed = 2 * unflushedBytes(replica, state) + FILE_BYTES;
+      if (room >= needed) {
+        room -= needed;
+        // The engine itself tells the node when it fails.
+        var unused = replica.flush();
+      }
+    }
+  }
+
+  /** The lower of two upper bounds: the log has other shards too, and a memtable has slack. */
+  private static long unflushedBytes(Replica replica, ReplicaState state) {
+    try {
+      return Math.min(state.unflushedLogBytes(), replica.engine().stats().memtableBytes());
+    } catch (EngineException beingReplaced) {
+      return state.unflushedLogBytes();
+    }
+  }
+
+  private Set<NodeInfo> concerned() {
+    Set<NodeInfo> nodes = new HashSet<>();
+    for (Group group : replicas.groups()) {
+      var planned = group.leads() ? maps.map().group(group.number()) : null;
+      if (planned != null) {
+        for (ReplicaRef other : planned.replicas()) {
+          NodeInfo node = maps.map().findNode(other.nodeId());
+          if (node != null && !other.nodeId().equals(nodeId)) {
+            nodes.add(node);
+          }
+        }
+      }
+    }
+    return nodes;
+  }
+
+  private void note(String node, Optional<NodeStatus> status) {
+    if (status.isEmpty()) {
+      return;
+    }
+    DiskStatus said = status.get().getDisk();
+    if (said.getFull()) {
+      String why = why(node, said.getFreeBytes(), said.getReservedBytes());
+      others.put(node, new Said(why, nanoTime.getAsLong()));
+    } else {
+      others.remove(node);
+    }
+  }
+
+  private static String why(String node, long free, long reserve) {
+    return "the disk of node "
+        + node
+        + " is nearly full: "
+        + free
+        + " bytes are free, and writes leave "
+        + reserve
+        + " (node.disk-reserve-bytes). Delete data or make room on that disk";
+  }
+
+  /** Why writes that need room are refused in a shard now; empty when they are not. */
+  String noRoom(Shard shard) {
+    Map<String, String> now = full;
+    if (now.isEmpty()) {
+      return "";
+    }
+    for (ReplicaRef replica : shard.replicas()) {
+      String why = now.get(replica.nodeId());
+      if (why != null) {
+        return why;
+      }
+    }
+    return "";
+  }
+}

@@ -1,0 +1,122 @@
+package io.silkkv.node.control;
+
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.router.ReplicaRef;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a node does before a clean stop, so that the others notice little and the next start is
+ * quick: leaderships move away, memtables are flushed. Both are favours with a time limit; the stop
+ * is safe without them.
+ */
+final class GracefulShutdown {
+  private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
+
+  /** Part of the time that moving leaders may take: with no other node up, it is all in vain. */
+  private static final int TRANSFER_SHARE = 3;
+
+  private final String nodeId;
+  private final ReplicaDirectory replicas;
+  private final ShardMapHolder maps;
+  private final LongSupplier nanoTime;
+
+  GracefulShutdown(
+      String nodeId, ReplicaDirectory replicas, ShardMapHolder maps, LongSupplier nanoTime) {
+    this.nodeId = nodeId;
+    this.replicas = replicas;
+    this.maps = maps;
+    this.nanoTime = nanoTime;
+  }
+
+  /** Takes at most {@code limitMillis}. */
+  void run(long limitMillis) {
+    long start = nanoTime.getAsLong();
+    long limitNanos = TimeUnit.MILLISECONDS.toNanos(limitMillis);
+    await("moving leaders away", transfers(), limitNanos / TRANSFER_SHARE);
+    List<CompletableFuture<?>> flushes = new ArrayList<>();
+    replicas.replicas().stream()
+        .collect(Collectors.groupingBy(replica -> replica.group().number()))
+        .forEach((group, shards) -> flushes.add(flush(group, shards)));
+    await("flushing", flushes, limitNanos - (nanoTime.getAsLong() - start));
+  }
+
+  /** On a thread per group: an entry that is being applied, and may wait, comes first. */
+  private static CompletableFuture<Void> flush(long group, List<Replica> shards) {
+    return CompletableFuture.runAsync(
+        () ->
+            CompletableFuture.allOf(
+                    shards.stream().map(Replica::flush).toArray(CompletableFuture<?>[]::new))
+                .join(),
+        task -> Threads.thread("silkkv-last-flush-" + group, task).start());
+  }
+
+  private List<CompletableFuture<?>> transfers() {
+    List<CompletableFuture<?>> transfers = new ArrayList<>();
+    for (Group group : replicas.groups()) {
+      var planned = maps.map().group(group.number());
+      if (group.leads() && planned != null) {
+        transfers.add(
+            group.successors().isEmpty() ? toAny(planned.replicas(), group) : toBest(group));
+      }
+    }
+    return transfers;
+  }
+
+  /** To one that answers and has most of the log; to the next when that one fails. */
+  private static CompletableFuture<Void> toBest(Group group) {
+    CompletableFuture<Void> done = CompletableFuture.failedFuture(new IllegalStateException());
+    for (String successor : group.successors()) {
+      done =
+          done.exceptionallyCompose(
+              failure ->
+                  group.leads()
+                      ? group.transferLeadership(successor)
+                      : CompletableFuture.completedFuture(null));
+    }
+    return done;
+  }
+
+  private CompletableFuture<Void> toAny(List<ReplicaRef> peers, Group group) {
+    String target = other(peers);
+    return target == null
+        ? CompletableFuture.completedFuture(null)
+        : group.transferLeadership(target);
+  }
+
+  /** The next peer after this node's, so that several stopping nodes do not all choose the same. */
+  private @Nullable String other(List<ReplicaRef> peers) {
+    for (int i = 0; i < peers.size(); i++) {
+      if (peers.get(i).nodeId().equals(nodeId) && peers.size() > 1) {
+        return peers.get((i + 1) % peers.size()).peerId();
+      }
+    }
+    return null;
+  }
+
+  private static void await(String what, List<CompletableFuture<?>> steps, long limitNanos) {
+    try {
+      CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+          .get(Math.max(0, limitNanos), TimeUnit.NANOSECONDS);
+    } catch (TimeoutException e) {
+      LOG.info("{} did not end in time; the stop goes on", what);
+    } catch (ExecutionException e) {
+      LOG.info("{} failed; the stop goes on: {}", what, String.valueOf(e.getCause()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

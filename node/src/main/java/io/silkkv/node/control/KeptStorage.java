@@ -1,0 +1,67 @@
+package io.silkkv.node.control;
+
+import io.silkkv.node.member.ReplicaKeeper;
+import io.silkkv.raftsm.GroupSpec;
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.router.ShardMap;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/** The Raft server and the stored map, as the {@link ReplicaKeeper} changes them. */
+record KeptStorage(ReplicaServer server, Consumer<ShardMap> storeMap)
+    implements ReplicaKeeper.Storage {
+  @Override
+  public void expect(GroupSpec spec) {
+    try {
+      server.expect(spec);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  @Override
+  public void open(GroupSpec spec) {
+    var unused = server.open(spec);
+  }
+
+  @Override
+  public void introduce(List<PeerSpec> peers) {
+    server.introduce(peers);
+  }
+
+  @Override
+  public boolean hasData(long shardId) {
+    return server.hasData(shardId);
+  }
+
+  @Override
+  public Set<UUID> running() {
+    return server.runningGroups();
+  }
+
+  @Override
+  public Set<Long> withFiles() {
+    return server.groupsWithFiles();
+  }
+
+  @Override
+  public void remove(UUID groupId) {
+    server.removeGroup(groupId);
+  }
+
+  @Override
+  public void sweep(LongPredicate wanted) {
+    server.sweep(wanted);
+  }
+
+  @Override
+  public void store(ShardMap map) {
+    storeMap.accept(map);
+  }
+}

@@ -1,0 +1,130 @@
+package io.silkkv.node.control;
+
+import io.silkkv.node.member.Coordinator;
+import io.silkkv.node.member.GroupChanger;
+import io.silkkv.node.member.Joiner;
+import io.silkkv.node.member.ReplicaKeeper;
+import io.silkkv.node.member.RosterChanger;
+import io.silkkv.node.member.SoloSplitter;
+import io.silkkv.node.member.TurnTaker;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.runtime.Reconciler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * When the parts that look after nodes and replicas do so: twice a second, and at once when the
+ * shard map, a roster or a leader changed. Thread-safe.
+ */
+final class MemberTasks implements AutoCloseable {
+  private static final Duration PERIOD = Duration.ofMillis(500);
+
+  /** Disks fill fast. */
+  private static final Duration ROOM_PERIOD = Duration.ofMillis(100);
+
+  /** Between looks at an operation that somebody waits for. */
+  private static final Duration HURRY = Duration.ofMillis(20);
+
+  private static final Duration LAST_STEP = Duration.ofSeconds(5);
+
+  private final ControlLoop loop;
+  private final Reconciler replicas;
+  private final Reconciler turns;
+  private final Reconciler room;
+  private final List<Reconciler> followers;
+
+  /**
+   * Who does the work.
+   *
+   * @param rosters makes the changer from its way to ask for another step soon
+   */
+  record Parts(
+      ReplicaKeeper keeper,
+      Joiner joiner,
+      GroupChanger changer,
+      Function<Runnable, RosterChanger> rosters,
+      SoloSplitter splitter,
+      Coordinator coordinator,
+      TurnTaker turns,
+      DiskRoom room) {}
+
+  /** Begins at once. */
+  MemberTasks(Parts parts, ControlLoop loop) {
+    this.loop = loop;
+    this.replicas = loop.blocking("replicas", PERIOD, parts.keeper()::follow);
+    this.followers =
+        List.of(
+            hurried("rosters", soon -> parts.rosters().apply(soon)::tick),
+            replicas,
+            loop.every("join", PERIOD, () -> join(parts)),
+            loop.every("voters", PERIOD, parts.changer()::tick),
+            loop.blocking("solo splits", PERIOD, parts.splitter()::tick),
+            loop.every("coordinator", PERIOD, () -> asMember(parts, parts.coordinator()::tick)),
+            hurried("operations", soon -> () -> finishOperations(parts, soon)));
+    this.turns = loop.every("turns", PERIOD, () -> asMember(parts, parts.turns()::tick));
+    this.room = loop.every("disk room", ROOM_PERIOD, parts.room()::tick);
+  }
+
+  /** A reconciler whose step may ask for another a few milliseconds later. */
+  private Reconciler hurried(String name, Function<Runnable, Runnable> step) {
+    CompletableFuture<Reconciler> self = new CompletableFuture<>();
+    AtomicBoolean asked = new AtomicBoolean();
+    Runnable again =
+        () -> {
+          asked.set(false);
+          var unused = self.thenAccept(Reconciler::wake);
+        };
+    Runnable soon =
+        () -> {
+          if (asked.compareAndSet(false, true)) {
+            loop.after(HURRY, again);
+          }
+        };
+    self.complete(loop.every(name, PERIOD, step.apply(soon)));
+    return self.join();
+  }
+
+  private static void join(Parts parts) {
+    if (parts.keeper().hasAskedGroups()) {
+      parts.joiner().tick();
+    }
+  }
+
+  /** Until it has joined, the map may name another process as this node. */
+  private static void asMember(Parts parts, Supplier<CompletableFuture<Void>> round) {
+    if (parts.joiner().joined()) {
+      // A round looks at its outcome itself.
+      var unused = round.get();
+    }
+  }
+
+  private static void finishOperations(Parts parts, Runnable soon) {
+    if (parts.coordinator().isAwaited()) {
+      soon.run();
+      asMember(parts, parts.coordinator()::hurry);
+    }
+  }
+
+  /** The shard map, a roster or a leader has changed. Returns at once. */
+  void wake() {
+    followers.forEach(Reconciler::wake);
+  }
+
+  /** A disk of this node has become full, or has room again. Returns at once. */
+  void wakeRoom() {
+    room.wake();
+  }
+
+  /** Waits for a woken keeper, so that the newest map is stored. */
+  @Override
+  public void close() {
+    followers.forEach(Reconciler::stop);
+    turns.stop();
+    room.stop();
+    replicas.awaitRest(LAST_STEP);
+  }
+}

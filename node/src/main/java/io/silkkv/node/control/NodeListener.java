@@ -1,0 +1,60 @@
+package io.silkkv.node.control;
+
+import io.silkkv.node.admin.EventLog;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.ReplicaListener;
+import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
+
+/** Where the words of this node's replicas go. Thread-safe. */
+public final class NodeListener implements ReplicaListener {
+  private final FaultHandler faults;
+  private final EventLog events;
+  private final LongConsumer logSyncs;
+  private volatile LongPredicate expected = group -> false;
+  private volatile Runnable whenChanged = () -> {};
+
+  /**
+   * @param logSyncs told the nanoseconds of each sync of a log; must not block
+   */
+  public NodeListener(FaultHandler faults, EventLog events, LongConsumer logSyncs) {
+    this.faults = faults;
+    this.events = events;
+    this.logSyncs = logSyncs;
+  }
+
+  /** From now on this tells whether the end of a group is to be expected. */
+  void ask(LongPredicate mayEnd) {
+    expected = mayEnd;
+  }
+
+  /** From now on this is told of splits, new rosters and new leaders; must return fast. */
+  void tellChanges(Runnable listener) {
+    whenChanged = listener;
+  }
+
+  @Override
+  public void fatal(String what, Throwable cause) {
+    faults.fatal(what, cause);
+  }
+
+  @Override
+  public boolean mayEnd(long group) {
+    return expected.test(group);
+  }
+
+  @Override
+  public void logSynced(long nanos) {
+    logSyncs.accept(nanos);
+  }
+
+  @Override
+  public void event(ReplicaEvent event) {
+    events.add(event);
+    switch (event.kind()) {
+      case SPLIT, ROSTER_CHANGED, LEADER_CHANGED -> whenChanged.run();
+      default -> {}
+    }
+  }
+}

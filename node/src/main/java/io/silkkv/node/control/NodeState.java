@@ -1,0 +1,127 @@
+package io.silkkv.node.control;
+
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.node.admin.Health;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.rpc.NodeHealth;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.node.storage.WatchedVolume;
+import io.silkkv.raftsm.RepairStatus;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.Shard;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+
+/**
+ * Whether the node is alive, ready and whole: one answer for gRPC, HTTP and the process.
+ * Thread-safe.
+ */
+public final class NodeState implements NodeHealth {
+  private final FaultHandler faults;
+  private final ShardMapHolder maps;
+  private final CatchUp catchUp;
+  private final ReplicaDirectory replicas;
+  private final DiskRoom room;
+  private final List<WatchedVolume> volumes;
+  private final List<Supplier<Health.Check>> required = new CopyOnWriteArrayList<>();
+  private volatile boolean stopping;
+
+  NodeState(
+      FaultHandler faults,
+      ShardMapHolder maps,
+      CatchUp catchUp,
+      ReplicaDirectory replicas,
+      DiskRoom room,
+      List<WatchedVolume> volumes) {
+    this.faults = faults;
+    this.maps = maps;
+    this.catchUp = catchUp;
+    this.replicas = replicas;
+    this.room = room;
+    this.volumes = volumes;
+  }
+
+  /** One more condition of readiness: it holds while {@code problem} is empty. */
+  public void require(String name, String whenMet, Supplier<String> problem) {
+    required.add(
+        () -> {
+          String why = problem.get();
+          return new Health.Check(name, why.isEmpty(), why.isEmpty() ? whenMet : why);
+        });
+  }
+
+  /** The node stops: nothing new may come here. */
+  void stopping() {
+    stopping = true;
+  }
+
+  public Health health() {
+    List<Health.Check> checks = new ArrayList<>();
+    checks.add(new Health.Check("process", !stopping, stopping ? "stops" : "runs"));
+    required.forEach(check -> checks.add(check.get()));
+    checks.add(
+        new Health.Check(
+            "shard map",
+            maps.confirmed(),
+            maps.confirmed() ? "version " + maps.map().version() : "not read yet"));
+    checks.addAll(catchUp.checks());
+    if (!replicas.groups().stream().allMatch(Group::whole)) {
+      checks.addAll(damage());
+    }
+    return new Health(faults.fault(), checks);
+  }
+
+  private List<Health.Check> damage() {
+    List<Health.Check> checks = new ArrayList<>();
+    for (Replica replica : replicas.replicas()) {
+      RepairStatus repair = replica.state().repair();
+      if (!repair.damage().isEmpty()) {
+        checks.add(
+            new Health.Check(
+                "data of shard " + replica.shardId(),
+                false,
+                repair.damage() + "; " + repair.phase() + " " + repair.detail()));
+      }
+    }
+    return checks;
+  }
+
+  @Override
+  public boolean ready() {
+    return health().ready();
+  }
+
+  @Override
+  public String fault() {
+    String fault = faults.fault();
+    return fault == null ? "" : fault;
+  }
+
+  @Override
+  public String noRoom(Shard shard) {
+    return room.noRoom(shard);
+  }
+
+  @Override
+  public DiskFigures disk() {
+    return room.own();
+  }
+
+  @Override
+  public List<WatchedVolume> volumes() {
+    return volumes;
+  }
+
+  @Override
+  public void corrupt(long shardId, CorruptionException cause) {
+    Replica replica = replicas.replica(shardId);
+    if (replica != null) {
+      replica.damaged(cause);
+    }
+  }
+}

@@ -1,0 +1,49 @@
+package io.silkkv.node.control;
+
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.GroupReplica;
+import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.ShardMap;
+import java.util.Collection;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The groups and replicas of the Raft server. Shards that the map does not put on this node are
+ * hidden: a new group or a learner begins with an empty shard of the group's number.
+ */
+record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
+    implements ReplicaDirectory {
+  @Override
+  public @Nullable Replica replica(long shardId) {
+    ShardReplica found = server.replica(shardId);
+    return found != null && maps.map().keeps(peerId, shardId) ? found : null;
+  }
+
+  @Override
+  public Collection<Replica> replicas() {
+    ShardMap map = maps.map();
+    return server.replicas().stream()
+        .filter(replica -> map.keeps(peerId, replica.shardId()))
+        .sorted(Comparator.comparingLong(ShardReplica::shardId))
+        .map(Replica.class::cast)
+        .toList();
+  }
+
+  @Override
+  public @Nullable Group group(long number) {
+    return server.group(number);
+  }
+
+  @Override
+  public Collection<Group> groups() {
+    return server.groups().stream()
+        .sorted(Comparator.comparingLong(GroupReplica::number))
+        .map(Group.class::cast)
+        .toList();
+  }
+}

@@ -1,0 +1,13 @@
+package io.silkkv.node.runtime;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
+
+/** The threads that serve connections. Nothing that runs on them may wait. Thread-safe. */
+public interface EventLoops {
+  /** The loop that runs the calling thread; any of the loops for other threads. */
+  Executor current();
+
+  /** All of them. */
+  ScheduledExecutorService loops();
+}

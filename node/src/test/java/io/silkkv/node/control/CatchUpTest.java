@@ -1,0 +1,126 @@
+package io.silkkv.node.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.node.admin.Health;
+import io.silkkv.node.shard.FakeReplicas;
+import io.silkkv.node.shard.FakeShard;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Handovers;
+import io.silkkv.router.Membership;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** The fake replica has applied 29 entries. */
+class CatchUpTest {
+  private final ShardMap map =
+      ShardMap.initial(new UUID(1, 0), List.of(new NodeInfo("n1", "h:1", "h:2", "h:3")), List.of());
+  private final ShardMapHolder maps = new ShardMapHolder(map, true);
+  private final FakeShard shard = new FakeShard(2);
+  private OptionalLong committedAtLeader = OptionalLong.empty();
+  private final FakeReplicas replicas = new FakeReplicas().add(shard.on("n1"));
+  private final CatchUp catchUp =
+      new CatchUp(
+          "n1",
+          maps,
+          replicas,
+          (group, leader) -> CompletableFuture.completedFuture(committedAtLeader),
+          () -> 0);
+
+  private Health.Check checkAfterALook() {
+    if (catchUp.isDue()) {
+      catchUp.look();
+    }
+    return catchUp.checks().get(1);
+  }
+
+  @Test
+  void waitsForALeaderAndForItsAnswer() {
+    assertThat(checkAfterALook().detail()).isEqualTo("no leader known yet");
+    shard.leader = "n2";
+    assertThat(checkAfterALook().detail()).isEqualTo("waits for leader n2");
+    assertThat(catchUp.checks().get(1).passed()).isFalse();
+  }
+
+  @Test
+  void isBehindUntilWhatTheLeaderHadCommittedIsApplied() {
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(35);
+    assertThat(checkAfterALook().detail()).isEqualTo("applied 29 of 35 log entries");
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterALook().passed()).as("the first answer counts").isFalse();
+  }
+
+  @Test
+  void staysReadyWhenTheLeaderIsLostLater() {
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterALook().passed()).isTrue();
+    shard.leader = null;
+    committedAtLeader = OptionalLong.of(100);
+    assertThat(checkAfterALook().passed()).isTrue();
+  }
+
+  @Test
+  void aReplicaThatIsAddedAgainCatchesUpAgain() {
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterALook().passed()).isTrue();
+    replicas.remove(shard.on("n1").shardId());
+    assertThat(catchUp.isDue()).isTrue();
+    catchUp.look();
+    replicas.add(shard.on("n1"));
+    committedAtLeader = OptionalLong.of(100);
+    assertThat(checkAfterALook().passed()).isFalse();
+  }
+
+  @Test
+  void aLeaderAsksItself() {
+    shard.leader = "n1";
+    assertThat(checkAfterALook().detail()).isEqualTo("applied 29 of 30 log entries");
+  }
+
+  @Test
+  void aReplicaThatIsBeingAddedDoesNotCount() {
+    maps.update(
+        Membership.add(Membership.join(map, new NodeInfo("n2", "h:4", "h:5", "h:6")), 2, "n2"));
+    assertThat(
+            new CatchUp(
+                    "n2",
+                    maps,
+                    replicas,
+                    (group, leader) -> CompletableFuture.completedFuture(committedAtLeader),
+                    () -> 0)
+                .checks())
+        .isEmpty();
+  }
+
+  @Test
+  void aGroupCountsBeforeItIsOpenUnlessItHasNoShards() {
+    maps.update(
+        Handovers.plan(map.withFeatureLevel(Feature.SUPPORTED_LEVEL), 2, Handovers.NEW_GROUP));
+    assertThat(catchUp.checks())
+        .extracting(Health.Check::detail)
+        .containsExactly("not open yet", "no leader known yet");
+  }
+
+  @Test
+  void aGroupMayVoteWithItsLogButIsReadyOnlyWithItsShards() {
+    maps.update(map.withFeatureLevel(Feature.SUPPORTED_LEVEL));
+    shard.leader = "n2";
+    committedAtLeader = OptionalLong.of(29);
+    assertThat(checkAfterALook().passed()).as("not founded").isFalse();
+    shard.founded = true;
+    shard.whole = false;
+    assertThat(checkAfterALook().passed()).isFalse();
+    assertThat(shard.caughtUp).containsExactly("n1");
+    shard.whole = true;
+    assertThat(checkAfterALook().passed()).isTrue();
+  }
+}

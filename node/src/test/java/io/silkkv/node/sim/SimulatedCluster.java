@@ -1,0 +1,176 @@
+package io.silkkv.node.sim;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.node.sim.SimulatedNode.Running;
+import io.silkkv.raftsm.GroupReplica;
+import io.silkkv.raftsm.sim.Host;
+import io.silkkv.raftsm.sim.Ports;
+import io.silkkv.raftsm.sim.World;
+import io.silkkv.router.Group;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.ReplicaRef;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The nodes of a simulation, and what an observer who sees all of them knows. */
+final class SimulatedCluster {
+  final World world;
+  final Layout layout;
+  final Ports ports = new Ports();
+  final List<SimulatedNode> nodes;
+
+  /** The machine of clients and operators. Nothing happens to it. */
+  final Host outside;
+
+  /** Each shard that a map has listed, as the first one did. */
+  private final Map<Long, Shard> shards = new HashMap<>();
+
+  private ShardMap newest;
+  private boolean founded;
+
+  SimulatedCluster(World world, int nodeCount) {
+    this.world = world;
+    this.layout = Layout.of(world, nodeCount);
+    this.newest = layout.first();
+    this.outside = new Host(world, "outside", 1);
+    this.nodes = layout.nodes().stream().map(name -> new SimulatedNode(this, name)).toList();
+    nodes.forEach(node -> world.every(() -> world.between(100, 2_000), node::supervise));
+  }
+
+  /** The newest that any node has read. */
+  ShardMap map() {
+    return newest;
+  }
+
+  /** A node has read a map. */
+  void learn(ShardMap map) {
+    if (!founded || map.version() > newest.version()) {
+      founded = true;
+      newest = map;
+      map.shards().forEach(shard -> shards.putIfAbsent(shard.shardId(), shard));
+      world.note("map " + map.version() + ": " + describe(map));
+    } else if (map.version() == newest.version() && !map.equals(newest)) {
+      world.found("two maps have version " + map.version());
+    }
+  }
+
+  private static String describe(ShardMap map) {
+    return map.groups().stream()
+            .map(
+                group ->
+                    group.number()
+                        + ""
+                        + map.shardsOf(group.number()).stream().map(Shard::shardId).toList()
+                        + group.replicas().stream()
+                            .map(
+                                each ->
+                                    each.peerId()
+                                        + (each.role() == ReplicaRef.Role.VOTER
+                                            ? ""
+                                            : " " + each.role()))
+                            .toList())
+            .toList()
+        + " "
+        + map.handovers()
+        + map.merges()
+        + map.splitting().stream().map(Shard::shardId).toList();
+  }
+
+  /** With the widest range that it ever had; null before a map lists it. */
+  @Nullable Shard firstSeen(long shardId) {
+    return shards.get(shardId);
+  }
+
+  SimulatedNode node(String name) {
+    return nodes.get(layout.nodes().indexOf(name));
+  }
+
+  List<Running> running() {
+    return nodes.stream().flatMap(node -> node.running().stream()).toList();
+  }
+
+  /** The node that believes to lead a group; the first, if there are two. */
+  Optional<SimulatedNode> leaderOf(long number) {
+    return nodes.stream()
+        .filter(
+            node ->
+                node.running()
+                    .map(up -> up.server().group(number))
+                    .filter(GroupReplica::leads)
+                    .isPresent())
+        .findFirst();
+  }
+
+  /** A connection from outside. */
+  Channel to(SimulatedNode node) {
+    return ports.connect(outside, node.name);
+  }
+
+  /** Calls a node from outside. The answer is empty after an error, which goes into the trace. */
+  <Q, R> void call(
+      SimulatedNode node, MethodDescriptor<Q, R> method, Q request, Consumer<Optional<R>> answer) {
+    ClientCalls.asyncUnaryCall(
+        to(node).newCall(method, CallOptions.DEFAULT.withDeadlineAfter(3, TimeUnit.SECONDS)),
+        request,
+        new StreamObserver<R>() {
+          @Override
+          public void onNext(R response) {
+            answer.accept(Optional.of(response));
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            ErrorDetail error = KvErrors.fromStatus(failure);
+            world.note(node.name + " " + method.getBareMethodName() + ": " + error.getReason());
+            world.show("  " + error.getMessage());
+            if (error.getReason() == Reason.DATA_CORRUPT) {
+              world.found("a call ended with " + error.getMessage());
+            }
+            answer.accept(Optional.empty());
+          }
+
+          @Override
+          public void onCompleted() {
+            // The answer came before.
+          }
+        });
+  }
+
+  /** Why one replica may not be lost now; empty when every group has three whole voters. */
+  Optional<String> weakness() {
+    for (Group group : newest.groups()) {
+      if (group.changing() || group.replicas().size() < ShardMap.REPLICAS) {
+        return Optional.of("group " + group.number() + " is on " + group.replicas());
+      }
+      for (ReplicaRef replica : group.replicas()) {
+        GroupReplica member =
+            node(replica.nodeId())
+                .running()
+                .filter(
+                    up ->
+                        up.peerId().equals(replica.peerId()) && up.plane().state().health().ready())
+                .map(up -> up.server().group(group.number()))
+                .orElse(null);
+        if (member == null
+            || !member.whole()
+            || !member.members().voters().equals(group.wanted())) {
+          return Optional.of(replica.peerId() + " is not ready, or lacks group " + group.number());
+        }
+      }
+    }
+    return Optional.empty();
+  }
+}

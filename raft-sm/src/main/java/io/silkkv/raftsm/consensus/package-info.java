@@ -1,0 +1,5 @@
+/** The border to the Raft library, and the lease that any library must support. */
+@NullMarked
+package io.silkkv.raftsm.consensus;
+
+import org.jspecify.annotations.NullMarked;

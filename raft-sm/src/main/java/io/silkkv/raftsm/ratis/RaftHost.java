@@ -1,0 +1,466 @@
+package io.silkkv.raftsm.ratis;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.GroupSpec;
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.raftsm.ReplicaServerOptions;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.log.LogDamagedException;
+import io.silkkv.raftsm.ratis.log.Votes;
+import io.silkkv.raftsm.ratis.transport.PeerAddresses;
+import io.silkkv.raftsm.ratis.transport.RaftTransport;
+import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.transport.ReplicationMeter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.GroupManagementRequest;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftGroup;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.LifeCycle;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The Raft library's server of a node and the groups in it. Knows nothing of what the groups
+ * replicate. Thread-safe.
+ */
+public final class RaftHost implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(RaftHost.class);
+  private static final long WATCH_MILLIS = 100;
+
+  /** A replica that was removed may hear of it from the Raft library first. */
+  private static final int UNEXPECTED_LOOKS = 30;
+
+  /** Elections or reconnects that wait; beyond it they are found again later. */
+  private static final int QUEUED_TASKS = 256;
+
+  private static final long ADD_TIMEOUT_SECONDS = 300;
+
+  private final RaftServer server;
+  private final LogHeap logHeap;
+  private final RaftTransport transport;
+  private final ReplicaListener listener;
+  private final ScheduledExecutorService watcher;
+  private final ExecutorService elections;
+  private final ThreadPoolExecutor reconnects;
+  private final DeadElections deadElections;
+  private final AtomicLong callId = new AtomicLong();
+  private final AtomicBoolean closing = new AtomicBoolean();
+  private final AtomicBoolean closed = new AtomicBoolean();
+
+  /** Run by the watcher each time it looks. */
+  private final List<PeriodicTask> tasks = new CopyOnWriteArrayList<>();
+
+  /** Groups that are being taken out on purpose. */
+  private final Set<RaftGroupId> leaving = ConcurrentHashMap.newKeySet();
+
+  /** By the watcher only. */
+  private boolean rehearsed;
+
+  /** How often a group was found closed. */
+  private final Map<RaftGroupId, Integer> looks = new ConcurrentHashMap<>();
+
+  /** Groups whose end was reported. */
+  private final Set<RaftGroupId> reported = ConcurrentHashMap.newKeySet();
+
+  private RaftHost(
+      RaftServer server, LogHeap logHeap, RaftTransport transport, ReplicaListener listener) {
+    this.server = server;
+    this.logHeap = logHeap;
+    this.transport = transport;
+    this.listener = listener;
+    this.watcher = Threads.timer(server.getId() + "-raft-watcher", 1);
+    this.elections = onDemand("-elections");
+    this.reconnects = onDemand("-reconnect");
+    this.deadElections = new DeadElections(server, transport, elections);
+  }
+
+  private ThreadPoolExecutor onDemand(String name) {
+    return Threads.pool(Threads.named(server.getId() + name), 1, QUEUED_TASKS);
+  }
+
+  /** The transport that {@link #start} takes; once per server. */
+  public static RaftTransport transport(
+      ReplicaServerOptions options,
+      FileSystem files,
+      ReplicaListener listener,
+      ReplicationMeter meter,
+      LongSupplier nanoTime) {
+    return new RaftTransport(
+        options.peerId(),
+        options.raft(),
+        new Votes(files, options.raftDirectory(), options::shardDirectory, listener::fatal),
+        options.tls(),
+        meter,
+        nanoTime);
+  }
+
+  /**
+   * Starts the server with all groups that are on the disk.
+   *
+   * @throws BindException when the Raft port is taken
+   * @throws LogDamagedException when entries are lost that no other replica can have, or a vote
+   * @throws IOException when a group cannot be recovered; the message names it
+   */
+  public static RaftHost start(
+      ReplicaServerOptions options,
+      RaftTransport transport,
+      StateMachine.Registry machines,
+      ReplicaListener listener)
+      throws IOException {
+    checkPort(options.raftHost(), options.raftPort());
+    keepLibraryFromExiting();
+    Files.createDirectories(options.raftDirectory());
+    Files.createDirectories(options.removedDirectory());
+    transport.votes().prepareAll();
+    RaftProperties properties =
+        new RatisProperties(options.raft())
+            .of(
+                options.raftDirectory(),
+                options.removedDirectory(),
+                options.raftHost(),
+                options.raftPort());
+    LogHeap logHeap =
+        new LogHeap(
+            properties,
+            options.raft().segmentBytes(),
+            Runtime.getRuntime().maxMemory(),
+            options.expectedShards(),
+            options.peerId());
+    logHeap.shareAmong(groupsOnDisk(options));
+    RaftServer server =
+        RaftServer.newBuilder()
+            .setServerId(RaftPeerId.valueOf(options.peerId()))
+            .setProperties(properties)
+            .setParameters(transport.parameters())
+            .setStateMachineRegistry(machines)
+            .setOption(RaftStorage.StartupOption.RECOVER)
+            .build();
+    transport.attach(server);
+    try {
+      server.start();
+    } catch (ExitUtils.ExitException e) {
+      server.close();
+      throw new IOException("cannot start the Raft server: " + e.getMessage(), e);
+    } catch (IOException | RuntimeException e) {
+      server.close();
+      throwIfLogDamaged(e);
+      throw e;
+    }
+    server.getGroupIds().forEach(transport::admit);
+    RaftHost host = new RaftHost(server, logHeap, transport, listener);
+    host.watch();
+    return host;
+  }
+
+  private static int groupsOnDisk(ReplicaServerOptions options) throws IOException {
+    try (Stream<Path> groups = Files.list(options.raftDirectory())) {
+      return (int) groups.count();
+    }
+  }
+
+  /** The library wraps what a state machine throws at its start, several times. */
+  private static void throwIfLogDamaged(Throwable failure) throws LogDamagedException {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (cause instanceof LogDamagedException damaged) {
+        throw damaged;
+      }
+    }
+  }
+
+  /**
+   * The library ends the process when it cannot bind; ending the process is the node's decision.
+   */
+  private static void keepLibraryFromExiting() {
+    Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
+    ExitUtils.disableSystemExit();
+    // The line above also replaced the handler of the whole process.
+    Thread.setDefaultUncaughtExceptionHandler(before);
+  }
+
+  private static void checkPort(String host, int port) throws IOException {
+    try (ServerSocket probe = new ServerSocket()) {
+      probe.setReuseAddress(true);
+      probe.bind(new InetSocketAddress(InetAddress.getByName(host), port));
+    } catch (BindException e) {
+      BindException named =
+          new BindException(
+              "cannot bind the Raft address "
+                  + host
+                  + ":"
+                  + port
+                  + ": "
+                  + e.getMessage()
+                  + "; stop the process that uses it or configure another raft-address");
+      named.initCause(e);
+      throw named;
+    }
+  }
+
+  /** Lets the watcher run a short task every 100 ms. */
+  public void everyTick(String name, Runnable task) {
+    tasks.add(new PeriodicTask(name + " of " + server.getId(), task));
+  }
+
+  public RaftServer server() {
+    return server;
+  }
+
+  public RaftTransport transport() {
+    return transport;
+  }
+
+  public ReadGate gate(RaftGroupId group) {
+    return transport.gate(group);
+  }
+
+  /**
+   * A group; added when it is not here yet.
+   *
+   * @throws IOException when it cannot be started
+   */
+  public synchronized RaftServer.Division open(GroupSpec spec) throws IOException {
+    RaftGroupId id = RaftGroupId.valueOf(spec.groupId());
+    if (isHere(id)) {
+      RaftServer.Division division = server.getDivision(id);
+      if (!division.getRaftConf().getCurrentPeers().isEmpty() || spec.peers().isEmpty()) {
+        return division;
+      }
+      // The last process ended before the group's first configuration reached the disk. Its vote
+      // may have: so the directory stays, and only the members are given to it again.
+      LOG.warn("group {} has no members on disk: it starts again with {}", id, spec.peers());
+      leaving.add(id);
+      request(GroupManagementRequest.newRemove(client(), server.getId(), call(), id, false, false));
+    }
+    transport.votes().prepare(spec.groupId());
+    logHeap.shareAmong(groupCount() + 1);
+    RaftGroup group = RaftGroup.valueOf(id, peers(spec.peers()));
+    // "Not formatted" means: take what is on the disk, if there is anything.
+    request(GroupManagementRequest.newAdd(client(), server.getId(), call(), group, false));
+    // When one of the requests above failed, the caller was told and the group stays "leaving".
+    leaving.remove(id);
+    transport.admit(id);
+    return server.getDivision(id);
+  }
+
+  /**
+   * Takes a group and its log off this node.
+   *
+   * @throws IOException when it cannot be removed
+   */
+  public synchronized void remove(RaftGroupId id) throws IOException {
+    leaving.add(id);
+    if (isHere(id)) {
+      request(GroupManagementRequest.newRemove(client(), server.getId(), call(), id, true, false));
+    }
+    transport.forget(id);
+    looks.remove(id);
+    reported.remove(id);
+    leaving.remove(id);
+  }
+
+  public void introduce(List<PeerSpec> peers) {
+    PeerAddresses.set(server, peers(peers));
+  }
+
+  private int groupCount() {
+    int count = 0;
+    for (RaftGroupId unused : server.getGroupIds()) {
+      count++;
+    }
+    return count;
+  }
+
+  private boolean isHere(RaftGroupId id) {
+    for (RaftGroupId other : server.getGroupIds()) {
+      if (other.equals(id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static List<RaftPeer> peers(Collection<PeerSpec> specs) {
+    return specs.stream()
+        .map(p -> RaftPeer.newBuilder().setId(p.peerId()).setAddress(p.raftAddress()).build())
+        .toList();
+  }
+
+  private static ClientId client() {
+    return ClientId.randomId();
+  }
+
+  private long call() {
+    return callId.incrementAndGet();
+  }
+
+  private void request(GroupManagementRequest request) throws IOException {
+    CompletableFuture<RaftClientReply> reply = server.groupManagementAsync(request);
+    try {
+      RaftClientReply answer = reply.get(ADD_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      if (!answer.isSuccess()) {
+        throw new IOException("the Raft server refused " + request, answer.getException());
+      }
+    } catch (ExecutionException e) {
+      throwIfLogDamaged(e);
+      throw new IOException("the Raft server failed at " + request, e.getCause());
+    } catch (TimeoutException e) {
+      throw new IOException(
+          "the Raft server did not finish in " + ADD_TIMEOUT_SECONDS + " s: " + request, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted during " + request, e);
+    }
+  }
+
+  private void watch() {
+    // First, because the rest is less important.
+    everyTick("looking at the Raft groups", this::lookAtGroups);
+    everyTick("the clock of the read gates", transport::tick);
+    everyTick("looking for silent peers", this::reconnect);
+    everyTick("the rehearsal of an election", this::rehearse);
+    // Ends with the executor; look() keeps its failures to itself.
+    var unused =
+        watcher.scheduleWithFixedDelay(
+            this::look, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** A closed group answers nobody and says nothing, so somebody has to look. */
+  private void look() {
+    try {
+      if (!closing.get()) {
+        tasks.forEach(PeriodicTask::run);
+      }
+    } catch (Error e) {
+      listener.fatal("a periodic task of " + server.getId() + " failed", e);
+    }
+  }
+
+  private void reconnect() {
+    if (reconnects.getActiveCount() == 0) {
+      transport.reconnectSilentPeers(reconnects);
+    }
+  }
+
+  /** Once, when a group has found its leader: until then elections are for real. */
+  private void rehearse() {
+    if (rehearsed) {
+      return;
+    }
+    for (RaftGroupId id : server.getGroupIds()) {
+      RaftServer.Division division = transport.division(id);
+      if (division != null && division.getInfo().getLeaderId() != null) {
+        rehearsed = true;
+        Threads.thread(server.getId() + "-election-warm-up", () -> rehearse(division)).start();
+        return;
+      }
+    }
+  }
+
+  private void rehearse(RaftServer.Division division) {
+    int answered = new ElectionWarmUp(server).run(division);
+    LOG.debug("{} is ready to lead; {} peers answered", server.getId(), answered);
+  }
+
+  private void lookAtGroups() {
+    LifeCycle.State state = server.getLifeCycleState();
+    if (ended(state) && !closing.get()) {
+      listener.fatal(
+          "the Raft server of " + server.getId() + " is " + state,
+          new IllegalStateException("the Raft library closed itself, see its log messages"));
+      return;
+    }
+    for (RaftGroupId id : server.getGroupIds()) {
+      look(id);
+    }
+  }
+
+  private void look(RaftGroupId id) {
+    // Before the state is read, because a group that is re-created may run again after it; and
+    // after, because it may have begun to leave in between.
+    boolean onPurpose = leaving.contains(id);
+    LifeCycle.State state;
+    try {
+      RaftServer.Division division = server.getDivision(id);
+      state = division.getInfo().getLifeCycleState();
+      deadElections.look(division);
+    } catch (IOException e) {
+      // Removed since its id was listed.
+      LOG.debug("group {} is gone", id, e);
+      return;
+    }
+    onPurpose |= leaving.contains(id);
+    if (!ended(state) || closing.get() || onPurpose) {
+      return;
+    }
+    long number = id.getUuid().getLeastSignificantBits();
+    if (listener.mayEnd(number) || looks.merge(id, 1, Integer::sum) < UNEXPECTED_LOOKS) {
+      return;
+    }
+    if (reported.add(id)) {
+      listener.fatal(
+          "Raft group " + number + " is " + state,
+          new IllegalStateException("the Raft library closed the group, see its log messages"));
+    }
+  }
+
+  private static boolean ended(LifeCycle.State state) {
+    return state == LifeCycle.State.CLOSING
+        || state == LifeCycle.State.CLOSED
+        || state == LifeCycle.State.EXCEPTION;
+  }
+
+  /** From now on the end of a group is no surprise. */
+  public void beginClose() {
+    closing.set(true);
+    watcher.shutdownNow();
+    elections.shutdownNow();
+    reconnects.shutdownNow();
+  }
+
+  @Override
+  public void close() {
+    beginClose();
+    if (closed.compareAndSet(false, true)) {
+      try {
+        server.close();
+      } catch (IOException e) {
+        throw new UncheckedIOException("stopping the Raft server failed", e);
+      }
+    }
+  }
+}

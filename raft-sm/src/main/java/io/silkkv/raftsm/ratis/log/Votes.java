@@ -1,0 +1,260 @@
+package io.silkkv.raftsm.ratis.log;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.raftsm.log.LogDamagedException;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A second record of every vote, because Ratis' own ({@code raft-meta}) does not survive a full
+ * disk, nor for certain a power cut. A vote is in it before anybody hears of the vote: before the
+ * answer to a candidate leaves this node, and before this node asks others for theirs. So whatever
+ * happened to {@code raft-meta}, at the next start the record knows all votes that anybody counts
+ * on, and {@code raft-meta} is written again from it.
+ *
+ * <p>It also decides which vote leaves, because the library may vote for itself and for another
+ * candidate in one term: it begins an election without the lock under which it answers others. The
+ * first vote of a term is the only one that anybody hears of.
+ *
+ * <p>It need not know every term that Ratis knew. What a replica acknowledged of a leader, and what
+ * that leader counts on, is in its log, with the leader's term; a restored replica takes the
+ * greater of both terms ({@code StartingLog} sees to it at every start). A leader of an earlier
+ * term that the replica would listen to again can neither be elected a second time nor commit
+ * anything: that needs one of those who voted for the later leader, and they know better.
+ *
+ * <p>A vote is nothing but the name of an empty file, so that a disk without a free block can
+ * usually still take it, and threads need no lock: votes only add names, and what they delete is
+ * older than what is durable.
+ *
+ * <pre>
+ * directory = shards/ID/votes
+ * name      = term:decimal "-" candidate        candidate in URL encoding, empty for nobody
+ * </pre>
+ *
+ * <p>A directory without a name says nothing: {@link #prepare} puts one there before Ratis begins
+ * to write, so a missing name is damage, and a replica whose {@code raft-meta} is damaged too is
+ * refused.
+ *
+ * <p>Thread-safe.
+ */
+public final class Votes {
+  private static final Logger LOG = LoggerFactory.getLogger(Votes.class);
+
+  private final FileSystem files;
+  private final Path raftDirectory;
+  private final LongFunction<Path> shardDirectory;
+  private final BiConsumer<String, Throwable> fatal;
+
+  /** The newest vote of each group that may leave; the first of its term. */
+  private final ConcurrentMap<UUID, Vote> given = new ConcurrentHashMap<>();
+
+  /** The newest vote of each group that this process has made durable. */
+  private final ConcurrentMap<UUID, Vote> durable = new ConcurrentHashMap<>();
+
+  /**
+   * @param raftDirectory where Ratis keeps its groups
+   * @param shardDirectory where we keep what belongs to a shard
+   * @param fatal told when a vote may or may not be durable, and the process has to end
+   */
+  public Votes(
+      FileSystem files,
+      Path raftDirectory,
+      LongFunction<Path> shardDirectory,
+      BiConsumer<String, Throwable> fatal) {
+    this.files = files;
+    this.raftDirectory = raftDirectory;
+    this.shardDirectory = shardDirectory;
+    this.fatal = fatal;
+  }
+
+  /**
+   * This replica votes for the candidate of an election. The vote is durable when this returns.
+   *
+   * @throws IOException when it is not, or when this replica has voted otherwise in this term or
+   *     voted in a later one: nobody may hear of it
+   */
+  public void cast(RequestVoteRequestProto election) throws IOException {
+    if (!election.getPreVote()) {
+      cast(
+          RaftGroupId.valueOf(election.getServerRequest().getRaftGroupId().getId()).getUuid(),
+          new Vote(
+              election.getCandidateTerm(),
+              election.getServerRequest().getRequestorId().toStringUtf8()));
+    }
+  }
+
+  private void cast(UUID group, Vote vote) throws IOException {
+    Vote newest = later(given, group, vote);
+    if (!newest.equals(vote)) {
+      throw new IOException("the vote " + name(vote) + " comes after the vote " + name(newest));
+    }
+    if (vote.equals(durable.get(group))) {
+      return;
+    }
+    Path directory = directory(group);
+    if (!files.exists(directory)) {
+      files.createDirectories(directory);
+    }
+    Path name = directory.resolve(name(vote));
+    try {
+      files.create(name, IoClass.LOG).close();
+    } catch (FileAlreadyExistsException again) {
+      LOG.debug("{} is there, and perhaps not durable yet", name, again);
+    }
+    try {
+      files.syncDirectory(directory);
+    } catch (IOException failure) {
+      // To sync once more would prove nothing.
+      fatal.accept("the vote " + name + " may not be durable", failure);
+      throw failure;
+    }
+    later(durable, group, vote);
+    deleteBefore(directory, vote);
+  }
+
+  /** Takes a vote when it is later than the one that is there. */
+  private static Vote later(ConcurrentMap<UUID, Vote> votes, UUID group, Vote vote) {
+    return votes.merge(group, vote, (old, other) -> other.isAfter(old) ? other : old);
+  }
+
+  private void deleteBefore(Path directory, Vote vote) throws IOException {
+    for (String name : files.list(directory)) {
+      Vote other = parse(name);
+      if (other != null && vote.isAfter(other)) {
+        try {
+          files.delete(directory.resolve(name));
+        } catch (NoSuchFileException gone) {
+          LOG.debug("a later vote has deleted {} as well", name, gone);
+        }
+      }
+    }
+  }
+
+  /**
+   * To be called before Ratis opens the groups that are on the disk.
+   *
+   * @throws LogDamagedException when the vote of one is lost
+   * @throws IOException when a lost {@code raft-meta} cannot be written again yet
+   */
+  public void prepareAll() throws IOException {
+    for (UUID group : LogDirectory.groups(files, raftDirectory)) {
+      prepare(group);
+    }
+  }
+
+  /** As {@link #prepareAll}, for one group, which need not exist yet. */
+  public void prepare(UUID group) throws IOException {
+    Path ratis = raftDirectory.resolve(group.toString());
+    Vote recorded = recorded(group);
+    if (recorded != null) {
+      later(given, group, recorded);
+    }
+    Vote known;
+    try {
+      known = RaftMeta.read(files, ratis);
+    } catch (LogDamagedException damaged) {
+      if (recorded == null) {
+        throw damaged;
+      }
+      restore(ratis, atLeastTheLog(ratis, recorded, damaged), "it was damaged");
+      return;
+    }
+    if (recorded == null || (known != null && known.isAfter(recorded))) {
+      cast(group, known == null ? Vote.NONE : known);
+    } else if (known == null && recorded.isAfter(Vote.NONE)) {
+      restore(ratis, recorded, "the directory of the group is missing");
+    } else if (known != null && !known.equals(recorded)) {
+      restore(ratis, recorded, "it held " + known + ", not the last vote that left");
+    }
+  }
+
+  /** The log tells terms that the replica has seen since its last vote. */
+  private Vote atLeastTheLog(Path ratis, Vote recorded, LogDamagedException why)
+      throws IOException {
+    // Without the engine's position: what is damaged here may be flushed, but hardly ever both.
+    LogCheck check = LogCheck.of(files, ratis.resolve(RaftMeta.CURRENT), -1);
+    if (check.state() == LogCheck.State.DAMAGED) {
+      why.addSuppressed(new IOException("the log is damaged, too: " + check));
+      throw why;
+    }
+    return check.term() > recorded.term() ? new Vote(check.term(), "") : recorded;
+  }
+
+  private void restore(Path ratis, Vote vote, String why) throws IOException {
+    try {
+      RaftMeta.write(files, ratis, vote);
+    } catch (IOException failure) {
+      throw new IOException(
+          RaftMeta.file(ratis)
+              + " has to be written again and cannot be: "
+              + failure.getMessage()
+              + ". Nothing is lost: make room on this disk and start again",
+          failure);
+    }
+    LOG.warn("{} is restored as {}: {}", RaftMeta.file(ratis), vote, why);
+  }
+
+  /** The newest vote on the disk; null when there is none. */
+  private @Nullable Vote recorded(UUID group) throws IOException {
+    Path directory = directory(group);
+    Vote newest = null;
+    if (files.exists(directory)) {
+      for (String name : files.list(directory)) {
+        if (name.startsWith(".")) {
+          continue; // Left by a file browser or a copy tool.
+        }
+        Vote vote = parse(name);
+        if (vote == null || (newest != null && conflict(vote, newest))) {
+          throw LogDamagedException.vote(
+              directory, "it holds " + name + (newest == null ? "" : " and " + name(newest)));
+        }
+        newest = newest == null || vote.isAfter(newest) ? vote : newest;
+      }
+    }
+    return newest;
+  }
+
+  private static boolean conflict(Vote one, Vote other) {
+    return !one.isAfter(other) && !other.isAfter(one);
+  }
+
+  /** A group is taken off this node, with its files. */
+  public void forget(UUID group) {
+    given.remove(group);
+    durable.remove(group);
+  }
+
+  private Path directory(UUID group) {
+    return shardDirectory.apply(group.getLeastSignificantBits()).resolve("votes");
+  }
+
+  private static String name(Vote vote) {
+    return vote.term() + "-" + URLEncoder.encode(vote.candidate(), StandardCharsets.UTF_8);
+  }
+
+  private static @Nullable Vote parse(String name) {
+    int dash = name.indexOf('-');
+    try {
+      long term = Long.parseLong(name.substring(0, Math.max(0, dash)));
+      return new Vote(term, URLDecoder.decode(name.substring(dash + 1), StandardCharsets.UTF_8));
+    } catch (IllegalArgumentException other) {
+      return null;
+    }
+  }
+}

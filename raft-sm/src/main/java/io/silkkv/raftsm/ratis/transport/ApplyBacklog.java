@@ -1,0 +1,143 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.function.LongPredicate;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.Context;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets a follower receive entries no faster than it applies them. Ratis holds each on the heap
+ * until then, so catching up on a long log would exhaust it.
+ *
+ * <p>Requests are counted into windows. A new window opens once the one before the last is applied,
+ * as far as it is committed. Until then the stream's thread polls, and flow control stops the
+ * leader. It does the same while the disk has no room for a request: a leader that has not heard of
+ * that yet, or sends what was written while this node was down, would end it. Thread-safe.
+ */
+final class ApplyBacklog implements ServerInterceptor {
+  private static final long POLL_NANOS = 1_000_000;
+  private static final long LEAST_WINDOW_BYTES = 1 << 20;
+  private static final long MOST_WINDOW_BYTES = 8 << 20;
+
+  /** For one window of each group. */
+  private static final int PART_OF_HEAP = 16;
+
+  /** Ratis' objects around an entry. */
+  private static final long ENTRY_EXTRA_BYTES = 512;
+
+  private final Function<RaftGroupId, RaftServer.@Nullable Division> divisions;
+  private final long heapBytes;
+  private final ConcurrentMap<RaftGroupId, Window> windows = new ConcurrentHashMap<>();
+
+  /** Set while the node starts. */
+  private volatile LongPredicate diskTakes = bytes -> true;
+
+  ApplyBacklog(Function<RaftGroupId, RaftServer.@Nullable Division> divisions, long heapBytes) {
+    this.divisions = divisions;
+    this.heapBytes = heapBytes;
+  }
+
+  void receiveOnlyIf(LongPredicate takes) {
+    diskTakes = takes;
+  }
+
+  /** A group has started completely. */
+  void watch(RaftGroupId group) {
+    windows.put(group, new Window());
+  }
+
+  void forget(RaftGroupId group) {
+    windows.remove(group);
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+      @Override
+      public void onMessage(Q message) {
+        if (!(message instanceof AppendEntriesRequestProto request)
+            || request.getEntriesCount() == 0
+            || awaitRoom(request)) {
+          super.onMessage(message);
+        }
+      }
+    };
+  }
+
+  /** Whether the group has started, and its next request passes without a wait. */
+  boolean hasRoom(RaftGroupId group) {
+    Window window = windows.get(group);
+    return window != null
+        && window.mustBeApplied(windowBytes()) < 0
+        && diskTakes.test(MOST_WINDOW_BYTES);
+  }
+
+  private long windowBytes() {
+    long share = heapBytes / PART_OF_HEAP / Math.max(1, windows.size());
+    return Math.max(LEAST_WINDOW_BYTES, Math.min(MOST_WINDOW_BYTES, share));
+  }
+
+  /** False when the stream ended first. */
+  private boolean awaitRoom(AppendEntriesRequestProto request) {
+    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+    Window window = windows.get(group);
+    if (window == null) {
+      return true;
+    }
+    long limit = windowBytes();
+    long due = window.mustBeApplied(limit);
+    while ((due >= 0 && stillApplies(group, due)) || !diskTakes.test(request.getSerializedSize())) {
+      if (Context.current().isCancelled()) {
+        return false;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    window.add(request, limit);
+    return true;
+  }
+
+  private boolean stillApplies(RaftGroupId group, long index) {
+    RaftServer.Division division = divisions.apply(group);
+    return division != null
+        && division.getInfo().isAlive()
+        && division.getInfo().getLastAppliedIndex()
+            < Math.min(index, division.getRaftLog().getLastCommittedIndex());
+  }
+
+  /**
+   * The newest requests of a group. It outlives a stream, or each new one would add to the heap.
+   */
+  private static final class Window {
+    @GuardedBy("this")
+    private long indexBefore = -1;
+
+    @GuardedBy("this")
+    private long bytes;
+
+    /** Before the next request; -1 when there is room for it. */
+    synchronized long mustBeApplied(long limit) {
+      return bytes < limit ? -1 : indexBefore;
+    }
+
+    synchronized void add(AppendEntriesRequestProto request, long limit) {
+      if (bytes >= limit) {
+        indexBefore = request.getEntries(0).getIndex() - 1;
+        bytes = 0;
+      }
+      bytes += request.getSerializedSize() + ENTRY_EXTRA_BYTES * request.getEntriesCount();
+    }
+  }
+}

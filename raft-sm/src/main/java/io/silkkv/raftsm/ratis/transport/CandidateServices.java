@@ -1,0 +1,122 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Collection;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.rpc.RpcType;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+
+/**
+ * The library's gRPC services, where a candidate's vote for itself is recorded before it asks
+ * others for theirs. A replica that may not vote asks nobody. All else is passed on. Thread-safe.
+ */
+final class CandidateServices implements GrpcServices {
+  private final GrpcServicesImpl grpc;
+  private final RaftTransport transport;
+
+  CandidateServices(GrpcServicesImpl grpc, RaftTransport transport) {
+    this.grpc = grpc;
+    this.transport = transport;
+  }
+
+  /** The library's own services of a server that was built with {@link SilkGrpcFactory}. */
+  static GrpcServicesImpl grpc(RaftServer server) {
+    return ((CandidateServices) server.getServerRpc()).grpc;
+  }
+
+  @Override
+  public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    RaftGroupId group = RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId());
+    if (!request.getPreVote() && transport.votesForbidden(group)) {
+      throw new IOException("this replica lost a part of its log and stands for no election");
+    }
+    transport.votes().cast(request);
+    RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
+    transport.silentPeers().asked(voter, transport.nanoTime().getAsLong());
+    RequestVoteReplyProto reply = grpc.requestVote(request);
+    transport.silentPeers().answered(voter);
+    return reply;
+  }
+
+  @Override
+  public AppendEntriesReplyProto appendEntries(AppendEntriesRequestProto request)
+      throws IOException {
+    return grpc.appendEntries(request);
+  }
+
+  @Override
+  public InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
+      throws IOException {
+    return grpc.installSnapshot(request);
+  }
+
+  @Override
+  public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
+      throws IOException {
+    return grpc.startLeaderElection(request);
+  }
+
+  @Override
+  public RaftServerAsynchronousProtocol async() {
+    return grpc.async();
+  }
+
+  @Override
+  public InetSocketAddress getInetSocketAddress() {
+    return grpc.getInetSocketAddress();
+  }
+
+  @Override
+  public InetSocketAddress getClientServerAddress() {
+    return grpc.getClientServerAddress();
+  }
+
+  @Override
+  public InetSocketAddress getAdminServerAddress() {
+    return grpc.getAdminServerAddress();
+  }
+
+  @Override
+  public void handleException(RaftPeerId serverId, Exception e, boolean reconnect) {
+    grpc.handleException(serverId, e, reconnect);
+  }
+
+  @Override
+  public void notifyNotLeader(RaftGroupId groupId) {
+    grpc.notifyNotLeader(groupId);
+  }
+
+  @Override
+  public void addRaftPeers(Collection<RaftPeer> peers) {
+    grpc.addRaftPeers(peers);
+  }
+
+  @Override
+  public RpcType getRpcType() {
+    return grpc.getRpcType();
+  }
+
+  @Override
+  public void start() throws IOException {
+    grpc.start();
+  }
+
+  @Override
+  public void close() throws IOException {
+    grpc.close();
+  }
+}

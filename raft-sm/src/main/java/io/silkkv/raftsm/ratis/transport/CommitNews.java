@@ -1,0 +1,28 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * How much of what is committed a follower is told. With each entry it would wake its applying
+ * thread for the one before; nobody waits for that, so news is saved up. For one thread.
+ */
+final class CommitNews {
+  private static final long PERIOD_NANOS = 20_000_000;
+
+  private long told = RaftLog.INVALID_LOG_INDEX;
+  private long toldAt;
+
+  /**
+   * The index that a request may announce at most.
+   *
+   * @param known the newest that may be announced at all
+   * @param awaited an index that a read at the follower waits for; the highest for a heartbeat
+   */
+  long limit(long known, long awaited, long now) {
+    if (told == RaftLog.INVALID_LOG_INDEX || awaited > told || now - toldAt >= PERIOD_NANOS) {
+      told = known;
+      toldAt = now;
+    }
+    return told;
+  }
+}

@@ -1,0 +1,38 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.util.AwaitForSignal;
+
+/**
+ * Wakes an appender, also when it is only about to wait. The library's signal is lost then, and an
+ * entry that came in that moment lies in the log until the next heartbeat, half an election timeout
+ * later. Thread-safe for one waiting thread.
+ */
+final class KeptSignal extends AwaitForSignal {
+  private final Semaphore signals = new Semaphore(0);
+
+  KeptSignal(Object name) {
+    super(name);
+  }
+
+  @Override
+  public void await() throws InterruptedException {
+    signals.acquire();
+    signals.drainPermits();
+  }
+
+  /** Whether a signal came since the last wait ended. */
+  @Override
+  public boolean await(long time, TimeUnit unit) throws InterruptedException {
+    boolean signalled = signals.tryAcquire(time, unit);
+    // Who waited looks for work now, once for all of them.
+    signals.drainPermits();
+    return signalled;
+  }
+
+  @Override
+  public void signal() {
+    signals.release();
+  }
+}

@@ -1,0 +1,249 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.ratis.log.LogWatch;
+import io.silkkv.raftsm.ratis.log.Votes;
+import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.tls.NodeTls;
+import java.io.IOException;
+import java.time.InstantSource;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One node's additions to the Raft transport. Created before the Raft server, which finds it in its
+ * {@link #parameters()}; {@link #attach} closes the circle. Thread-safe.
+ */
+public final class RaftTransport {
+  private static final String PARAMETER = "silkkv.raft.transport";
+
+  private final String peerId;
+  private final RaftSettings settings;
+  private final Votes votes;
+  private final NodeTls tls;
+  private final LongSupplier nanoTime;
+  private final ReplicationMeter meter;
+  private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
+  private final SilentPeers silentPeers = new SilentPeers();
+  private final ApplyBacklog backlog =
+      new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
+  private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
+  private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
+  private volatile @Nullable RaftServer server;
+
+  /**
+   * Runs the callbacks of streams that may block, on at most one thread for each. It needs no
+   * shutdown: the last callback may come after the server has closed, and idle threads end.
+   */
+  private final Executor streams;
+
+  /**
+   * @param peerId this node's Raft peer id
+   * @param votes where a vote is recorded before anybody hears of it
+   * @param nanoTime a clock that never goes back
+   */
+  public RaftTransport(
+      String peerId,
+      RaftSettings settings,
+      Votes votes,
+      NodeTls tls,
+      ReplicationMeter meter,
+      LongSupplier nanoTime) {
+    this.peerId = peerId;
+    this.settings = settings;
+    this.meter = meter;
+    this.votes = votes;
+    this.tls = tls;
+    this.nanoTime = nanoTime;
+    this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
+  }
+
+  /** The parameters to build the Raft server with. */
+  public Parameters parameters() {
+    Parameters parameters = new Parameters();
+    parameters.put(PARAMETER, this, RaftTransport.class);
+    VoteGuard guard =
+        new VoteGuard(
+            peerId,
+            settings.electionTimeoutMin(),
+            new VoteGuard.Groups(this::refusesAll, this::votesForbidden, this::ledTerm),
+            votes,
+            nanoTime);
+    QuickAppends quick = new QuickAppends(this::division, backlog::hasRoom, streams);
+    GrpcConfigKeys.Server.setServicesCustomizer(
+        parameters,
+        (builder, types) ->
+            ConnectionLimit.forThisProcess(RaftTls.inbound(tls))
+                .guard(builder)
+                .addStreamTracerFactory(MeteringTracer.factory(meter))
+                .intercept(new AckGuard(this::durableIndex))
+                .intercept(guard)
+                .intercept(backlog)
+                .intercept(quick)
+                .callExecutor(quick));
+    return parameters;
+  }
+
+  private boolean readsWait(RaftGroupId group) {
+    ReadGate gate = gates.get(group);
+    return gate != null && gate.hasWaiting();
+  }
+
+  static RaftTransport in(Parameters parameters) {
+    return parameters.getNonNull(PARAMETER, RaftTransport.class);
+  }
+
+  /** Tells which server the parameters were used for. Call it before the server starts. */
+  public void attach(RaftServer raftServer) {
+    server = raftServer;
+    new QuickReplies(this::readsWait, streams)
+        .install(CandidateServices.grpc(raftServer).getProxies());
+  }
+
+  /** The gate of a group; created when it is asked for the first time. */
+  public ReadGate gate(RaftGroupId group) {
+    return gates.computeIfAbsent(
+        group,
+        id ->
+            new ReadGate(
+                new DivisionView(() -> division(id)),
+                settings.lease(),
+                settings.readTimeout(),
+                nanoTime,
+                InstantSource.system()));
+  }
+
+  /**
+   * A group has started completely and may hear from others. What comes earlier is refused: a
+   * notification of a checkpoint that meets a group without its log makes the library wait for ever
+   * for a checkpoint that nobody fetches.
+   */
+  public void admit(RaftGroupId group) {
+    backlog.watch(group);
+    admitted.add(group);
+  }
+
+  public Probation probation(RaftGroupId group) {
+    return probations.computeIfAbsent(group, id -> new Probation());
+  }
+
+  /** Followers wait with entries of so many bytes until the disk takes them. */
+  public void receiveOnlyIf(LongPredicate diskTakes) {
+    backlog.receiveOnlyIf(diskTakes);
+  }
+
+  private long ledTerm(RaftGroupId group) {
+    RaftServer.Division found = division(group);
+    long term = found == null ? -1 : found.getInfo().getCurrentTerm();
+    // Asked after the term: it only grows, and a leader loses the lead when it does.
+    return found != null && found.getInfo().isLeader() ? term : -1;
+  }
+
+  private OptionalLong durableIndex(RaftGroupId group) {
+    RaftServer.Division found = division(group);
+    if (found == null || found.getInfo().getLifeCycleState().isClosingOrClosed()) {
+      return OptionalLong.empty();
+    }
+    // Ratis' own index is too high while a truncation is queued.
+    return OptionalLong.of(
+        found.getStateMachine().data() instanceof LogWatch watch
+            ? watch.durableIndex()
+            : found.getRaftLog().getFlushIndex());
+  }
+
+  private boolean refusesAll(RaftGroupId group) {
+    return !admitted.contains(group);
+  }
+
+  /** This node votes for nobody in the group until further notice. */
+  public void forbidVotes(RaftGroupId group) {
+    forbidden.add(group);
+  }
+
+  public void allowVotes(RaftGroupId group) {
+    forbidden.remove(group);
+  }
+
+  public boolean votesForbidden(RaftGroupId group) {
+    return forbidden.contains(group);
+  }
+
+  /** Forgets a group that is no longer here. */
+  public void forget(RaftGroupId group) {
+    backlog.forget(group);
+    gates.remove(group);
+    probations.remove(group);
+    forbidden.remove(group);
+    admitted.remove(group);
+    votes.forget(group.getUuid());
+  }
+
+  /** Where votes are recorded. */
+  public Votes votes() {
+    return votes;
+  }
+
+  /** Lets all gates give up calls that have waited too long. Call every 100 ms or so. */
+  public void tick() {
+    gates.values().forEach(ReadGate::tick);
+  }
+
+  /**
+   * Replaces the connections to peers that answer nothing; that blocks the executor for seconds.
+   */
+  public void reconnectSilentPeers(Executor executor) {
+    silentPeers.drain(nanoTime.getAsLong(), peer -> executor.execute(() -> reconnect(peer)));
+  }
+
+  private void reconnect(RaftPeerId peer) {
+    Objects.requireNonNull(server)
+        .getServerRpc()
+        .handleException(peer, new IOException(peer + " is silent"), true);
+  }
+
+  NodeTls tls() {
+    return tls;
+  }
+
+  SilentPeers silentPeers() {
+    return silentPeers;
+  }
+
+  /** Bytes moved by replication. */
+  public ReplicationMeter meter() {
+    return meter;
+  }
+
+  LongSupplier nanoTime() {
+    return nanoTime;
+  }
+
+  /** A group on this node; null when it is not here. */
+  public RaftServer.@Nullable Division division(RaftGroupId group) {
+    RaftServer s = server;
+    if (s == null) {
+      return null;
+    }
+    try {
+      return s.getDivision(group);
+    } catch (IOException e) {
+      // The library's word for "no such group here".
+      return null;
+    }
+  }
+}

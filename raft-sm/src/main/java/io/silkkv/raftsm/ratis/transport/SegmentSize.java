@@ -1,0 +1,48 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import org.apache.ratis.server.raftlog.RaftLog;
+
+/**
+ * Ends the files of a log early while its entries are small. Ratis holds two files of each group on
+ * the heap and sizes them by their bytes on disk, but a small entry takes several times those. For
+ * one thread.
+ */
+public final class SegmentSize {
+  /** Smaller entries count as this large. */
+  private static final int LEAST_ENTRY_BYTES = 512;
+
+  /** What Ratis stores around an entry, about. */
+  private static final int FRAME_BYTES = 48;
+
+  /** The mean size is taken over so many entries. */
+  private static final int SAMPLE = 256;
+
+  private final PrivateField field;
+  private final long mostBytes;
+  private long index = -1;
+  private long bytes;
+
+  public SegmentSize(RaftLog log) {
+    this(PrivateField.of(log, "segmentMaxSize"));
+  }
+
+  SegmentSize(PrivateField field) {
+    this.field = field;
+    this.mostBytes = (Long) field.get();
+  }
+
+  /** Takes note of how far the log is applied, and of the bytes of its entries so far. */
+  public void follow(long appliedIndex, long appliedBytes) {
+    long entries = appliedIndex - index;
+    if (entries < SAMPLE) {
+      return;
+    }
+    // Without bytes, the index has moved by a start or a checkpoint.
+    if (index >= 0 && appliedBytes > bytes) {
+      long mean = (appliedBytes - bytes) / entries + FRAME_BYTES;
+      field.set(Math.min(mostBytes, mostBytes * mean / LEAST_ENTRY_BYTES));
+    }
+    index = appliedIndex;
+    bytes = appliedBytes;
+  }
+}

@@ -1,0 +1,260 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import io.silkkv.raftsm.consensus.FollowerAcks;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.transport.ReplicationMeter;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.AwaitForSignal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ships one group's log to one follower. Adds to the inherited appender: every request is counted
+ * and its age is remembered until the follower acknowledges it. It also waits when there is nothing
+ * to send: after a connection broke, the inherited one asks itself without a pause, a whole
+ * processor for each follower that is down.
+ */
+final class SilkLogAppender extends GrpcLogAppender {
+  private static final long IDLE_WAIT_MILLIS = 10;
+  private static final long APPLY_POLL_MILLIS = 1;
+
+  private final ReplicationMeter meter;
+  private final FollowerAcks acks;
+  private final SilentPeers silentPeers;
+  private final LongSupplier nanoTime;
+  private final AwaitForSignal signal = new KeptSignal(this);
+  private final CommitNews news = new CommitNews();
+
+  /** Whether the last attempt found nothing to send; used by the appender's own thread only. */
+  private boolean nothingToSend;
+
+  /** The commit index that a read at the follower may wait for. */
+  private final AtomicLong owedCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
+
+  /** The commit index of the last request; written by the appender's own thread only. */
+  private volatile long toldCommit = RaftLog.INVALID_LOG_INDEX;
+
+  private SilkLogAppender(
+      RaftServer.Division server,
+      LeaderState state,
+      FollowerInfo follower,
+      FollowerAcks acks,
+      RaftTransport transport) {
+    super(server, state, follower);
+    this.acks = acks;
+    this.silentPeers = transport.silentPeers();
+    this.meter = transport.meter();
+    this.nanoTime = transport.nanoTime();
+  }
+
+  /**
+   * Called under the division's lock, when a leader starts, adds a peer or restarts an appender.
+   */
+  static SilkLogAppender create(
+      RaftTransport transport,
+      RaftServer.Division server,
+      LeaderState state,
+      FollowerInfo follower) {
+    ReadGate gate = transport.gate(server.getMemberId().getGroupId());
+    FollowerAcks acks =
+        new FollowerAcks(follower.getId().toString(), server.getInfo().getCurrentTerm());
+    LeaderState reporting =
+        new AckReportingLeaderState(
+            state,
+            reply -> {
+              transport.silentPeers().answered(follower.getId());
+              if (acceptsLeader(reply)) {
+                gate.onAcknowledged(acks, reply.getServerReply().getCallId());
+              }
+            });
+    SilkLogAppender appender = new SilkLogAppender(server, reporting, follower, acks, transport);
+    resumeKnownFollower(server, follower);
+    if (state.isFollowerBootstrapping(follower)) {
+      transport
+          .probation(server.getMemberId().getGroupId())
+          .adding(server, state, follower, appender::triggerHeartbeat);
+    }
+    gate.register(acks, appender::triggerHeartbeat, appender::tellCommitted);
+    return appender;
+  }
+
+  /** A follower that misses entries accepts the leader, too; one that follows another does not. */
+  static boolean acceptsLeader(AppendEntriesReplyProto reply) {
+    return reply.getResult() == AppendResult.SUCCESS
+        || reply.getResult() == AppendResult.INCONSISTENCY;
+  }
+
+  /**
+   * After an appender failed, the library starts its successor as if the follower were new: from
+   * index 0 and with a snapshot. A member of the configuration only needs the entries it misses,
+   * and its first reply tells which. Peers that are being added are not members yet and are left
+   * alone.
+   */
+  private static void resumeKnownFollower(RaftServer.Division server, FollowerInfo follower) {
+    long logEnd = server.getRaftLog().getNextIndex();
+    boolean member =
+        server.getRaftConf().getCurrentPeers().stream()
+            .anyMatch(peer -> peer.getId().equals(follower.getId()));
+    if (member && follower.getNextIndex() == 0 && logEnd > 0) {
+      LOG.info(
+          "{}: {} is a known follower, resuming at {}",
+          server.getMemberId(),
+          follower.getName(),
+          logEnd);
+      follower.setAttemptedToInstallSnapshot();
+      follower.setNextIndex(logEnd);
+    }
+  }
+
+  /** Asked by the inherited constructor already. */
+  @Override
+  public GrpcServicesImpl getServerRpc() {
+    return CandidateServices.grpc(getServer().getRaftServer());
+  }
+
+  private void tellCommitted() {
+    long committed = getRaftLog().getLastCommittedIndex();
+    if (isRunning() && getFollower().getCommitIndex() < committed) {
+      owedCommit.accumulateAndGet(committed, Math::max);
+      triggerHeartbeat();
+    }
+  }
+
+  /**
+   * Whether a heartbeat should bring the commit index. It would displace entries that wait, which
+   * bring it too, and it carries none while entries are in flight.
+   */
+  private boolean owesCommit() {
+    return toldCommit < owedCommit.get() && !hasAppendEntries() && !hasPendingDataRequests();
+  }
+
+  private long appliedIndex() {
+    return getServer().getStateMachine().getLastAppliedTermIndex().getIndex();
+  }
+
+  /**
+   * Announces no more as committed than this leader has applied. It answers reads from what it has
+   * applied, so a follower that ran ahead would show a write that a later read here does not.
+   */
+  private AppendEntriesRequestProto appliedOnly(AppendEntriesRequestProto request, long now) {
+    long awaited = request.getEntriesCount() == 0 ? Long.MAX_VALUE : owedCommit.get();
+    long applied = news.limit(appliedIndex(), awaited, now);
+    if (request.hasPreviousLog()) {
+      toldCommit = Math.min(applied, request.getLeaderCommit());
+    } else if (!hasPendingDataRequests()) {
+      // The follower is outside this log, so repeating would not help.
+      toldCommit = applied;
+    }
+    return request.getLeaderCommit() <= applied
+        ? request
+        : request.toBuilder().setLeaderCommit(applied).build();
+  }
+
+  @Override
+  public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
+      throws RaftLogIOException {
+    // Taken before the request exists: an acknowledgement may prove too little, never too much.
+    long createdAt = nanoTime.getAsLong();
+    AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+    nothingToSend = request == null;
+    if (request != null) {
+      request = appliedOnly(request, createdAt);
+      acks.sending(callId, createdAt);
+      silentPeers.asked(getFollowerId(), createdAt);
+      meter.appendSent(request.getSerializedSize());
+    }
+    return request;
+  }
+
+  /**
+   * From where on there is a log, when the follower needs a checkpoint; null when it does not. One
+   * whose files end just before the first entry of this log needs none, and says so when it is
+   * asked. The inherited answer asks it again and again, and sends it nothing else, because the
+   * entry before the first one is gone, with which a follower compares its log. It need not: what
+   * is in its files is committed.
+   */
+  @Override
+  public @Nullable TermIndex shouldNotifyToInstallSnapshot() {
+    long next = getFollower().getNextIndex();
+    long inFiles = getFollower().getSnapshotIndex();
+    boolean goesOn = inFiles > 0 && next == inFiles + 1 && next == getRaftLog().getStartIndex();
+    return goesOn ? null : super.shouldNotifyToInstallSnapshot();
+  }
+
+  /**
+   * Where to go on after a follower refused a request because its log ends earlier. The inherited
+   * answer never goes back behind what the follower once acknowledged, and asks the same heartbeat
+   * again for ever when nothing new is written. A follower that lost the end of its log is right
+   * all the same: it gets again what it lost, and until then it does not count for a majority of
+   * those entries. A late reply of the time before it acknowledged them costs their way once more.
+   *
+   * <p>A follower that is to install a checkpoint refuses everything until it is told once more to
+   * do so after it has got it. Whatever it says of its log meanwhile, it must be told.
+   */
+  @Override
+  protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+    long next = getFollower().getNextIndex();
+    if (next < getRaftLog().getStartIndex()) {
+      return next;
+    }
+    if (replyNextIndex <= getFollower().getMatchIndex()) {
+      // The only way to take an acknowledgement back. 0 is what the library begins with.
+      getFollower().setSnapshotIndex(0);
+      return replyNextIndex;
+    }
+    boolean heartbeat = requestFirstIndex == RaftLog.INVALID_LOG_INDEX;
+    return heartbeat
+        ? replyNextIndex
+        : super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
+  }
+
+  /**
+   * Where to go on after a connection ended: where it was. What was lost with the connection is
+   * missed by the follower, which says so. The inherited answer is the entry after the last one
+   * that the follower acknowledged to this leader; where that is none yet, a follower that only
+   * restarted would have to install a checkpoint.
+   */
+  @Override
+  protected LongUnaryOperator getNextIndexForError(long newNextIndex) {
+    return LongUnaryOperator.identity();
+  }
+
+  /** Every reply and every commit calls this too, mostly when there is nothing to send. */
+  @Override
+  public void notifyLogAppender() {
+    if (shouldSendAppendEntries() || owesCommit()) {
+      super.notifyLogAppender();
+    }
+  }
+
+  @Override
+  public AwaitForSignal getEventAwaitForSignal() {
+    return signal;
+  }
+
+  @Override
+  public long getWaitTimeMs() {
+    if (owesCommit()) {
+      if (appliedIndex() > toldCommit) {
+        triggerHeartbeat();
+      }
+      // Nothing signals that an entry is applied.
+      return nothingToSend ? APPLY_POLL_MILLIS : Math.min(super.getWaitTimeMs(), APPLY_POLL_MILLIS);
+    }
+    return nothingToSend
+        ? Math.max(super.getWaitTimeMs(), IDLE_WAIT_MILLIS)
+        : super.getWaitTimeMs();
+  }
+}

@@ -1,0 +1,279 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import io.silkkv.raftsm.ratis.log.Votes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a voter's promise to the leader whose request it accepted: no vote for anybody else until
+ * the shortest election timeout has passed. The library keeps it in the trial round (pre-vote)
+ * only; a candidate that passed the trial and was then held up could still be elected under a live
+ * lease. A voter that restarts forgets whom it acknowledged, so it does not vote before a full
+ * timeout has passed since its start.
+ *
+ * <p>An ordered hand-over of leadership needs the old leader's vote, which is not guarded; in
+ * groups of more than three the other voters may hold it up for one election timeout.
+ *
+ * <p>A vote that was given is recorded ({@link Votes}) before the candidate hears of it.
+ *
+ * <p>Also refuses what is meant for another peer. A node that lost its disk comes back under a new
+ * peer id at the same address, and the library does not look whom a request is for: the new replica
+ * would vote and acknowledge in the name of the old one, of whose promises it knows nothing.
+ *
+ * <p>Also refuses the library's client and administration calls, which share the port: everything
+ * of that kind is called inside the process.
+ */
+final class VoteGuard implements ServerInterceptor {
+  private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
+
+  /**
+   * A leader's last request.
+   *
+   * @param leader peer id of the leader
+   * @param term the term in which it leads
+   * @param at when it came, by the nano clock
+   */
+  private record Heard(String leader, long term, long at) {}
+
+  private final String self;
+  private final Duration promise;
+  private final Groups groups;
+  private final Votes votes;
+  private final LongSupplier nanoTime;
+  private final long startedAt;
+
+  /**
+   * By group. The library's own time of last contact does not serve: it also moves when a trial
+   * vote is given, and a candidate that keeps trying would then be refused for ever.
+   */
+  private final ConcurrentMap<RaftGroupId, Heard> heard = new ConcurrentHashMap<>();
+
+  /**
+   * @param self this node's peer id
+   * @param promise the shortest election timeout
+   * @param votes where a vote is recorded before its candidate hears of it
+   */
+  VoteGuard(String self, Duration promise, Groups groups, Votes votes, LongSupplier nanoTime) {
+    this.self = self;
+    this.groups = groups;
+    this.votes = votes;
+    this.promise = promise;
+    this.nanoTime = nanoTime;
+    this.startedAt = nanoTime.getAsLong();
+  }
+
+  /**
+   * What the guard asks about the groups of this node.
+   *
+   * @param absent whether a group is not here, or not yet
+   * @param forbidden whether this node votes for nobody in a group
+   * @param ledTerm the term in which this node leads a group now; -1 when it does not
+   */
+  record Groups(
+      Predicate<RaftGroupId> absent,
+      Predicate<RaftGroupId> forbidden,
+      ToLongFunction<RaftGroupId> ledTerm) {}
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    String service = call.getMethodDescriptor().getServiceName();
+    if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
+      call.close(
+          Status.PERMISSION_DENIED.withDescription("this port is for Raft peers only"),
+          new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+    Answers<Q, R> answers = new Answers<>(call);
+    return new Guarded<>(next.startCall(answers, headers), answers);
+  }
+
+  /** Lets the answers of one call pass; a vote only when it is recorded. */
+  private final class Answers<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    /** What is asked for; written before the service sees it. */
+    private volatile @Nullable RequestVoteRequestProto election;
+
+    /** Answers come one after the other. */
+    private volatile boolean withheld;
+
+    Answers(ServerCall<Q, R> call) {
+      super(call);
+    }
+
+    @Override
+    public void sendMessage(R message) {
+      RequestVoteRequestProto asked = election;
+      if (asked != null
+          && message instanceof RequestVoteReplyProto reply
+          && reply.getServerReply().getSuccess()) {
+        try {
+          votes.cast(asked);
+        } catch (IOException failure) {
+          LOG.warn("a vote of {} is withheld", self, failure);
+          withheld = true;
+          super.close(
+              Status.UNAVAILABLE.withDescription(
+                  "this voter withholds its vote: " + failure.getMessage()),
+              new Metadata());
+          return;
+        }
+      }
+      super.sendMessage(message);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (!withheld) {
+        super.close(status, trailers);
+      }
+    }
+  }
+
+  /** Lets the messages of one call pass until one is refused; that one ends the call. */
+  private final class Guarded<Q, R> extends SimpleForwardingServerCallListener<Q> {
+    private final Answers<Q, R> answers;
+    private boolean refused;
+
+    Guarded(ServerCall.Listener<Q> next, Answers<Q, R> answers) {
+      super(next);
+      this.answers = answers;
+    }
+
+    @Override
+    public void onMessage(Q message) {
+      if (refused) {
+        return;
+      }
+      String reason = reason(message);
+      if (message instanceof RequestVoteRequestProto vote) {
+        answers.election = vote;
+      }
+      if (reason == null) {
+        super.onMessage(message);
+      } else {
+        refused = true;
+        answers.close(Status.UNAVAILABLE.withDescription(reason), new Metadata());
+      }
+    }
+
+    @Override
+    public void onHalfClose() {
+      if (!refused) {
+        super.onHalfClose();
+      }
+    }
+  }
+
+  /** Why a message is refused; null when it may pass. Notes who leads. */
+  private @Nullable String reason(Object message) {
+    RaftRpcRequestProto request = request(message);
+    if (request == null) {
+      return null;
+    }
+    String addressee = request.getReplyId().toStringUtf8();
+    if (!addressee.equals(self)) {
+      return "this is peer " + self + ", not " + addressee;
+    }
+    if (groups.absent().test(group(request))) {
+      return "this node has not started the group";
+    }
+    if (message instanceof RequestVoteRequestProto vote) {
+      return refusal(vote);
+    }
+    // Noted before the library answers, so never later than the leader counts on it.
+    if (message instanceof AppendEntriesRequestProto append) {
+      note(request, append.getLeaderTerm());
+    } else if (message instanceof InstallSnapshotRequestProto install) {
+      note(request, install.getLeaderTerm());
+    }
+    return null;
+  }
+
+  private static @Nullable RaftRpcRequestProto request(Object message) {
+    if (message instanceof AppendEntriesRequestProto append) {
+      return append.getServerRequest();
+    }
+    if (message instanceof InstallSnapshotRequestProto install) {
+      return install.getServerRequest();
+    }
+    if (message instanceof RequestVoteRequestProto vote) {
+      return vote.getServerRequest();
+    }
+    if (message instanceof StartLeaderElectionRequestProto start) {
+      return start.getServerRequest();
+    }
+    return message instanceof ReadIndexRequestProto read ? read.getServerRequest() : null;
+  }
+
+  /** Why the vote must not be given now; null when it may be considered. */
+  @Nullable String refusal(RequestVoteRequestProto request) {
+    if (nanoTime.getAsLong() - startedAt < promise.toNanos()) {
+      return "this voter has just started and waits for leases that it may have granted before";
+    }
+    RaftGroupId group = group(request.getServerRequest());
+    if (groups.forbidden().test(group)) {
+      return "this voter lost a part of its log and waits until it has caught up";
+    }
+    if (request.getPreVote()) {
+      return null;
+    }
+    Heard last = heard.get(group);
+    // Who was elected after the leader that it heard owes that one nothing: a majority found its
+    // lease ended, or it gave it up itself.
+    if (last == null
+        || groups.ledTerm().applyAsLong(group) > last.term
+        || last.leader.equals(request.getServerRequest().getRequestorId().toStringUtf8())) {
+      return null;
+    }
+    long ago = nanoTime.getAsLong() - last.at;
+    if (ago >= promise.toNanos()) {
+      return null;
+    }
+    String reason =
+        "this voter heard from leader "
+            + last.leader
+            + " "
+            + TimeUnit.NANOSECONDS.toMillis(ago)
+            + " ms ago";
+    LOG.info("{}: no vote for term {}: {}", group, request.getCandidateTerm(), reason);
+    return reason;
+  }
+
+  private void note(RaftRpcRequestProto request, long term) {
+    String leader = request.getRequestorId().toStringUtf8();
+    // Ratis rejects a deposed leader, who must not erase the promise to its successor.
+    heard.merge(
+        group(request),
+        new Heard(leader, term, nanoTime.getAsLong()),
+        (last, next) -> next.term < last.term ? last : next);
+  }
+
+  private static RaftGroupId group(RaftRpcRequestProto request) {
+    return RaftGroupId.valueOf(request.getRaftGroupId().getId());
+  }
+}

@@ -1,0 +1,85 @@
+package io.silkkv.raftsm.replica;
+
+import io.silkkv.raftsm.GroupMembers;
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReleasedShard;
+import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.command.RosterChange;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's member of a Raft group: one log, leader and lease for all shards on the group's
+ * roster. Futures may complete on the thread that applies log entries, so what hangs on them must
+ * be short. Thread-safe.
+ */
+public interface Group {
+  long number();
+
+  /** Whether this member believes to lead. A hint: proposals and barriers decide. */
+  boolean leads();
+
+  /** Raft peer that leads, as far as this member knows; null when it knows none. */
+  @Nullable String leaderPeerId();
+
+  /** Figures of this moment; indexes are those of the group's log. */
+  ReplicaState state();
+
+  /** How commands wait for the log here. */
+  WriteLanes lanes();
+
+  /** Bytes of log entries applied here since the start; only grows. */
+  long loggedBytes();
+
+  /**
+   * At the leader: completes when all that was committed before is applied; fails with {@link
+   * io.silkkv.raftsm.ProposalException}.
+   */
+  CompletableFuture<Void> readBarrier();
+
+  CompletableFuture<Void> transferLeadership(String peerId);
+
+  /** Peers that can take over the lead now, the best first; empty at a follower. */
+  List<String> successors();
+
+  /** Who votes, as far as this member knows. */
+  GroupMembers members();
+
+  /**
+   * Makes the group consist of other voters, at its leader; new ones are brought up to date first.
+   * Completes when that is committed. Cancelling the future gives the change up, unless it is in
+   * the log already; {@link #members} is not settled until it has ended either way.
+   *
+   * @param expected peer ids of the voters now; with others nothing is changed
+   */
+  CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters);
+
+  /** This member has applied all that a leader had committed after this node started. */
+  void caughtUp();
+
+  /** Whether it has a roster. Until then it carries the shard with its own number, and no other. */
+  boolean founded();
+
+  /** The shards that it carries and has not released. */
+  List<Long> shards();
+
+  /** Those of {@link #shards} that are durable here as they came to the group, and up to date. */
+  List<Long> held();
+
+  /** Whether this member lacks nothing up to its applied index. */
+  boolean whole();
+
+  /** The shards that it has given up in handovers, and not dropped yet. */
+  List<ReleasedShard> released();
+
+  /**
+   * Changes the roster, at the leader. Completes with false for a repeat or a refusal; fails with
+   * {@link io.silkkv.raftsm.ProposalException}.
+   *
+   * @param mapVersion of the shard map that asks for the change
+   */
+  CompletableFuture<Boolean> change(long mapVersion, RosterChange change);
+}

@@ -1,0 +1,94 @@
+package io.silkkv.raftsm.replica;
+
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Split;
+import io.silkkv.raftsm.read.FollowerReads;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * This node's copy of a shard, as the request path sees it: the border to Raft and the disk.
+ * Futures may complete on the thread that applies log entries, so what hangs on them must be short.
+ * Thread-safe.
+ */
+public interface Replica {
+  long shardId();
+
+  /** The group that carries the shard now, or has released it last. */
+  Group group();
+
+  /** Whether this replica believes to lead its shard. A hint: propose and read decide. */
+  boolean leads();
+
+  /** Raft peer that leads, as far as this replica knows; null when it knows none. */
+  @Nullable String leaderPeerId();
+
+  /** Whether a read of {@link #engine()} that starts now is linearizable. */
+  boolean canReadNow();
+
+  /**
+   * Completes when a read of {@link #engine()} is linearizable; fails with {@link
+   * io.silkkv.raftsm.ProposalException}.
+   */
+  CompletableFuture<Void> readBarrier();
+
+  /** What readers of {@link #engine()} see, in the shard's clock, which grows across groups. */
+  long appliedIndex();
+
+  /** The shard's part of the log bytes applied here since the start; only grows. */
+  long loggedBytes();
+
+  /** At the leader: lets the others know how far the log is committed, if they do not. */
+  void tellCommitted();
+
+  /** For reads here that the leader does not answer itself. */
+  FollowerReads reads();
+
+  /** Whether {@link #engine()} shows all that was acknowledged before {@code maxAge} ago. */
+  boolean fresherThan(Duration maxAge);
+
+  /**
+   * Puts a command into the group's log and completes with its result once it is applied; fails
+   * with {@link io.silkkv.raftsm.ProposalException}.
+   */
+  CompletableFuture<CommandResult> propose(Command command);
+
+  StorageEngine engine();
+
+  /** The time by which the shard's keys expire, as this replica counts it now. */
+  long clockMillis();
+
+  /** Until a key that readers still see expires: at least 1, but 0 without a lifetime. */
+  default long millisLeft(long expiresAt) {
+    return expiresAt == 0 ? 0 : Math.max(1, expiresAt - clockMillis());
+  }
+
+  /**
+   * The first key that the shard has given to another one; null when it never did. To be asked
+   * after a read of {@link #engine()}: what was found from here on counts for nothing.
+   */
+  @Nullable Slice end();
+
+  /**
+   * Gives keys to a new shard in a new group, at the leader of a group that is not founded; every
+   * replica makes that of the new shard on its own node. Completes and fails like {@link #propose};
+   * may be repeated.
+   */
+  CompletableFuture<CommandResult> split(Split split);
+
+  /** Figures of this moment; those about Raft are the group's. */
+  ReplicaState state();
+
+  /** A read met data that cannot be read: the replica is to be healed. */
+  void damaged(CorruptionException cause);
+
+  /** Makes what is applied durable in files. */
+  CompletableFuture<LogPosition> flush();
+}

@@ -1,0 +1,89 @@
+package io.silkkv.raftsm.runtime;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Makes a node's threads. All have a name, and none keeps the JVM alive. Periodic work belongs on
+ * the control loop, unless calls wait for it.
+ */
+public final class Threads {
+  private static final long IDLE_SECONDS = 30;
+  private static final long BURST_SECONDS = 10;
+  private static final long STOP_SECONDS = 2;
+
+  private Threads() {}
+
+  /** A thread that is not started. */
+  public static Thread thread(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  public static ThreadFactory named(String name) {
+    return task -> thread(name, task);
+  }
+
+  /** Names them {@code name-1}, {@code name-2} and so on. */
+  public static ThreadFactory numbered(String name) {
+    AtomicInteger count = new AtomicInteger();
+    return task -> thread(name + "-" + count.incrementAndGet(), task);
+  }
+
+  /** Its threads end when idle. It rejects a task while so many wait. */
+  public static ThreadPoolExecutor pool(ThreadFactory factory, int threads, int queued) {
+    var queue = new LinkedBlockingQueue<Runnable>(queued);
+    var pool =
+        new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, queue, factory);
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /** As many threads as tasks run at once. The owner must bound those. */
+  public static ExecutorService onDemand(ThreadFactory factory) {
+    return new ThreadPoolExecutor(
+        0, Integer.MAX_VALUE, BURST_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+  }
+
+  /** After its shutdown it drops new tasks, and those that are not due. */
+  public static ScheduledExecutorService timer(String name, int threads) {
+    var timer =
+        new ScheduledThreadPoolExecutor(
+            threads, named(name), new ThreadPoolExecutor.DiscardPolicy());
+    timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    return timer;
+  }
+
+  /** Fails a future with a {@link TimeoutException} unless it ends in time, and returns it. */
+  public static <T> CompletableFuture<T> within(
+      Duration limit, CompletableFuture<T> work, ScheduledExecutorService timer) {
+    Runnable giveUp =
+        () ->
+            work.completeExceptionally(
+                new TimeoutException("no answer in " + limit.toMillis() + " ms"));
+    Future<?> alarm = timer.schedule(giveUp, limit.toNanos(), TimeUnit.NANOSECONDS);
+    var unused = work.whenComplete((result, failure) -> alarm.cancel(false));
+    return work;
+  }
+
+  /** Lets a write end before the data directory is unlocked, unless the disk hangs. */
+  public static void awaitEnd(ExecutorService stopping) {
+    try {
+      boolean unused = stopping.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package io.silkkv.raftsm;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.base.Throwables;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** What the code above a Raft library relies on. It holds for Ratis and for the model. */
+abstract class ConsensusContract {
+  static final long GROUP = 2;
+  static final List<String> NODES = List.of("n1", "n2", "n3", "n4");
+  static final RaftSettings SETTINGS = HostCluster.fast().withPreservedEntries(0);
+
+  private static final List<String> FOUNDERS = NODES.subList(0, 3);
+
+  private final Set<String> running = new TreeSet<>();
+
+  /** Starts a node, and opens the group there with these members. */
+  abstract void launch(String name, List<String> members) throws IOException;
+
+  abstract void kill(String name);
+
+  abstract ReplicaServer server(String name);
+
+  abstract List<PeerSpec> peers(List<String> names);
+
+  /** Fails if that does not hold within a minute. */
+  abstract void await(BooleanSupplier condition);
+
+  @Test
+  void oneLeaderCommitsAndAllApplyWhileTheOthersPointToIt() throws IOException {
+    String leader = found();
+    String follower = followers(leader).get(0);
+
+    assertThat(end(put(leader, "a", 1))).isCompleted();
+    assertThat(end(group(leader).readBarrier())).isCompleted();
+
+    await(() -> running.stream().allMatch(name -> has(name, "a")));
+    assertThat(refusal(put(follower, "b", 1)).reason()).isEqualTo(Reason.NOT_LEADER);
+    assertThat(refusal(group(follower).readBarrier()).reason()).isEqualTo(Reason.NOT_LEADER);
+    assertThat(group(follower).leaderPeerId()).isEqualTo(leader);
+    assertThat(group(leader).successors()).containsExactlyInAnyOrderElementsOf(followers(leader));
+    assertThat(group(leader).members()).isEqualTo(new GroupMembers(Set.copyOf(FOUNDERS), true));
+  }
+
+  @Test
+  void aLeaderWithoutAMajorityStepsDownAndTheNextOneDropsItsEntry() throws IOException {
+    String old = found();
+    long term = group(old).state().term();
+    List<String> others = followers(old);
+    others.forEach(this::stop);
+
+    assertThat(refusal(put(old, "lost", 1)).reason()).isEqualTo(Reason.UNKNOWN_OUTCOME);
+    assertThat(shard(old).canReadNow()).isFalse();
+    stop(old);
+    for (String name : others) {
+      start(name, FOUNDERS);
+    }
+    String next = leader();
+    assertThat(end(put(next, "kept", 1))).isCompleted();
+    start(old, FOUNDERS);
+
+    await(() -> has(old, "kept"));
+    assertThat(has(old, "lost")).isFalse();
+    assertThat(group(next).state().term()).isGreaterThan(term);
+  }
+
+  @Test
+  void aTransferEndsTheLeaseFirstAndThenTheTerm() throws IOException {
+    String old = found();
+    String next = followers(old).get(0);
+    await(() -> shard(old).canReadNow());
+
+    CompletableFuture<Void> transfer = group(old).transferLeadership(next);
+
+    assertThat(end(transfer)).isCompleted();
+    assertThat(shard(old).canReadNow()).isFalse();
+    assertThat(leader()).isEqualTo(next);
+  }
+
+  @Test
+  void aRestartAppliesWhatWasNotFlushedAgain() throws IOException {
+    String leader = found();
+    assertThat(end(put(leader, "a", 1))).isCompleted();
+    FOUNDERS.forEach(this::stop);
+
+    String next = found();
+
+    assertThat(has(next, "a")).isTrue();
+    assertThat(group(next).state().replayedEntries()).isPositive();
+  }
+
+  @Test
+  void aFollowerBehindThePurgedLogGetsACheckpoint() throws IOException {
+    String leader = found();
+    String late = followers(leader).get(0);
+    long reached = group(leader).state().committedIndex();
+    stop(late);
+    // More than a file of Ratis' log.
+    for (int i = 0; i < 12; i++) {
+      assertThat(end(put(leader, "large" + i, 1 << 20))).isCompleted();
+    }
+    assertThat(end(shard(leader).flush())).isCompleted();
+    assertThat(end(put(leader, "last", 1))).isCompleted();
+    await(() -> group(leader).state().logStartIndex() > reached + 2);
+
+    start(late, FOUNDERS);
+
+    await(() -> has(late, "last"));
+    assertThat(has(late, "large0")).isTrue();
+    assertThat(group(late).state().installedCheckpoints()).isEqualTo(1);
+  }
+
+  @Test
+  void votersChangeByCompareAndSetAndOneThatWasRemovedClosesItself() throws IOException {
+    String leader = found();
+    assertThat(end(put(leader, "a", 1))).isCompleted();
+    start("n4", List.of());
+    assertThat(group("n4").members().voters()).isEmpty();
+
+    assertThat(end(group(leader).changeMembers(Set.of(leader), peers(NODES))))
+        .isCompletedExceptionally();
+    assertThat(end(group(leader).changeMembers(Set.copyOf(FOUNDERS), peers(NODES)))).isCompleted();
+    await(() -> has("n4", "a") && group(leader).members().settled());
+    String leaving = followers(leader).get(0);
+    List<String> rest = NODES.stream().filter(name -> !name.equals(leaving)).toList();
+    assertThat(end(group(leader).changeMembers(Set.copyOf(NODES), peers(rest)))).isCompleted();
+
+    await(() -> group(leaving).state().role() == ReplicaState.Role.STOPPED);
+    assertThat(group(leader).members().voters()).containsExactlyInAnyOrderElementsOf(rest);
+  }
+
+  private String found() throws IOException {
+    for (String name : FOUNDERS) {
+      start(name, FOUNDERS);
+    }
+    String leader = leader();
+    await(() -> running.stream().allMatch(name -> group(name).state().appliedIndex() >= 0));
+    return leader;
+  }
+
+  private void start(String name, List<String> members) throws IOException {
+    launch(name, members);
+    running.add(name);
+  }
+
+  private void stop(String name) {
+    running.remove(name);
+    kill(name);
+  }
+
+  private String leader() {
+    Predicate<String> leads = name -> group(name).state().ready();
+    await(() -> running.stream().anyMatch(leads));
+    return running.stream().filter(leads).findFirst().orElseThrow();
+  }
+
+  private List<String> followers(String leader) {
+    return FOUNDERS.stream().filter(name -> !name.equals(leader)).toList();
+  }
+
+  private GroupReplica group(String name) {
+    return server(name).group(GROUP);
+  }
+
+  private ShardReplica shard(String name) {
+    return server(name).replica(GROUP);
+  }
+
+  private CompletableFuture<CommandResult> put(String name, String key, int bytes) {
+    return shard(name)
+        .propose(Command.of(new WriteBatch().put(Slice.utf8(key), Slice.wrap(new byte[bytes]))));
+  }
+
+  private boolean has(String name, String key) {
+    try {
+      return shard(name).engine().get(Slice.utf8(key)) != null;
+    } catch (EngineClosedException beingReplaced) {
+      return false;
+    }
+  }
+
+  private <T> CompletableFuture<T> end(CompletableFuture<T> work) {
+    await(work::isDone);
+    return work;
+  }
+
+  private ProposalException refusal(CompletableFuture<?> work) {
+    return (ProposalException)
+        Throwables.getCausalChain(end(work).handle((done, failure) -> failure).join()).stream()
+            .filter(ProposalException.class::isInstance)
+            .findFirst()
+            .orElseThrow();
+  }
+}

@@ -1,0 +1,114 @@
+package io.silkkv.raftsm.ratis.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Seeded;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The test plays Ratis' log thread. */
+class LogWatchTest {
+  @RegisterExtension final Seeded seeded = new Seeded();
+  @TempDir Path directory;
+  private final MemFileSystem disk = new MemFileSystem();
+  private LogFiles log;
+  private LogEndMarker witness;
+  private LogWatch watch;
+
+  @BeforeEach
+  void start() throws IOException {
+    log = new LogFiles(disk, seeded.random());
+    log.open(0, 9);
+    witness = new LogEndMarker(disk, directory, "n1");
+    witness.open(LogEnd.NONE);
+    watch =
+        new LogWatch(
+            disk,
+            LogFiles.LOG,
+            witness,
+            new LogSyncs(() -> 0, nanos -> {}),
+            (what, cause) -> {
+              throw new AssertionError(what, cause);
+            });
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    witness.close();
+  }
+
+  @Test
+  void theWitnessMovesAfterTheFsync() throws Exception {
+    CompletableFuture<Void> sync = watch.flush(9);
+    assertThat(witness.read()).isEqualTo(LogEnd.NONE);
+    sync.get();
+    assertThat(witness.read()).isEqualTo(new LogEnd(3, 9));
+  }
+
+  @Test
+  void theNameOfANewSegmentIsDurableBeforeItsFirstAcknowledgement() throws Exception {
+    watch.flush(9).get();
+    log.write("next", 10, 10, 4, 0);
+    disk.rename(LogFiles.LOG.resolve("log_inprogress_0"), LogFiles.LOG.resolve("log_0-9"));
+    disk.rename(LogFiles.LOG.resolve("next"), LogFiles.LOG.resolve("log_inprogress_10"));
+    watch.flush(10).get();
+    assertThat(LogFiles.names(disk.crashCloneLosingAll()))
+        .containsExactly("log_0-9", "log_inprogress_10");
+    assertThat(witness.read()).isEqualTo(new LogEnd(4, 10));
+  }
+
+  @Test
+  void theWitnessGoesBackBeforeATruncationAndStaysUntilItIsDone() throws Exception {
+    watch.flush(7).get();
+    CompletableFuture<Void> truncation = watch.truncate(5);
+    watch.flush(9).get();
+    assertThat(new LogEnd(1, 4).lacks(witness.read())).isFalse();
+    assertThat(watch.durableIndex()).isEqualTo(4);
+    truncation.get();
+    watch.flush(5).get();
+    assertThat(watch.durableIndex()).isEqualTo(5);
+  }
+
+  @Test
+  void aCheckpointEndsATruncationThatNeverRuns() throws Exception {
+    var unused = watch.truncate(0);
+    watch.installing(new LogEnd(2, 5));
+    assertThat(witness.read()).isEqualTo(new LogEnd(2, 5));
+    watch.flush(6).get();
+    assertThat(watch.durableIndex()).isEqualTo(6);
+  }
+
+  @Test
+  void aLogThatIsDeletedWhileItIsWrittenFails() throws Exception {
+    watch.flush(8).get();
+    log.delete("log_inprogress_0");
+    assertThatThrownBy(() -> watch.flush(9).get()).hasMessageContaining("was deleted");
+  }
+
+  @Test
+  void theRecordNamesItsPeerAndSaysNothingWhenDamaged() throws Exception {
+    watch.flush(9).get();
+    assertThatThrownBy(new LogEndMarker(disk, directory, "n1-later")::read)
+        .hasMessageContaining("another peer");
+    Path file = directory.resolve("log-end");
+    byte[] whole = Files.readAllBytes(file);
+    assertThat(HexFormat.of().formatHex(whole))
+        .isEqualTo("0147ae0aec000000000000000300000000000000099ca08f4b");
+    for (int i = 0; i < whole.length; i++) {
+      byte[] damaged = whole.clone();
+      damaged[i] ^= 1;
+      Files.write(file, damaged);
+      assertThat(witness.read()).isNull();
+    }
+  }
+}

@@ -1,0 +1,330 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.engine.testkit.FaultInjectingFileSystem;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
+import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.raftsm.ratis.log.Votes;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The guard in a real gRPC server with a service that would vote for anybody. */
+@Timeout(30)
+class VoteGuardTest {
+  private static final Duration PROMISE = Duration.ofSeconds(1);
+
+  private final AtomicLong clock = new AtomicLong();
+  private static final Path DATA = Path.of("/data");
+  private static final Path VOTES = DATA.resolve("shards/2/votes");
+
+  private final FaultInjectingFileSystem disk = new FaultInjectingFileSystem(new MemFileSystem());
+  private final List<String> fatals = new CopyOnWriteArrayList<>();
+  private volatile boolean grants = true;
+  private String addressee = "n1";
+  private long term = 9;
+  private volatile boolean forbidden;
+  private volatile boolean absent;
+  private volatile long ledTerm = -1;
+  private Server server;
+  private ManagedChannel channel;
+
+  @BeforeEach
+  void start() throws Exception {
+    VoteGuard guard =
+        new VoteGuard(
+            "n1",
+            PROMISE,
+            new VoteGuard.Groups(group -> absent, group -> forbidden, group -> ledTerm),
+            new Votes(
+                disk,
+                DATA.resolve("raft"),
+                id -> DATA.resolve("shards/" + id),
+                (what, cause) -> fatals.add(what)),
+            clock::get);
+    server =
+        NettyServerBuilder.forPort(0)
+            .addService(
+                new RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase() {
+                  @Override
+                  public void requestVote(
+                      RequestVoteRequestProto request,
+                      StreamObserver<RequestVoteReplyProto> observer) {
+                    observer.onNext(
+                        RequestVoteReplyProto.newBuilder()
+                            .setTerm(request.getCandidateTerm())
+                            .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(grants))
+                            .build());
+                    observer.onCompleted();
+                  }
+
+                  @Override
+                  public StreamObserver<AppendEntriesRequestProto> appendEntries(
+                      StreamObserver<AppendEntriesReplyProto> replies) {
+                    return new StreamObserver<>() {
+                      @Override
+                      public void onNext(AppendEntriesRequestProto request) {
+                        replies.onNext(AppendEntriesReplyProto.getDefaultInstance());
+                      }
+
+                      @Override
+                      public void onError(Throwable t) {}
+
+                      @Override
+                      public void onCompleted() {
+                        replies.onCompleted();
+                      }
+                    };
+                  }
+                })
+            .addService(new AdminProtocolServiceGrpc.AdminProtocolServiceImplBase() {})
+            .intercept(guard)
+            .build()
+            .start();
+    channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort()).usePlaintext().build();
+    clock.addAndGet(PROMISE.toNanos());
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    channel.shutdownNow();
+    server.shutdownNow();
+    server.awaitTermination(5, TimeUnit.SECONDS);
+  }
+
+  /** The service answers each request, so it has been heard when this returns. */
+  private void append(String leader) throws Exception {
+    append(leader, 5);
+  }
+
+  private void append(String leader, long leaderTerm) throws Exception {
+    CountDownLatch answered = new CountDownLatch(1);
+    StreamObserver<AppendEntriesRequestProto> requests =
+        RaftServerProtocolServiceGrpc.newStub(channel)
+            .appendEntries(
+                new StreamObserver<AppendEntriesReplyProto>() {
+                  @Override
+                  public void onNext(AppendEntriesReplyProto reply) {
+                    answered.countDown();
+                  }
+
+                  @Override
+                  public void onError(Throwable t) {}
+
+                  @Override
+                  public void onCompleted() {}
+                });
+    requests.onNext(
+        AppendEntriesRequestProto.newBuilder()
+            .setLeaderTerm(leaderTerm)
+            .setServerRequest(request(leader))
+            .build());
+    assertThat(answered.await(10, TimeUnit.SECONDS)).isTrue();
+    requests.onCompleted();
+  }
+
+  private RaftRpcRequestProto.Builder request(String from) {
+    return RaftRpcRequestProto.newBuilder()
+        .setRequestorId(ByteString.copyFromUtf8(from))
+        .setReplyId(ByteString.copyFromUtf8(addressee))
+        .setRaftGroupId(
+            RaftGroupIdProto.newBuilder()
+                .setId(RaftGroupId.valueOf(new UUID(1, 2)).toByteString()));
+  }
+
+  private RequestVoteReplyProto vote(String candidate, boolean preVote) {
+    return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
+        .requestVote(
+            RequestVoteRequestProto.newBuilder()
+                .setCandidateTerm(term)
+                .setPreVote(preVote)
+                .setServerRequest(request(candidate))
+                .build());
+  }
+
+  @Test
+  void voterWithoutALeaderVotes() {
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+  }
+
+  @Test
+  void voterThatHeardFromItsLeaderVotesForNobodyElse() throws Exception {
+    append("l");
+    clock.addAndGet(PROMISE.toNanos() - 1);
+    assertThatThrownBy(() -> vote("c", false))
+        .isInstanceOf(StatusRuntimeException.class)
+        .hasMessageContaining("heard from leader l 999 ms ago");
+    assertThat(vote("l", false).getTerm()).isEqualTo(9);
+    // The library looks after the trial round itself.
+    assertThat(vote("c", true).getTerm()).isEqualTo(9);
+    clock.addAndGet(1);
+    term = 10;
+    assertThat(vote("c", false).getTerm()).isEqualTo(10);
+  }
+
+  @Test
+  void aSecondCandidateOfATermHearsOfNoVote() {
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+    assertThatThrownBy(() -> vote("d", false)).hasMessageContaining("9-d comes after the vote 9-c");
+    assertThat(fatals).isEmpty();
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+  }
+
+  @Test
+  void aLeaderThatHandsOverOwesNothingToTheLeaderBeforeIt() throws Exception {
+    append("l");
+    ledTerm = 6;
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+    // It does not know yet that the leader it heard came after it.
+    ledTerm = 4;
+    assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("heard from leader l");
+  }
+
+  @Test
+  void aTrialVoteDoesNotMakeTheVoterDeafToTheRealOne() throws Exception {
+    append("l");
+    clock.addAndGet(PROMISE.toNanos());
+    for (int i = 0; i < 3; i++) {
+      assertThat(vote("c", true).getTerm()).isEqualTo(9);
+      assertThat(vote("c", false).getTerm()).isEqualTo(9);
+    }
+  }
+
+  @Test
+  void voterThatJustStartedVotesForNobody() {
+    clock.addAndGet(-1);
+    assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("has just started");
+    assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("has just started");
+    clock.addAndGet(1);
+    assertThat(vote("c", true).getTerm()).isEqualTo(9);
+  }
+
+  @Test
+  void voterThatLostAPartOfItsLogVotesForNobody() {
+    forbidden = true;
+    assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("lost a part of its log");
+    assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("lost a part of its log");
+    forbidden = false;
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+  }
+
+  @Test
+  void aVoteIsOnTheDiskBeforeItsCandidateHearsOfIt() throws Exception {
+    grants = false;
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+    grants = true;
+    assertThat(vote("c", true).getTerm()).isEqualTo(9);
+    assertThat(disk.exists(VOTES)).isFalse();
+    disk.failWhen(call -> call.operation() == Operation.CREATE);
+    for (int i = 0; i < 2; i++) {
+      assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("withholds its vote");
+    }
+    assertThat(disk.list(VOTES)).isEmpty();
+    assertThat(fatals).isEmpty();
+    disk.heal();
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+    assertThat(disk.list(VOTES)).containsExactly("9-c");
+  }
+
+  @Test
+  void aVoteThatMayNotBeDurableEndsTheProcess() {
+    disk.failAt(Operation.SYNC_DIRECTORY, 1);
+    assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("withholds its vote");
+    assertThat(fatals).singleElement().asString().contains("9-c may not be durable");
+  }
+
+  @Test
+  void aGroupThatHasNotStartedHearsNobody() {
+    absent = true;
+    assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("has not started the group");
+    absent = false;
+    assertThat(vote("c", true).getTerm()).isEqualTo(9);
+  }
+
+  @Test
+  void aRequestForThePeerThatLostThisDiskIsRefused() {
+    addressee = "n1-before";
+    assertThatThrownBy(() -> vote("c", false))
+        .hasMessageContaining("this is peer n1, not n1-before");
+    assertThatThrownBy(() -> vote("c", true))
+        .hasMessageContaining("this is peer n1, not n1-before");
+    CountDownLatch refused = new CountDownLatch(1);
+    StreamObserver<AppendEntriesRequestProto> requests =
+        RaftServerProtocolServiceGrpc.newStub(channel)
+            .appendEntries(
+                new StreamObserver<AppendEntriesReplyProto>() {
+                  @Override
+                  public void onNext(AppendEntriesReplyProto reply) {}
+
+                  @Override
+                  public void onError(Throwable failure) {
+                    refused.countDown();
+                  }
+
+                  @Override
+                  public void onCompleted() {}
+                });
+    requests.onNext(AppendEntriesRequestProto.newBuilder().setServerRequest(request("l")).build());
+    assertThat(awaited(refused)).isTrue();
+    // It was not taken for a word of a leader either.
+    addressee = "n1";
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+  }
+
+  private static boolean awaited(CountDownLatch latch) {
+    try {
+      return latch.await(10, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Test
+  void strangersCannotUseTheLibrarysAdministration() {
+    assertThatThrownBy(
+            () ->
+                AdminProtocolServiceGrpc.newBlockingStub(channel)
+                    .groupList(GroupListRequestProto.getDefaultInstance()))
+        .isInstanceOfSatisfying(
+            StatusRuntimeException.class,
+            e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
+  }
+
+  @Test
+  void aDeposedLeaderDoesNotEraseThePromiseToItsSuccessor() throws Exception {
+    append("successor", 6);
+    append("deposed", 5);
+    assertThatThrownBy(() -> vote("deposed", false))
+        .hasMessageContaining("heard from leader successor");
+  }
+}

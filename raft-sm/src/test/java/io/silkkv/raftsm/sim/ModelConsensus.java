@@ -1,0 +1,181 @@
+package io.silkkv.raftsm.sim;
+
+import io.silkkv.raftsm.GroupSpec;
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ReplicaServerOptions;
+import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.consensus.Consensus;
+import io.silkkv.raftsm.consensus.RaftGroup;
+import io.silkkv.raftsm.group.RosterFiles;
+import io.silkkv.raftsm.host.GroupEnvironment;
+import io.silkkv.raftsm.host.VoteBan;
+import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.transfer.Directories;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+
+/** A node's Raft library in a {@link World}. {@code ConsensusContract} holds it and Ratis alike. */
+public final class ModelConsensus implements Consensus {
+  private static final long TICK_MILLIS = 100;
+
+  final Host host;
+  final ReplicaServerOptions options;
+  final GroupEnvironment environment;
+  private final Disk disk;
+  private final ScheduledExecutorService ticker;
+  private final SortedMap<Long, ModelGroup> groups = new TreeMap<>();
+  private final List<PeriodicTask> tasks = new ArrayList<>();
+  private LongPredicate diskTakes = bytes -> true;
+
+  public ModelConsensus(
+      Host host, Disk disk, ReplicaServerOptions options, GroupEnvironment environment)
+      throws IOException {
+    this.host = host;
+    this.disk = disk;
+    this.options = options;
+    this.environment = environment;
+    this.ticker = host.timer("raft-watcher");
+    for (UUID id : disk.logs().keySet()) {
+      start(id);
+    }
+    host.world().raftPorts().put(host.name(), this);
+    everyTick("the groups", () -> List.copyOf(groups.values()).forEach(ModelGroup::tick));
+    var unused =
+        ticker.scheduleWithFixedDelay(
+            () -> tasks.forEach(PeriodicTask::run),
+            TICK_MILLIS,
+            TICK_MILLIS,
+            TimeUnit.MILLISECONDS);
+  }
+
+  private void start(UUID id) throws IOException {
+    long number = id.getLeastSignificantBits();
+    groups.put(number, new ModelGroup(this, disk.logs().get(id), roster(number), ban(number)));
+  }
+
+  private RosterFiles roster(long number) {
+    return new RosterFiles(environment.files(), number, List.of(options.shardDirectory(number)));
+  }
+
+  private VoteBan ban(long number) {
+    return new VoteBan(
+        number, options.peerId(), environment.files(), options.shardDirectory(number));
+  }
+
+  /** A process whose power has failed changes no log any more. */
+  private void checkPower() throws IOException {
+    if (!host.isAlive()) {
+      throw new IOException(host.name() + " has no power");
+    }
+  }
+
+  @Override
+  public RaftGroup open(GroupSpec spec) throws IOException {
+    checkPower();
+    if (!groups.containsKey(spec.number())) {
+      disk.logs().putIfAbsent(spec.groupId(), new ModelLog(Voters.of(spec.peers())));
+      start(spec.groupId());
+    }
+    ModelGroup group = groups.get(spec.number());
+    group.beginWith(Voters.of(spec.peers()));
+    return group;
+  }
+
+  @Override
+  public void expect(GroupSpec spec) throws IOException {
+    if (!disk.logs().containsKey(spec.groupId())
+        && !ReplicaStore.hasData(environment.files(), options.shardDirectory(spec.number()))) {
+      ban(spec.number()).lost("its log is missing", Voters.of(spec.peers()).current().keySet());
+    }
+  }
+
+  @Override
+  public void remove(UUID groupId) throws IOException {
+    checkPower();
+    long number = groupId.getLeastSignificantBits();
+    ModelGroup group = groups.remove(number);
+    if (group != null) {
+      group.close();
+      group.releaseStores();
+    }
+    checkPower();
+    disk.logs().remove(groupId);
+    roster(number).delete();
+    Directories.delete(environment.files(), options.shardDirectory(number).resolve("vote-ban"));
+  }
+
+  /** Hands a message to a peer's member of a group, if that runs at the address. */
+  void send(String peerId, String address, long number, Consumer<ModelGroup> delivery) {
+    ModelConsensus peer = host.world().raftPorts().get(address.substring(0, address.indexOf(':')));
+    if (peer != null && peer.options.peerId().equals(peerId)) {
+      boolean unused =
+          host.world()
+              .send(
+                  host,
+                  peer.host,
+                  () ->
+                      Optional.ofNullable(peer.groups.get(number))
+                          .filter(group -> group.role() != ReplicaState.Role.STOPPED)
+                          .ifPresent(delivery));
+    }
+  }
+
+  boolean diskTakes(long bytes) {
+    return diskTakes.test(bytes);
+  }
+
+  @Override
+  public Set<Long> running() {
+    return groups.keySet();
+  }
+
+  @Override
+  public Set<UUID> onDisk() {
+    return new TreeSet<>(disk.logs().keySet());
+  }
+
+  @Override
+  public boolean hasFiles(long number) throws IOException {
+    Path directory = options.shardDirectory(number);
+    return environment.files().exists(directory.resolve("roster"))
+        || environment.files().exists(directory.resolve("vote-ban"));
+  }
+
+  @Override
+  public void introduce(List<PeerSpec> peers) {
+    // No node moves.
+  }
+
+  @Override
+  public void receiveOnlyIf(LongPredicate takes) {
+    diskTakes = takes;
+  }
+
+  @Override
+  public void everyTick(String name, Runnable task) {
+    tasks.add(new PeriodicTask(name, task));
+  }
+
+  @Override
+  public void beginClose() {
+    ticker.shutdown();
+  }
+
+  @Override
+  public void close() {
+    groups.values().forEach(ModelGroup::close);
+  }
+}

@@ -1,0 +1,617 @@
+package io.silkkv.raftsm.sim;
+
+import io.silkkv.raftsm.GroupMembers;
+import io.silkkv.raftsm.PeerSpec;
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.ReplicaListener;
+import io.silkkv.raftsm.ReplicaState.Role;
+import io.silkkv.raftsm.command.EntryCodec;
+import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.consensus.Leadership;
+import io.silkkv.raftsm.consensus.RaftGroup;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.group.LogTail;
+import io.silkkv.raftsm.group.Position;
+import io.silkkv.raftsm.group.RosterFiles;
+import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.host.HostedGroup;
+import io.silkkv.raftsm.host.VoteBan;
+import io.silkkv.raftsm.propose.Proposal;
+import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.shard.ShardStores;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One member of a modelled Raft group, as a follower and a candidate; {@link ModelLeader} is its
+ * part while it leads. It has those habits of Ratis that code above it relies on or suffers from: a
+ * member that learns of its removal closes itself, and a newcomer is first offered a checkpoint.
+ */
+final class ModelGroup implements RaftGroup, GroupMember, Leadership {
+  private static final int UNEXPECTED_LOOKS = 30;
+
+  /** Entries for a follower, or a heartbeat. */
+  record Append(Position previous, List<ModelLog.Entry> entries, long committed, boolean voter) {}
+
+  /** The leader's log begins at an index. */
+  record Offer(long firstIndex, List<Voters> configurations) {}
+
+  /** What a follower has, as of a request. */
+  record Answer(long term, Kind kind, long nextIndex) {
+    enum Kind {
+      MATCHED,
+      MISMATCHED,
+      BUSY
+    }
+  }
+
+  /**
+   * @param forcedUntil until then, by the world's clock, voters do not wait for a lease to end
+   */
+  private record Ballot(String from, long term, Position last, boolean trial, long forcedUntil) {}
+
+  final ModelConsensus node;
+  final ModelLog log;
+  final World world;
+  private final long number;
+  private final ShardStores.Claims stores;
+  private final HostedGroup hosted;
+  private final ReadGate gate;
+  private final Executor applier;
+
+  private Role role = Role.FOLLOWER;
+  private @Nullable ModelLeader lead;
+  private @Nullable String leader;
+  private long committed;
+  private long applied;
+  private boolean applying;
+  private long heardAt;
+  private long electionAt;
+  private long elections;
+  private int looksWhileClosed;
+
+  /** False until it has been a voter: a newcomer has no election timer. */
+  private boolean started;
+
+  private boolean mayVote;
+  private @Nullable Map<String, Long> heldBack;
+  private @Nullable CompletableFuture<Optional<Position>> download;
+  private List<Voters> offered = List.of();
+
+  /** Ends when the next leader is known. */
+  private CompletableFuture<String> nextLeader = new CompletableFuture<>();
+
+  ModelGroup(ModelConsensus node, ModelLog log, RosterFiles roster, VoteBan ban)
+      throws IOException {
+    this.node = node;
+    this.log = log;
+    this.world = node.host.world();
+    this.stores = node.environment.stores().newClaims();
+    StartingRoster start = StartingRoster.read(roster, stores);
+    this.number = start.roster().group();
+    if (!log.has(start.roster().position())) {
+      log.restartAt(start.roster().position(), log.configurations().get(0));
+    }
+    this.applied = Math.max(start.roster().index(), log.baseIndex());
+    this.committed = applied;
+    this.mayVote = !ban.inForce();
+    this.started = log.voters().contains(peerId());
+    this.applier = node.host.pool("apply", 1, 1);
+    this.gate =
+        new ReadGate(
+            this,
+            settings().lease(),
+            settings().readTimeout(),
+            node.host.nanoTime(),
+            node.host.wallClock());
+    this.hosted =
+        new HostedGroup(start, applied, this::read, this, ban, () -> true, node.environment);
+    hear();
+  }
+
+  /** Gives a member without a configuration its first. */
+  void beginWith(Voters first) {
+    if (log.voters().current().isEmpty() && log.lastIndex() < 0) {
+      log.restartAt(Position.NONE, first);
+      started = first.contains(peerId());
+    }
+  }
+
+  RaftSettings settings() {
+    return node.options.raft();
+  }
+
+  long now() {
+    return node.host.nanoTime().getAsLong();
+  }
+
+  long applied() {
+    return applied;
+  }
+
+  void send(String peerId, String address, Consumer<ModelGroup> delivery) {
+    node.send(peerId, address, number, delivery);
+  }
+
+  /** Sends an answer back. */
+  void reply(ModelGroup asker, Runnable delivery) {
+    boolean unused = world.send(node.host, asker.node.host, delivery);
+  }
+
+  void tick() {
+    gate.tick();
+    if (role == Role.STOPPED) {
+      ReplicaListener listener = node.environment.listener();
+      if (!listener.mayEnd(number) && ++looksWhileClosed == UNEXPECTED_LOOKS) {
+        listener.fatal("Raft group " + number + " is CLOSED", new IllegalStateException("removed"));
+      }
+      return;
+    }
+    if (lead != null) {
+      lead.tick();
+    } else if (started && mayVote && now() - electionAt >= 0) {
+      stand(true, 0);
+    }
+    hosted.tick();
+    if (hosted.state().isCurrent() && node.host.isAlive()) {
+      log.purgeUpTo(Math.min(snapshotIndex(), log.lastIndex() - settings().preservedEntries()));
+    }
+  }
+
+  /** A peer's roster may be ahead of the log. */
+  private long snapshotIndex() {
+    long durable = hosted.state().snapshots().durable().index();
+    return durable <= applied ? durable : log.baseIndex();
+  }
+
+  // ---- elections
+
+  private void hear() {
+    heardAt = now();
+    postponeElection();
+  }
+
+  private void postponeElection() {
+    long least = settings().electionTimeoutMin().toNanos();
+    electionAt = now() + world.random().nextLong(least, settings().electionTimeoutMax().toNanos());
+  }
+
+  /** Stands for election; on trial without raising the term. */
+  void stand(boolean trial, long forcedUntil) {
+    if (!log.voters().contains(peerId())) {
+      close();
+      return;
+    }
+    if (!mayVote || lead != null) {
+      return;
+    }
+    role = Role.CANDIDATE;
+    leader = null;
+    postponeElection();
+    if (!trial) {
+      log.term++;
+      log.votedFor = peerId();
+    }
+    long election = ++elections;
+    Position last = new Position(log.termAt(log.lastIndex()), log.lastIndex());
+    Ballot ballot = new Ballot(peerId(), log.term, last, trial, forcedUntil);
+    Set<String> votes = new HashSet<>();
+    Consumer<String> count =
+        voter -> {
+          if (election == elections
+              && votes.add(voter)
+              && log.voters().hasMajority(votes::contains)) {
+            win(trial);
+          }
+        };
+    log.voters()
+        .all()
+        .forEach(
+            (peer, address) -> {
+              if (!peer.equals(peerId())) {
+                send(peer, address, voter -> voter.vote(ballot, this, count));
+              }
+            });
+    count.accept(peerId());
+  }
+
+  private void win(boolean trial) {
+    if (trial) {
+      stand(false, 0);
+    } else {
+      elections++;
+      role = Role.LEADER;
+      lead = new ModelLeader(this);
+      ledBy(peerId());
+      lead.begin();
+    }
+  }
+
+  private void vote(Ballot ballot, ModelGroup candidate, Consumer<String> count) {
+    if (lead != null && lead.hasRemoved(ballot.from(), ballot.last().index())) {
+      reply(candidate, candidate::close);
+      return;
+    }
+    boolean leased =
+        world.now() >= ballot.forcedUntil()
+            && (lead != null || now() - heardAt < settings().electionTimeoutMin().toNanos());
+    if (!started || !mayVote || leased || !log.voters().contains(ballot.from())) {
+      return;
+    }
+    if (!ballot.trial()) {
+      learnTerm(ballot.term());
+    }
+    long ownTerm = log.termAt(log.lastIndex());
+    boolean fit =
+        ballot.last().term() > ownTerm
+            || (ballot.last().term() == ownTerm && ballot.last().index() >= log.lastIndex());
+    boolean free = ballot.trial() || log.votedFor == null || log.votedFor.equals(ballot.from());
+    long term = log.term;
+    if (term > ballot.term()) {
+      reply(candidate, () -> candidate.learnTerm(term));
+    } else if (fit && free) {
+      if (!ballot.trial()) {
+        log.votedFor = ballot.from();
+        postponeElection();
+      }
+      reply(candidate, () -> count.accept(peerId()));
+    }
+  }
+
+  void learnTerm(long term) {
+    if (term > log.term && role != Role.STOPPED) {
+      log.term = term;
+      log.votedFor = null;
+      leader = null;
+      stepDown();
+    }
+  }
+
+  void stepDown() {
+    ModelLeader ending = lead;
+    lead = null;
+    role = Role.FOLLOWER;
+    elections++;
+    if (ending != null) {
+      leader = null;
+      hear();
+      ending.end();
+    }
+  }
+
+  private void ledBy(String peerId) {
+    if (!peerId.equals(leader)) {
+      leader = peerId;
+      CompletableFuture<String> waiting = nextLeader;
+      nextLeader = new CompletableFuture<>();
+      hosted.ledBy(peerId);
+      waiting.complete(peerId);
+    }
+  }
+
+  // ---- following
+
+  /** Whether the sender of a request may lead. */
+  boolean follow(String peerId, long term) {
+    if (term < log.term) {
+      return false;
+    }
+    learnTerm(term);
+    stepDown();
+    hear();
+    ledBy(peerId);
+    return true;
+  }
+
+  Answer answer(Answer.Kind kind, long nextIndex) {
+    return new Answer(log.term, kind, nextIndex);
+  }
+
+  Answer take(Append append) {
+    started |= append.voter();
+    long bytes = 0;
+    for (ModelLog.Entry entry : append.entries()) {
+      bytes += entry.data() == null ? 1 : entry.data().length;
+    }
+    boolean unused = install();
+    if (download != null || (bytes > 0 && !node.diskTakes(bytes))) {
+      return answer(Answer.Kind.BUSY, append.previous().index() + 1);
+    }
+    long index = append.previous().index();
+    if (!log.has(append.previous())) {
+      return answer(Answer.Kind.MISMATCHED, Math.min(index, log.lastIndex() + 1));
+    }
+    for (ModelLog.Entry entry : append.entries()) {
+      if (!log.has(new Position(entry.term(), ++index))) {
+        if (index <= committed) {
+          world.found(peerId() + " must give up committed entry " + index + " of group " + number);
+        }
+        log.truncateFrom(index);
+        log.append(entry);
+      }
+    }
+    commit(Math.min(append.committed(), index));
+    return answer(Answer.Kind.MATCHED, index + 1);
+  }
+
+  Answer take(Offer offer) {
+    offered = offer.configurations();
+    boolean ended = install();
+    long snapshot = Math.max(snapshotIndex(), log.baseIndex());
+    if (download == null && (ended || (snapshot >= 0 && snapshot + 1 >= offer.firstIndex()))) {
+      return answer(Answer.Kind.MATCHED, snapshot + 1);
+    }
+    if (download == null) {
+      long least = Math.max(offer.firstIndex() - 1, log.lastIndex());
+      download = hosted.download().start(leader, least, offer.firstIndex() <= 0);
+    }
+    return answer(Answer.Kind.BUSY, -1);
+  }
+
+  /** Takes note of a download that has ended; true if it has succeeded. */
+  private boolean install() {
+    CompletableFuture<Optional<Position>> ended = download;
+    if (ended == null || !ended.isDone()) {
+      return false;
+    }
+    download = null;
+    if (!ended.isCompletedExceptionally() && ended.join().isPresent()) {
+      Position at = hosted.download().install();
+      Voters voters = offered.get(0);
+      for (Voters later : offered) {
+        voters = later.index() <= at.index() ? later : voters;
+      }
+      log.restartAt(at, voters);
+      committed = at.index();
+      applied = at.index();
+      hosted.installed(at.index());
+      hosted.votersAre(voters.index(), voters.current().keySet().stream());
+    }
+    return !ended.isCompletedExceptionally();
+  }
+
+  // ---- applying
+
+  void commit(long index) {
+    committed = Math.max(committed, index);
+    if (applied < committed && !applying) {
+      applying = true;
+      applier.execute(this::applyNext);
+    }
+  }
+
+  private void applyNext() {
+    applying = false;
+    if (role == Role.STOPPED || applied >= committed) {
+      return;
+    }
+    long index = applied + 1;
+    ModelLog.Entry entry = log.get(index);
+    int bytes = entry.data() == null ? 0 : entry.data().length;
+    hosted.replayed().begin(log::lastIndex);
+    var results = hosted.apply(() -> content(entry), new Position(entry.term(), index), bytes);
+    hosted.replayed().applied(index, bytes);
+    applied = index;
+    if (entry.voters() != null) {
+      hosted.votersAre(index, entry.voters().current().keySet().stream());
+    }
+    if (lead != null) {
+      lead.applied(index, results);
+    }
+    commit(committed);
+  }
+
+  private LogEntry content(ModelLog.Entry entry) {
+    return entry.data() == null ? new LogEntry.Blank() : EntryCodec.decode(number, entry.data());
+  }
+
+  private LogTail.Entry read(long index) throws IOException {
+    if (index <= log.baseIndex() || index > log.lastIndex()) {
+      throw new IOException("log entry " + index + " is not kept any more");
+    }
+    return new LogTail.Entry(log.termAt(index), content(log.get(index)));
+  }
+
+  void close() {
+    stepDown();
+    role = Role.STOPPED;
+    hosted.close();
+  }
+
+  void releaseStores() {
+    stores.close();
+  }
+
+  ProposalException notReady(String why) {
+    return ProposalException.retryAfter(
+        ProposalException.Reason.NOT_READY, 10, hosted + ": " + why);
+  }
+
+  // ---- RaftGroup
+
+  @Override
+  public void append(Proposal proposal) {
+    if (lead == null) {
+      proposal.fail(ProposalException.notLeader(hosted.toString(), leader));
+    } else {
+      lead.append(proposal);
+    }
+  }
+
+  @Override
+  public HostedGroup hosted() {
+    return hosted;
+  }
+
+  @Override
+  public GroupMember member() {
+    return this;
+  }
+
+  @Override
+  public ReadGate gate() {
+    return gate;
+  }
+
+  @Override
+  public Role role() {
+    return role;
+  }
+
+  @Override
+  public boolean leaderReady() {
+    return lead != null && lead.isReady();
+  }
+
+  @Override
+  public long term() {
+    return log.term;
+  }
+
+  @Override
+  public @Nullable String leaderPeerId() {
+    return leader;
+  }
+
+  @Override
+  public String peerId() {
+    return node.options.peerId();
+  }
+
+  @Override
+  public long committedIndex() {
+    return committed;
+  }
+
+  @Override
+  public long firstIndex() {
+    return log.lastIndex() == log.baseIndex() ? -1 : log.baseIndex() + 1;
+  }
+
+  @Override
+  public long lastIndex() {
+    return log.lastIndex();
+  }
+
+  // ---- Leadership
+
+  @Override
+  public String self() {
+    return peerId();
+  }
+
+  @Override
+  public boolean leader() {
+    return leads();
+  }
+
+  @Override
+  public Collection<String> peers() {
+    return log.voters().current().keySet();
+  }
+
+  @Override
+  public Collection<String> previousPeers() {
+    return log.voters().previous().keySet();
+  }
+
+  // ---- GroupMember
+
+  @Override
+  public boolean leads() {
+    return lead != null;
+  }
+
+  @Override
+  public List<String> otherVoters() {
+    List<String> others = new ArrayList<>(peers());
+    if (leader != null) {
+      others.remove(leader);
+      others.add(leader);
+    }
+    others.remove(peerId());
+    return others;
+  }
+
+  @Override
+  public List<String> successors() {
+    return lead == null ? List.of() : lead.successors();
+  }
+
+  @Override
+  public boolean votes() {
+    return peers().contains(peerId());
+  }
+
+  @Override
+  public boolean missesVoters() {
+    return leads() && successors().size() + 1 < peers().size();
+  }
+
+  @Override
+  public GroupMembers members() {
+    Voters voters = log.voters();
+    boolean idle = lead == null || !lead.isChanging();
+    return new GroupMembers(
+        voters.current().keySet(), idle && !voters.isJoint() && committed >= voters.index());
+  }
+
+  @Override
+  public CompletableFuture<Void> changeMembers(Set<String> expected, List<PeerSpec> voters) {
+    return leaderReady() && members().settled() && members().voters().equals(expected)
+        ? lead.change(Voters.of(voters), heldBack == null ? Map.of() : heldBack)
+        : CompletableFuture.failedFuture(notReady("its members did not change"));
+  }
+
+  @Override
+  public void holdBack(Map<String, Long> followed) {
+    heldBack = Map.copyOf(followed);
+  }
+
+  boolean holdsBack() {
+    return heldBack != null;
+  }
+
+  @Override
+  public void letVote() {
+    heldBack = null;
+  }
+
+  @Override
+  public void mayVote(boolean allowed) {
+    mayVote = allowed;
+  }
+
+  @Override
+  public void enforce() {
+    // A ban holds from the start.
+  }
+
+  @Override
+  public CompletableFuture<Void> transferLeadership(String peerId) {
+    if (lead == null || !members().settled() || !lead.handOver(peerId)) {
+      return CompletableFuture.failedFuture(notReady(peerId + " did not take over"));
+    }
+    return Threads.within(
+            ModelLeader.TRANSFER_LIMIT, nextLeader.copy(), node.host.timer("transfer"))
+        .handle(
+            (next, late) -> {
+              if (!peerId.equals(next)) {
+                throw notReady(peerId + " did not take over");
+              }
+              return null;
+            });
+  }
+}

@@ -1,0 +1,93 @@
+package io.silkkv.raftsm.sim;
+
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.Context;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** The gRPC ports of a {@link World}. Messages travel as objects. */
+public final class Ports {
+  private final Map<String, Port> byMachine = new HashMap<>();
+  private final Set<String> slow = new HashSet<>();
+
+  /**
+   * @param context makes that of a new call
+   */
+  record Port(
+      Host host, Map<String, ServerMethodDefinition<?, ?>> methods, Supplier<Context> context) {}
+
+  public void listen(Host host, List<BindableService> services, Supplier<Context> context) {
+    Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
+    services.stream()
+        .flatMap(service -> service.bindService().getMethods().stream())
+        .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
+    byMachine.put(host.name(), new Port(host, methods, context));
+  }
+
+  /** The machines at which each file of a checkpoint takes seconds to arrive. */
+  public Set<String> slow() {
+    return slow;
+  }
+
+  /**
+   * @param address a machine's name, with or without a port
+   */
+  public ManagedChannel connect(Host from, String address) {
+    String machine = address.replaceFirst(":.*", "");
+    return new ManagedChannel() {
+      @Override
+      public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+        boolean crawls =
+            slow.contains(from.name())
+                && method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
+        return new SimulatedCall<>(from, byMachine.get(machine), method, options, crawls);
+      }
+
+      @Override
+      public String authority() {
+        return address;
+      }
+
+      @Override
+      public ConnectivityState getState(boolean connect) {
+        return ConnectivityState.READY;
+      }
+
+      @Override
+      public ManagedChannel shutdown() {
+        return this;
+      }
+
+      @Override
+      public ManagedChannel shutdownNow() {
+        return this;
+      }
+
+      @Override
+      public boolean isShutdown() {
+        return false;
+      }
+
+      @Override
+      public boolean isTerminated() {
+        return false;
+      }
+
+      @Override
+      public boolean awaitTermination(long timeout, TimeUnit unit) {
+        return false;
+      }
+    };
+  }
+}

@@ -123,7 +123,8 @@ class EngineJobsTest {
   void jobThatGivesUpKeepsTheTablesThatItHasFinished() throws IOException {
     long kept = 0;
     try (EngineFixture fixture = open()) {
-      for (int round = 0; round < 60; round++) {
+      // Few jobs are long enough, so some seeds need more rounds to meet one.
+      for (int round = 0; round < 60 || (kept == 0 && round < 600); round++) {
         fillUntilDeepWorkIsDue(fixture);
         ReadView view = fixture.engine.view();
         var then = model.state();

@@ -44,8 +44,9 @@ class ClosingLogTest {
             .startAll()) {
       cluster.put(SHARD, "key", new byte[1]);
       GroupReplica group = cluster.replica(NODE, SHARD).group();
+      Object raft = field(group, "raft").get(group);
       RaftLogBase log =
-          (RaftLogBase) ((RaftServer.Division) field(group, "division").get(group)).getRaftLog();
+          (RaftLogBase) ((RaftServer.Division) field(raft, "division").get(raft)).getRaftLog();
       Field eviction = field(log, "cacheEviction");
       ((AwaitToRun) eviction.get(log)).close();
       CompletableFuture<Boolean> firstUnderLock = new CompletableFuture<>();

@@ -33,7 +33,7 @@ class MissedCommitTest {
             .startAll()) {
       cluster.put(1, "first", new byte[1]);
       ShardReplica leader = cluster.replica("n1", 1);
-      Object state = read(read(leader.group(), "division"), "state");
+      Object state = read(read(read(leader.group(), "raft"), "division"), "state");
       Object updater = ((Supplier<?>) read(state, "stateMachineUpdater")).get();
       LossySignal signal = new LossySignal();
       field(updater, "awaitForSignal").set(updater, signal);

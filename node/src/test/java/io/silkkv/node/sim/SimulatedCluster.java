@@ -126,9 +126,11 @@ final class SimulatedCluster {
         to(node).newCall(method, CallOptions.DEFAULT.withDeadlineAfter(3, TimeUnit.SECONDS)),
         request,
         new StreamObserver<R>() {
+          private @Nullable R response;
+
           @Override
-          public void onNext(R response) {
-            answer.accept(Optional.of(response));
+          public void onNext(R received) {
+            response = received;
           }
 
           @Override
@@ -144,7 +146,7 @@ final class SimulatedCluster {
 
           @Override
           public void onCompleted() {
-            // The answer came before.
+            answer.accept(Optional.of(response));
           }
         });
   }

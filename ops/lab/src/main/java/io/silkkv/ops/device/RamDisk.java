@@ -116,7 +116,8 @@ public final class RamDisk {
     Files.createDirectories(directory);
     String size = "size=" + (imageBytes + OVERHEAD_BYTES);
     Commands.run(List.of("mount", "-t", "tmpfs", "-o", size, "none", ram.toString()));
-    undo.push(List.of("umount", ram.toString()));
+    // A mount namespace made meanwhile keeps the loop device, and so its image, until it ends.
+    undo.push(List.of("umount", "--lazy", ram.toString()));
     Path image = ram.resolve("image");
     try (SeekableByteChannel channel =
         Files.newByteChannel(image, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {

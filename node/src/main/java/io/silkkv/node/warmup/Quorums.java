@@ -42,7 +42,9 @@ public final class Quorums implements BooleanSupplier {
   public boolean getAsBoolean() {
     CompletableFuture<Boolean> last = asked;
     if (last == null) {
-      return ask().join();
+      // The first calls of a JVM load its classes, and may miss their deadline for that alone.
+      boolean seemsAwaited = ask().join();
+      return seemsAwaited && ask().join();
     }
     if (last.getNow(false)) {
       return true;

@@ -25,6 +25,7 @@ public final class FakePeers implements Peers {
   public final Map<Long, String> leaders = new HashMap<>();
   final Map<Long, Set<String>> voters = new HashMap<>();
   public final Set<String> down = new TreeSet<>();
+  public final Set<String> silentOnce = new TreeSet<>();
   final List<String> transfers = new ArrayList<>();
   final Set<String> hinted = new TreeSet<>();
   final Set<String> slow = new TreeSet<>();
@@ -49,7 +50,7 @@ public final class FakePeers implements Peers {
   @Override
   public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
     statusCalls++;
-    if (down.contains(node.nodeId())) {
+    if (down.contains(node.nodeId()) || silentOnce.remove(node.nodeId())) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
     NodeStatus.Builder status =

@@ -26,6 +26,12 @@ class QuorumsTest {
   }
 
   @Test
+  void oneLateAnswerIsNoMinority() {
+    peers.silentOnce.add("n3");
+    assertThat(quorums(3).getAsBoolean()).isFalse();
+  }
+
+  @Test
   void theClientsOfAnOnlyNodeWait() {
     assertThat(quorums(1).getAsBoolean()).isTrue();
   }

@@ -8,6 +8,7 @@ import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.BusyException;
 import io.silkkv.router.FeatureLevels;
@@ -40,6 +41,7 @@ final class MembershipCalls {
   /** For callers that wait for a step of the planner, which takes two looks a second. */
   static final int BUSY_RETRY_MILLIS = 500;
 
+  private static final int LEADER_RETRY_MILLIS = 50;
   private static final Logger LOG = LoggerFactory.getLogger(MembershipCalls.class);
 
   private final MapWriter writer;
@@ -200,6 +202,14 @@ final class MembershipCalls {
       Replica meta = replicas.replica(ShardMap.META_SHARD_ID);
       String leader = meta == null ? "" : StatusReport.leaderNode(maps.map(), meta.state());
       return KvErrors.notLeader(ShardMap.META_SHARD_ID, leader.isEmpty() ? null : leader);
+    }
+    if (failure instanceof ProposalException refusal
+        && !refusal.maybeApplied()
+        && refusal.reason() != ProposalException.Reason.TOO_LARGE) {
+      return KvErrors.retryLater(
+          Reason.NO_LEADER,
+          LEADER_RETRY_MILLIS,
+          "the shard map is not changed: " + refusal.getMessage());
     }
     LOG.warn("the shard map did not change", failure);
     return KvErrors.detail(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.member.FakePeers;
@@ -12,17 +13,24 @@ import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.Splitting;
+import io.silkkv.v1.Applied;
 import io.silkkv.v1.ChangeReplicasRequest;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.JoinClusterRequest;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the meta leader refuses. n1 leads shard 2 with n2 and n3; n4 holds nothing. */
 class MembershipCallsTest {
@@ -31,6 +39,7 @@ class MembershipCallsTest {
       Membership.join(
           ShardMap.initial(new UUID(1, 0), List.of(node(1), node(2), node(3)), List.of()), node(4));
   private final ShardMapHolder maps = new ShardMapHolder(first, true);
+  private final FakeShard meta = new FakeShard(1);
   private MembershipCalls calls;
 
   private static NodeInfo node(int number) {
@@ -39,7 +48,6 @@ class MembershipCallsTest {
 
   @BeforeEach
   void start() {
-    FakeShard meta = new FakeShard(1);
     meta.leader = "n1";
     meta.engine.apply(
         new WriteBatch()
@@ -111,6 +119,50 @@ class MembershipCallsTest {
     assertThatThrownBy(() -> change("", "n4")).hasMessageContaining("older release");
     peers.old.remove("n2");
     assertThat(change("", "n4").withdrawing()).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NOT_LEADER", "NO_LEADER", "NOT_READY", "OVERLOADED", "CLOSED"})
+  void aChangeThatNeverReachedTheLogMayBeRetried(ProposalException.Reason reason) {
+    ProposalException refusal = ProposalException.of(reason, "refused");
+    meta.proposals = command -> CompletableFuture.failedFuture(refusal);
+    ErrorDetail ofWrite = failureOfAChange();
+    meta.barrier = CompletableFuture.failedFuture(refusal);
+
+    assertThat(List.of(ofWrite, failureOfAChange()))
+        .allMatch(detail -> detail.getApplied() == Applied.NEVER)
+        .allMatch(detail -> detail.getRetryAfterMillis() > 0);
+  }
+
+  @Test
+  void aChangeWhoseOutcomeWasNotSeenMayHaveBeenMade() {
+    meta.proposals =
+        command ->
+            CompletableFuture.failedFuture(ProposalException.unknownOutcome("lost", null, null));
+
+    assertThat(failureOfAChange().getApplied()).isEqualTo(Applied.MAYBE);
+  }
+
+  private ErrorDetail failureOfAChange() {
+    CompletableFuture<ShardMap> answer = new CompletableFuture<>();
+    calls.answer(
+        calls.change(map -> Membership.add(map, 2, "n4")),
+        new StreamObserver<ShardMap>() {
+          @Override
+          public void onNext(ShardMap map) {
+            answer.complete(map);
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            answer.completeExceptionally(failure);
+          }
+
+          @Override
+          public void onCompleted() {}
+        },
+        map -> map);
+    return answer.handle((map, failure) -> KvErrors.fromStatus(failure)).join();
   }
 
   @Test

@@ -1,36 +1,32 @@
 # shellcheck shell=bash disable=SC2154  # the launcher sets what this reads
-# The launcher's part for the processes that benchmarks start.
+# The launcher's part for the processes that benchmarks start: silkkv bench-worker ROLE.
 
-worker_flags() { # COMMAND
+# Sets JVM flags, and adds libraries that no other command may see.
+worker_settings() { # ROLE
+  local peers="$lib/../peers" jar
+  flags+=(-XX:+ExitOnOutOfMemoryError "$touched")
+  low_pause
   case "$1" in
-    bench-engine-worker | bench-step-worker | bench-volume-worker)
-      # The benchmark sets the sizes by SILKKV_JAVA_OPTS: they follow from what it gives a system.
-      flags+=(-XX:+ExitOnOutOfMemoryError "$touched")
-      low_pause
-      ;;
-    bench-cluster-worker)
-      # Its pauses would count as those of the system that it measures; large values need the room.
-      flags+=(-Xms1g -Xmx1g "$touched" "$regions")
-      low_pause
-      ;;
-    rheakv-node)
-      # Twice the heap of our nodes: it keeps its log in memory until a snapshot is taken.
-      flags+=(-Xms512m -Xmx512m -XX:MaxDirectMemorySize=640m "$touched")
-      low_pause
-      ;;
+    # The benchmark sets the sizes by SILKKV_JAVA_OPTS: they follow from what it gives an engine.
+    engine) ;;
+    # Twice the heap of our nodes: it keeps its log in memory until a snapshot is taken.
+    rheakv-node) flags+=(-Xms512m -Xmx512m -XX:MaxDirectMemorySize=640m) ;;
+    # A client's pauses would count as those of its servers; large values need the room.
+    *) flags+=(-Xms1g -Xmx1g "$regions") ;;
   esac
-}
-
-# Peers' libraries, which no other command may see. RheaKV's are older than ours and come first.
-add_peer() { # ARGUMENT...
-  local peers="$lib/../peers"
-  case " $* " in
-    " bench-engine-worker "* | " bench-step-worker "*) classpath="$classpath:$peers/rocksdb/*" ;;
-    " bench-cluster-worker"*" --system=etcd "*) classpath="$classpath:$peers/etcd/*" ;;
-    " rheakv-node "* | " bench-cluster-worker"*" --system=rheakv "*)
+  case "$1" in
+    engine) classpath="$classpath:$peers/rocksdb/*" ;;
+    etcd) classpath="$classpath:$peers/etcd/*" ;;
+    rheakv*)
+      # Its libraries are older than ours, and its serialisers look into the JDK.
       classpath="$peers/rheakv/*:$classpath"
-      # Its serialisers look into the JDK.
       flags+=(--add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED)
+      ;;
+    silkkv)
+      # Another build brings its own client.
+      for jar in ${_SILKKV_CLIENT_LIB:+"$_SILKKV_CLIENT_LIB"/silkkv-{client,router}-*.jar}; do
+        classpath="$jar:$classpath"
+      done
       ;;
   esac
 }

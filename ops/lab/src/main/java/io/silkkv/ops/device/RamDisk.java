@@ -73,15 +73,6 @@ public final class RamDisk {
    *
    * @param root an existing, empty directory
    */
-  public static RamDisk measured(Path root) {
-    return measured(root, root.resolve("disk"));
-  }
-
-  /**
-   * The same, mounted elsewhere.
-   *
-   * @param directory does not exist, or is empty
-   */
   public static RamDisk measured(Path root, Path directory) {
     return new RamDisk(root, directory, false);
   }

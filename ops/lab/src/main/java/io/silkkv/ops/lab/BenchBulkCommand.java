@@ -2,22 +2,17 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.bulk.BulkBench;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.ops.local.Launcher;
-import io.silkkv.ops.local.LocalCluster;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
 /** How fast bulk work is, and what it costs live traffic. */
 @Command(
@@ -28,8 +23,7 @@ import picocli.CommandLine.Option;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
-final class BenchBulkCommand implements Callable<Integer> {
-  private final Console console;
+final class BenchBulkCommand extends BenchmarkCommand {
 
   @Option(
       names = "--size",
@@ -74,50 +68,29 @@ final class BenchBulkCommand implements Callable<Integer> {
       description = "A node setting; may be repeated.")
   private List<String> settings = new ArrayList<>();
 
-  @Option(
-      names = "--dir",
-      paramLabel = "DIR",
-      description = "Keep data and logs there (default: a temporary directory, deleted).")
-  private @Nullable Path dir;
+  @Mixin final Json json = new Json();
+  @Mixin final Html html = new Html();
+  @Mixin final Dir dir = new Dir();
 
   BenchBulkCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    BulkBench.Plan plan =
-        new BulkBench.Plan(
-            ByteSize.parse("--size", size),
-            ByteSize.parse("--puts-size", putsSize),
-            rate,
-            Duration.ofSeconds(calmSeconds),
-            nice,
-            bulkRate == null
-                ? List.of()
-                : List.of("--rate=" + ByteSize.parseRate("--bulk-rate", bulkRate)),
-            settings);
-    require(
-        plan.ingestBytes() > 0 && plan.putsBytes() > 0,
-        "--size and --puts-size must be more than 0");
-    require(rate >= 2 && rate <= 100_000, "--rate must be 2 to 100000");
-    require(calmSeconds >= 1, "--calm-seconds must be 1 or more");
-    require(nice >= 0 && nice <= 19, "--nice must be 0 to 19");
-    require(dir == null || !Files.exists(dir), "--dir " + dir + " exists; name a new directory");
+  Benchmark benchmark(ParseResult typed) {
+    Flags.within("--rate", rate, 2, 100_000);
+    Flags.atLeast("--calm-seconds", calmSeconds, 1);
+    Flags.within("--nice", nice, 0, 19);
     ClusterWish.checkSettings(settings);
-    Launcher launcher = Launcher.ofThisProcess();
-    Path root =
-        dir == null ? Files.createTempDirectory("silkkv-bulk-") : Files.createDirectories(dir);
-    console.out().print(new BulkBench(plan, console, launcher, root).run().text());
-    if (dir == null) {
-      LocalCluster.deleteTree(root);
-    }
-    return ExitCode.OK;
-  }
-
-  private static void require(boolean holds, String message) {
-    if (!holds) {
-      throw new OpsException(ExitCode.BAD_INPUT, message);
-    }
+    return new BulkBench(
+        Flags.atLeast("--size", ByteSize.parse("--size", size), 1),
+        Flags.atLeast("--puts-size", ByteSize.parse("--puts-size", putsSize), 1),
+        rate,
+        calmSeconds,
+        nice,
+        bulkRate == null
+            ? List.of()
+            : List.of("--rate=" + ByteSize.parseRate("--bulk-rate", bulkRate)),
+        settings);
   }
 }

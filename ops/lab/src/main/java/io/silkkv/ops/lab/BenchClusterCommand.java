@@ -1,32 +1,29 @@
 package io.silkkv.ops.lab;
 
+import static io.silkkv.ops.bench.frame.Flags.bad;
+import static io.silkkv.ops.bench.frame.Flags.within;
+
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.cluster.CapacityBench;
 import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
 import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
+import io.silkkv.ops.bench.cluster.ClusterSystem;
+import io.silkkv.ops.bench.cluster.Drive;
 import io.silkkv.ops.bench.cluster.Fault;
+import io.silkkv.ops.bench.cluster.PeakBench;
 import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.cluster.SilkVariants;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.silkkv.ops.bench.frame.Benchmark;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
 /** SilkKV beside its peers. */
 @Command(
@@ -38,9 +35,9 @@ import picocli.CommandLine.Spec;
           + " then. Without, it is closed: --inflight calls are always under way.",
     },
     mixinStandardHelpOptions = true)
-final class BenchClusterCommand implements Callable<Integer> {
+final class BenchClusterCommand extends BenchmarkCommand {
   private static final int CLOSED_IN_FLIGHT = 64;
-  private static final int MOST_IN_FLIGHT = 2048;
+
   private static final int MOST_VALUE_BYTES = 1 << 20;
   static final int MOST_KEYS = 10_000_000;
   private static final int MOST_LARGE_KEYS = 10_000;
@@ -78,10 +75,6 @@ final class BenchClusterCommand implements Callable<Integer> {
           "--large-share",
           "--scan-share",
           "--large-burst");
-
-  private final Console console;
-
-  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--systems",
@@ -121,7 +114,7 @@ final class BenchClusterCommand implements Callable<Integer> {
       paramLabel = "NAME=DIR",
       description =
           "Makes a system silkkv-NAME of another checkout, which must be built. It brings its own"
-              + " client too, except with --workload or --capacity.")
+              + " client too.")
   private List<String> builds = List.of();
 
   @Option(
@@ -249,43 +242,37 @@ final class BenchClusterCommand implements Callable<Integer> {
 
   @Mixin private PeakOptions peaks = new PeakOptions();
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures there.")
-  private @Nullable Path json;
+  @Mixin final Json json = new Json();
 
-  @Option(names = "--html", paramLabel = "FILE", description = "Write a page to look at there.")
-  private @Nullable Path html;
+  @Mixin final Html html = new Html();
 
-  @Option(
-      names = "--dir",
-      paramLabel = "DIR",
-      description =
-          "Keep data and logs there; with --workload, logs and the nodes' metrics (default: a"
-              + " temporary directory, deleted).")
-  private @Nullable Path dir;
+  @Mixin final Dir dir = new Dir();
 
   BenchClusterCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    ParseResult typed = Objects.requireNonNull(spec).commandLine().getParseResult();
-    String command =
-        "silkkv " + String.join(" ", spec.root().commandLine().getParseResult().originalArgs());
-    ReportFiles files = ReportFiles.startingNow(command, json, html);
+  Benchmark benchmark(ParseResult typed) {
     SilkVariants silk = SilkVariants.of(variants).withBuilds(builds);
-    checkCommon(silk);
+    checkCommon();
+    Benchmark benchmark = choose(typed, silk);
+    ClusterSystem.check(systems, silk, console);
+    return benchmark;
+  }
+
+  private Benchmark choose(ParseResult typed, SilkVariants silk) {
     if (capacity) {
       refuse(typed, NOT_WITH_CAPACITY, " does not go with --capacity, which decides that itself");
       refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
-      return new BenchCapacityRun(console, capacityPlan(typed, silk), files, dir).run();
+      return capacity(typed, silk);
     }
     if (peaks.isChosen()) {
       refuse(typed, NOT_WITH_WORKLOAD, " does not go with --workload, which decides that itself");
-      return new BenchPeaksRun(console, peakPlan(typed, silk), files, dir).run();
+      return new PeakBench(peakPlan(typed, silk));
     }
     refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
-    return new BenchClusterRun(console, plan(silk), files, dir).run();
+    return turns(silk);
   }
 
   private static void refuse(ParseResult typed, List<String> options, String why) {
@@ -296,16 +283,13 @@ final class BenchClusterCommand implements Callable<Integer> {
     }
   }
 
-  private void checkCommon(SilkVariants silk) {
-    ClusterBench.checkSystems(systems, silk);
+  private void checkCommon() {
+
     if (Set.copyOf(systems).size() < systems.size()) {
       throw bad("--systems names one twice: " + String.join(",", systems));
     }
     within("--warm-up-seconds", warmUpSeconds, 0, MOST_SECONDS);
     within("--rounds", rounds, 1, MOST_ROUNDS);
-    if (dir != null && Files.exists(dir)) {
-      throw bad("--dir " + dir + " exists; name a new directory, because all systems start empty");
-    }
   }
 
   private Fault fault() {
@@ -325,14 +309,14 @@ final class BenchClusterCommand implements Callable<Integer> {
         systems, silk, peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds), value, fault());
   }
 
-  private CapacityBench.Plan capacityPlan(ParseResult typed, SilkVariants silk) {
+  private CapacityBench capacity(ParseResult typed, SilkVariants silk) {
     if (ops.size() != 1 || !List.of("put", "get", "mixed").contains(ops.get(0))) {
       throw bad("--capacity takes one --op: put, get or mixed");
     }
     within("--value", valueBytes, 0, MOST_VALUE_BYTES);
     within("--keys", keys, 1, MOST_KEYS);
     within("--seconds", seconds, 1, MOST_SECONDS);
-    return new CapacityBench.Plan(
+    return new CapacityBench(
         systems,
         silk,
         ClusterOp.ofOptionName(ops.get(0)),
@@ -342,7 +326,7 @@ final class BenchClusterCommand implements Callable<Integer> {
         warmUpSeconds);
   }
 
-  private ClusterBench.Plan plan(SilkVariants silk) {
+  private ClusterBench turns(SilkVariants silk) {
     Fault happens = fault();
     if (happens.isReturn()) {
       throw bad("--fault " + fault + NEEDS_WORKLOAD);
@@ -352,9 +336,9 @@ final class BenchClusterCommand implements Callable<Integer> {
     }
     double openRate = openRate();
     if (inFlight.isEmpty()) {
-      inFlight.add(openRate > 0 ? MOST_IN_FLIGHT : CLOSED_IN_FLIGHT);
+      inFlight.add(openRate > 0 ? Drive.OPEN_IN_FLIGHT : CLOSED_IN_FLIGHT);
     }
-    inFlight.forEach(calls -> within("--inflight", calls, 1, MOST_IN_FLIGHT));
+    inFlight.forEach(calls -> within("--inflight", calls, 1, Drive.OPEN_IN_FLIGHT));
     if (Set.copyOf(inFlight).size() < inFlight.size()) {
       throw bad("--inflight names one twice: " + inFlight);
     }
@@ -375,7 +359,7 @@ final class BenchClusterCommand implements Callable<Integer> {
                 + " compared");
       }
       within("--large-keys", largeKeys, 1, MOST_LARGE_KEYS);
-      return new ClusterBench.Plan(
+      return new ClusterBench(
           systems,
           silk,
           shards.subList(1, shards.size()),
@@ -392,9 +376,7 @@ final class BenchClusterCommand implements Callable<Integer> {
                   ? new ClusterLoad.Large(largeKeys, largeShare, scanShare, largeBurst)
                   : ClusterLoad.Large.NONE),
           happens,
-          seconds,
-          warmUpSeconds,
-          rounds);
+          new ClusterBench.Times(seconds, warmUpSeconds, rounds));
     } catch (IllegalArgumentException e) {
       throw bad(String.valueOf(e.getMessage()));
     }
@@ -431,22 +413,5 @@ final class BenchClusterCommand implements Callable<Integer> {
     }
     within("--rate", rate, 1, 10_000_000);
     return rate;
-  }
-
-  static void within(String option, double value, double least, double most) {
-    if (!(value >= least && value <= most)) {
-      throw bad(
-          String.format(
-              Locale.ROOT,
-              "%s is %s, but must be %,.0f to %,.0f",
-              option,
-              value == Math.rint(value) ? String.valueOf((long) value) : String.valueOf(value),
-              least,
-              most));
-    }
-  }
-
-  static OpsException bad(String message) {
-    return new OpsException(ExitCode.BAD_INPUT, message);
   }
 }

@@ -1,21 +1,11 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.bench.engine.SpaceBench;
 import io.silkkv.ops.bench.engine.SpaceOptions;
-import io.silkkv.ops.bench.engine.SuiteResult;
-import io.silkkv.ops.bench.report.ResultTable;
-import io.silkkv.ops.bench.report.RunProgress;
-import io.silkkv.ops.local.Launcher;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import io.silkkv.ops.bench.frame.Benchmark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
 /** How much disk the engine takes beside RocksDB. */
 @Command(
@@ -27,28 +17,18 @@ import picocli.CommandLine.Option;
     footer = {"", "Exit codes: 0 all targets met, 1 a target missed."},
     sortOptions = false,
     mixinStandardHelpOptions = true)
-final class BenchSpaceCommand implements Callable<Integer> {
-  private final Console console;
+final class BenchSpaceCommand extends BenchmarkCommand {
 
   @Mixin private final SpaceOptions options = new SpaceOptions();
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all figures there.")
-  private @Nullable Path json;
+  @Mixin final Json json = new Json();
 
   BenchSpaceCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    int width = ResultTable.terminalWidth(console.environment());
-    RunProgress progress = new RunProgress(console.err(), console.interactive(), width);
-    SuiteResult result = new SpaceBench(options, progress).run(Launcher.ofThisProcess(), width);
-    console.out().print(result.text());
-    console.out().flush();
-    if (json != null) {
-      Files.writeString(json, result.json());
-    }
-    return result.met() ? ExitCode.OK : ExitCode.NOT_FOUND;
+  Benchmark benchmark(ParseResult typed) {
+    return options.benchmark();
   }
 }

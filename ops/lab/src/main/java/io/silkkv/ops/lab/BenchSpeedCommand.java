@@ -1,22 +1,12 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.bench.engine.SpeedBench;
 import io.silkkv.ops.bench.engine.SpeedOptions;
-import io.silkkv.ops.bench.engine.SuiteResult;
-import io.silkkv.ops.bench.report.ResultTable;
-import io.silkkv.ops.bench.report.RunProgress;
-import io.silkkv.ops.local.Launcher;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
+import io.silkkv.ops.bench.frame.Benchmark;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
 /** How fast the engine is beside RocksDB. */
 @Command(
@@ -29,16 +19,14 @@ import picocli.CommandLine.Option;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
-final class BenchSpeedCommand implements Callable<Integer> {
-  private final Console console;
+final class BenchSpeedCommand extends BenchmarkCommand {
 
   @Mixin private final SpeedOptions options = new SpeedOptions();
 
-  @Option(names = "--json", paramLabel = "FILE", description = "Write all rounds there.")
-  private @Nullable Path json;
+  @Mixin final Json json = new Json();
 
   private BenchSpeedCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   static CommandLine commandLine(Console console) {
@@ -48,15 +36,7 @@ final class BenchSpeedCommand implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    int width = ResultTable.terminalWidth(console.environment());
-    RunProgress progress = new RunProgress(console.err(), console.interactive(), width);
-    SuiteResult result = new SpeedBench(options, progress).run(Launcher.ofThisProcess(), width);
-    console.out().print(result.text());
-    console.out().flush();
-    if (json != null) {
-      Files.writeString(json, result.json());
-    }
-    return result.met() ? ExitCode.OK : ExitCode.NOT_FOUND;
+  Benchmark benchmark(ParseResult typed) {
+    return options.benchmark();
   }
 }

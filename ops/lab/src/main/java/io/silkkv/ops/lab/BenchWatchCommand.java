@@ -1,22 +1,15 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.watch.WatchBench;
 import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.ops.local.FreePorts;
-import io.silkkv.ops.local.Launcher;
-import io.silkkv.ops.local.LocalCluster;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 
 /** What watchers cost writers. */
 @Command(
@@ -27,8 +20,7 @@ import picocli.CommandLine.Option;
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
-final class BenchWatchCommand implements Callable<Integer> {
-  private final Console console;
+final class BenchWatchCommand extends BenchmarkCommand {
 
   @Option(
       names = "--watchers",
@@ -73,41 +65,18 @@ final class BenchWatchCommand implements Callable<Integer> {
   private List<String> settings = new ArrayList<>();
 
   BenchWatchCommand(Console console) {
-    this.console = console;
+    super(console);
   }
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
-    check("--watchers", watchers, 1, 100_000);
-    check("--fan-out", fanOut, 1, watchers);
-    check("--rate", rate, 1, 100_000);
-    check("--seconds", seconds, 1, 3600);
-    check("--rounds", rounds, 1, 1000);
-    check("--warm-up-rounds", warmUpRounds, 0, 1000);
+  Benchmark benchmark(ParseResult typed) {
+    Flags.within("--watchers", watchers, 1, 100_000);
+    Flags.within("--fan-out", fanOut, 1, watchers);
+    Flags.within("--rate", rate, 1, 100_000);
+    Flags.within("--seconds", seconds, 1, 3600);
+    Flags.within("--rounds", rounds, 1, 1000);
+    Flags.within("--warm-up-rounds", warmUpRounds, 0, 1000);
     ClusterWish.checkSettings(settings);
-    Launcher launcher = Launcher.ofThisProcess();
-    Path root = Files.createTempDirectory("silkkv-watch-");
-    // A signal must not leave processes behind.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-    ClusterWish wish = ClusterWish.exactly(3, FreePorts.from(21_500, 30), 2);
-    WatchBench.Result result;
-    try (LocalCluster cluster = LocalCluster.open(root, wish, launcher, console.nanoClock())) {
-      cluster.start(settings, Duration.ofMinutes(2));
-      var plan = new WatchBench.Plan(watchers, fanOut, rate, seconds, rounds, warmUpRounds);
-      result = new WatchBench(plan, cluster.spec().endpoints(), console).run();
-    }
-    console.out().print(result.text());
-    LocalCluster.deleteTree(root);
-    return result.isWhole() ? ExitCode.OK : ExitCode.NOT_FOUND;
-  }
-
-  private static void check(String option, int value, int least, int most) {
-    if (value < least || value > most) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT, option + " must be " + least + " to " + most + " but is " + value);
-    }
+    return new WatchBench(watchers, fanOut, rate, seconds, rounds, warmUpRounds, settings);
   }
 }

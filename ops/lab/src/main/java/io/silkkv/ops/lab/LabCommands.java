@@ -11,10 +11,6 @@ public final class LabCommands implements CommandSet {
     silkkv
         .addSubcommand(BenchCommand.commandLine(console))
         .addSubcommand(new ChaosCommand(console))
-        .addSubcommand(new BenchEngineWorkerCommand(console))
-        .addSubcommand(new BenchStepWorkerCommand(console))
-        .addSubcommand(new BenchVolumeWorkerCommand(console))
-        .addSubcommand(new BenchClusterWorkerCommand(console))
-        .addSubcommand(new RheaNodeCommand(console));
+        .addSubcommand(new BenchWorkerCommand(console));
   }
 }

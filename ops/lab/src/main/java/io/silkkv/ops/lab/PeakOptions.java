@@ -5,6 +5,7 @@ import io.silkkv.ops.bench.cluster.Fault;
 import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.cluster.Peaks;
 import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.device.ControlGroup;
 import java.util.List;
 import java.util.Objects;
@@ -80,8 +81,7 @@ final class PeakOptions {
   Peaks peaks(double rate, int warmUpSeconds, int rounds) {
     boolean burst = BURST.equals(workload);
     if (!burst && !"long-peak".equals(workload)) {
-      throw BenchClusterCommand.bad(
-          "--workload is '" + workload + "': choose from burst and long-peak");
+      throw Flags.bad("--workload is '" + workload + "': choose from burst and long-peak");
     }
     Peaks peaks =
         new Peaks(
@@ -92,9 +92,9 @@ final class PeakOptions {
             Objects.requireNonNullElse(valleySeconds, burst ? 10 : 0),
             warmUpSeconds,
             rounds);
-    BenchClusterCommand.within("--peak-seconds", peaks.peakSeconds(), 1, MOST_SECONDS);
-    BenchClusterCommand.within("--valley-seconds", peaks.valleySeconds(), 0, MOST_SECONDS);
-    BenchClusterCommand.within("--valley-rate", peaks.valleyRate(), 1, rate);
+    Flags.within("--peak-seconds", peaks.peakSeconds(), 1, MOST_SECONDS);
+    Flags.within("--valley-seconds", peaks.valleySeconds(), 0, MOST_SECONDS);
+    Flags.within("--valley-rate", peaks.valleyRate(), 1, rate);
     return peaks;
   }
 
@@ -106,7 +106,7 @@ final class PeakOptions {
     long prefillBytes = ByteSize.parse("--prefill", prefill);
     long keys = prefillBytes / valueBytes;
     if (keys < 1 || keys > BenchClusterCommand.MOST_KEYS) {
-      throw BenchClusterCommand.bad(
+      throw Flags.bad(
           "--prefill is "
               + prefill
               + ", but must be 1 to 10,000,000 values of "
@@ -131,15 +131,14 @@ final class PeakOptions {
       return;
     }
     if (!fault.isReturn()) {
-      throw BenchClusterCommand.bad(
-          option + " does not go with --workload: choose catch-up or checkpoint");
+      throw Flags.bad(option + " does not go with --workload: choose catch-up or checkpoint");
     }
     if (!systems.stream().allMatch(SilkVariants::isSilkKv)) {
-      throw BenchClusterCommand.bad(
+      throw Flags.bad(
           option + " watches SilkKV's replicas: leave etcd and rheakv out of --systems");
     }
     if (peaks.peakSeconds() < 5) {
-      throw BenchClusterCommand.bad(option + " needs at least 5 --peak-seconds");
+      throw Flags.bad(option + " needs at least 5 --peak-seconds");
     }
   }
 }

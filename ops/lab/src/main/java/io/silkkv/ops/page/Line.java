@@ -1,43 +1,56 @@
 package io.silkkv.ops.page;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
- * One system's line on a chart: the median round with the range of all rounds around it.
+ * A line of a chart, with one value per bucket of seconds; NaN breaks it.
  *
- * @param system its name
- * @param color index of its color
- * @param value per bucket; NaN breaks the line
+ * @param css classes that give its color
+ * @param value the median round's
  * @param min the smallest round's
  * @param max the largest round's
- * @param marks whether the bucket gets a dot
+ * @param marks buckets that get a dot
  */
 public record Line(
-    String system,
-    int color,
+    String name,
+    String css,
+    Style style,
     List<Double> value,
     List<Double> min,
     List<Double> max,
-    List<Boolean> marks) {
+    Set<Integer> marks) {
 
-  /** Joins the rounds; each list has one value per bucket. */
-  public static Line over(
-      String system, int color, List<List<Double>> rounds, List<Boolean> marks) {
-    List<Double> value = new ArrayList<>();
-    List<Double> min = new ArrayList<>();
-    List<Double> max = new ArrayList<>();
-    for (int bucket = 0; bucket < marks.size(); bucket++) {
-      int at = bucket;
-      Figure figure = Figure.median(rounds.stream().map(round -> round.get(at)).toList());
-      value.add(figure.value());
-      min.add(figure.min());
-      max.add(figure.max());
-    }
-    return new Line(system, color, value, min, max, marks);
+  /** How it is drawn. */
+  public enum Style {
+    SOLID,
+    DASHED,
+    /** Filled, on top of the stacked lines before it. */
+    STACKED
   }
 
-  public boolean hasRange() {
-    return !min.equals(max);
+  public static Line of(String name, String css, Style style, List<Double> values) {
+    return new Line(name, css, style, values, values, values, Set.of());
+  }
+
+  /** Joins rounds of equal length. */
+  public static Line over(String name, String css, List<List<Double>> rounds, Set<Integer> marks) {
+    List<Figure> buckets =
+        IntStream.range(0, rounds.get(0).size())
+            .mapToObj(at -> Figure.median(rounds.stream().map(round -> round.get(at)).toList()))
+            .toList();
+    return new Line(
+        name,
+        css,
+        Style.SOLID,
+        buckets.stream().map(Figure::value).toList(),
+        buckets.stream().map(Figure::min).toList(),
+        buckets.stream().map(Figure::max).toList(),
+        marks);
+  }
+
+  public boolean isKnown() {
+    return value.stream().anyMatch(each -> !each.isNaN());
   }
 }

@@ -1,6 +1,6 @@
 package io.silkkv.ops.page;
 
-import java.util.Locale;
+import java.util.List;
 
 /** Builds the text of a page; what comes from outside is escaped on the way in. */
 public final class Markup {
@@ -18,7 +18,7 @@ public final class Markup {
     return this;
   }
 
-  /** Opens an element; attributes come as name, value, name, value; numbers as pixels. */
+  /** Opens an element; attributes come as name, value, name, value. */
   public Markup open(String element, Object... attributes) {
     tag(element, attributes);
     text.append('>');
@@ -30,46 +30,44 @@ public final class Markup {
     return this;
   }
 
-  /** An element without content, as SVG writes it. */
-  public Markup empty(String element, Object... attributes) {
-    tag(element, attributes);
-    text.append("/>");
-    return this;
-  }
-
   /** An element with nothing but text. */
   public Markup element(String element, String content, Object... attributes) {
     return open(element, attributes).text(content).close(element);
   }
 
-  /** A rectangle of a picture. */
-  public Markup rect(String css, double x, double y, double width, double height) {
-    return empty("rect", "class", css, "x", x, "y", y, "width", width, "height", height);
+  /** A table in a frame that scrolls. The first columns name a row. */
+  public Markup table(int names, List<String> titles, List<List<String>> rows) {
+    head(titles.subList(0, names), titles.subList(names, titles.size()));
+    for (List<String> cells : rows) {
+      open("tr");
+      for (int i = 0; i < cells.size(); i++) {
+        element(i < names ? "th" : "td", cells.get(i));
+      }
+      close("tr");
+    }
+    return endTable();
   }
 
-  /** A straight line of a picture. */
-  public Markup rule(String css, double x1, double y1, double x2, double y2) {
-    return empty("line", "class", css, "x1", x1, "y1", y1, "x2", x2, "y2", y2);
+  /** Opens such a table, up to its rows. */
+  public Markup head(List<String> names, List<String> figures) {
+    open("div", "class", "scroll").open("table").open("thead").open("tr");
+    names.forEach(name -> element("th", name, "class", "left", "scope", "col"));
+    figures.forEach(title -> element("th", title, "scope", "col"));
+    return close("tr").close("thead").open("tbody");
   }
 
-  /** A dot of a picture. */
-  public Markup dot(String css, double x, double y, double radius) {
-    return empty("circle", "class", css, "cx", x, "cy", y, "r", radius);
+  public Markup endTable() {
+    return close("tbody").close("table").close("div");
   }
 
-  /** A shape of a picture. */
-  public Markup path(String css, String path) {
-    return empty("path", "class", css, "d", path);
-  }
-
-  /** Words in a picture; {@code y} is their base line. */
-  public Markup label(String css, double x, double y, String words) {
-    return element("text", words, "class", css, "x", x, "y", y);
-  }
-
-  /** Opens the part of a picture that belongs to a system. */
-  public Markup system(int color) {
-    return open("g", "class", "system " + Palette.color(color), "data-system", color);
+  /** Opens a figure element with its caption. */
+  static Markup figure(String css, String title, String explanation) {
+    return new Markup()
+        .open("figure", "class", css)
+        .open("figcaption")
+        .element("h3", title)
+        .element("p", explanation)
+        .close("figcaption");
   }
 
   private void tag(String element, Object... attributes) {
@@ -79,20 +77,12 @@ public final class Markup {
       text.append(' ')
           .append(attributes[i])
           .append("=\"")
-          .append(value instanceof Double pixels ? px(pixels) : escape(String.valueOf(value)))
+          .append(escape(String.valueOf(value)))
           .append('"');
     }
   }
 
-  /** Tenths of a pixel are finer than any screen. */
-  public static String px(double pixels) {
-    double rounded = Math.rint(pixels * 10) / 10;
-    return rounded == Math.rint(rounded)
-        ? String.valueOf((long) rounded)
-        : String.format(Locale.ROOT, "%.1f", rounded);
-  }
-
-  public static String escape(String plain) {
+  private static String escape(String plain) {
     return plain
         .replace("&", "&amp;")
         .replace("<", "&lt;")

@@ -19,15 +19,31 @@ public final class PageFrame {
     page.raw("<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">");
     page.raw("<meta name=\"color-scheme\" content=\"light dark\">");
     page.element("title", title);
-    page.raw("<style>\n" + resource("page.css") + "</style>").close("head").open("body");
+    page.raw("<style>\n" + uplot("dist/uPlot.min.css") + resource("page.css") + "</style>")
+        .close("head")
+        .open("body");
     return page.open("main");
   }
 
   /** The whole page, after its content. */
   public static String end(Markup page) {
-    page.close("main").open("div", "id", "tip", "hidden", "hidden").close("div");
+    page.close("main")
+        .raw(
+            "\n<script>/*\n"
+                + uplot("LICENSE")
+                + "*/\n"
+                + uplot("dist/uPlot.iife.min.js")
+                + "</script>");
     page.raw("\n<script>\n" + resource("page.js") + "</script>\n");
     return page.close("body").close("html").raw("\n").toString();
+  }
+
+  /** A file of the chart library, which the console has too. */
+  private static String uplot(String file) {
+    String version =
+        resource("/META-INF/maven/org.webjars.npm/uplot/pom.properties")
+            .replaceFirst("(?s).*\\bversion=(\\S+).*", "$1");
+    return resource("/META-INF/resources/webjars/uplot/" + version + "/" + file);
   }
 
   /** A part of the page that lies beside this class. */

@@ -1,75 +1,91 @@
-// Values under the pointer, and the choice of systems. The page is whole without it.
+// Draws each Chart of the page with uPlot.
 (() => {
-  const tip = document.getElementById("tip");
-  const time = us =>
-    us < 999.5 ? us.toPrecision(3) + " µs" : us < 999500 ? (us / 1e3).toPrecision(3) + " ms" : (us / 1e6).toPrecision(3) + " s";
-  const write = {
-    "us": time,
-    "op/s": value => Math.round(value).toLocaleString("en") + " op/s",
-    "MB/s": value => value.toFixed(1) + " MB/s",
-    "MiB": value => value.toFixed(0) + " MiB",
+  const short = value => String(Number(value.toPrecision(3)));
+  const scaled = (step, names) => value => {
+    const power = Math.max(0, Math.min(names.length - 1, Math.floor(Math.log(value) / Math.log(step) + 1e-9)));
+    return short(value / step ** power) + " " + names[power];
   };
+  const whole = value => value.toLocaleString("en", { maximumFractionDigits: 1 });
+  const UNITS = {
+    MICROS: scaled(1000, ["µs", "ms", "s"]),
+    BYTES: scaled(1024, ["B", "KiB", "MiB", "GiB"]),
+    BYTES_PER_SECOND: value => short(value / 1e6) + " MB/s",
+    PER_SECOND: value => whole(value) + "/s",
+    COUNT: whole,
+  };
+  const theme = name => () => getComputedStyle(document.body).getPropertyValue(name).trim();
 
+  function colorOf(figure, css) {
+    const probe = Object.assign(document.createElement("i"), { className: css });
+    figure.append(probe);
+    return () => getComputedStyle(probe).getPropertyValue("--c").trim();
+  }
+
+  function shade(plot, values, per) {
+    const most = Math.max(...values, 1);
+    plot.ctx.save();
+    plot.ctx.fillStyle = theme("--load")();
+    values.forEach((value, bucket) => {
+      const [from, to] = [bucket, bucket + 1].map(edge => Math.round(plot.valToPos(edge * per, "x", true)));
+      plot.ctx.globalAlpha = 0.15 * value / most;
+      plot.ctx.fillRect(from, plot.bbox.top, to - from, plot.bbox.height);
+    });
+    plot.ctx.restore();
+  }
+
+  function draw(figure, group) {
+    const chart = JSON.parse(figure.querySelector("script").textContent);
+    const { total, perBucket } = chart.seconds;
+    const text = value => value == null ? "–" : UNITS[chart.unit](value);
+    const data = [chart.lines[0].value.map((_, bucket) => (bucket + 0.5) * perBucket)];
+    const series = [{ label: "second", value: (_, second) => second == null ? "–" : Math.floor(second - perBucket / 2) }];
+    const bands = [];
+    const add = (values, options) => { data.push(values); return series.push({ points: { show: false }, ...options }) - 1; };
+    let below = 0;
+    for (const line of chart.lines) {
+      const stroke = colorOf(figure, line.css);
+      const named = { label: line.name, stroke, value: (_, __, ___, at) => text(line.value[at]) };
+      if (line.style === "STACKED") {
+        const top = add(line.value.map((value, at) => value + (below && data[below][at])), { ...named, fill: stroke });
+        if (below) bands.push({ series: [top, below] });
+        below = top;
+        continue;
+      }
+      const part = { label: line.name, class: "part", stroke, width: 0 };
+      if (String(line.min) !== String(line.max)) {
+        bands.push({ series: [add(line.max, part), add(line.min, part)], fill: () => stroke() + "29" });
+      }
+      add(line.value, { ...named, width: 2, dash: line.style === "DASHED" || line.css.includes("again") ? [5, 4] : [] });
+      if (line.marks.length > 0) {
+        const marked = line.max.map((value, at) => line.marks.includes(at) ? value : null);
+        add(marked, { ...part, points: { show: true, size: 7, fill: stroke } });
+      }
+    }
+    const lines = { stroke: theme("--grid"), width: 1 };
+    const axis = { stroke: theme("--soft"), grid: lines, ticks: lines };
+    const size = () => ({ width: figure.firstChild.clientWidth, height: 300 });
+    const plot = new uPlot({
+      ...size(), series, bands,
+      padding: [10, 10, 0, 0],
+      cursor: { sync: { key: group }, drag: { x: false } },
+      scales: {
+        x: { time: false, range: [0, total] },
+        y: chart.unit === "MICROS" ? { distr: 3 } : { range: (_, __, most) => [0, 1.05 * most || 1] },
+      },
+      axes: [{ ...axis, label: "seconds since the load began" }, { ...axis, size: 80, values: (_, ticks) => ticks.map(tick => tick == null ? "" : text(tick)) }],
+      hooks: { drawClear: [drawn => shade(drawn, chart.shade, perBucket)] },
+    }, data, figure);
+    new ResizeObserver(() => plot.setSize(size())).observe(figure);
+    return plot;
+  }
+
+  const plots = [...document.querySelectorAll("section")].flatMap((section, group) =>
+    [...section.querySelectorAll("figure.chart")].map(figure => draw(figure, group)));
+  matchMedia("(prefers-color-scheme: dark)").addEventListener("change", () => plots.forEach(plot => plot.redraw(false, true)));
   document.querySelectorAll(".keys button").forEach(button =>
     button.addEventListener("click", () => {
-      const off = button.getAttribute("aria-pressed") === "true";
-      button.setAttribute("aria-pressed", String(!off));
-      document.querySelectorAll(`g[data-system="${button.dataset.system}"]`).forEach(group => group.classList.toggle("off", off));
+      const show = button.getAttribute("aria-pressed") !== "true";
+      button.setAttribute("aria-pressed", String(show));
+      plots.forEach(plot => plot.series.forEach((line, index) => line.label === button.textContent && plot.setSeries(index, { show })));
     }));
-
-  document.querySelectorAll("section").forEach(section => {
-    const charts = [...section.querySelectorAll("figure.chart")].map(figure => ({
-      svg: figure.querySelector(":scope > svg"),
-      data: JSON.parse(figure.querySelector("script").textContent),
-      cross: null,
-    }));
-    const clear = () => {
-      tip.hidden = true;
-      charts.forEach(chart => { if (chart.cross) { chart.cross.remove(); chart.cross = null; } });
-    };
-    const show = (chart, event) => {
-      const box = chart.svg.getBoundingClientRect();
-      const { left, right, total, per, unit, lines } = chart.data;
-      const x = (event.clientX - box.left) / box.width * chart.svg.viewBox.baseVal.width;
-      const second = Math.floor((x - left) / (right - left) * total);
-      if (second < 0 || second >= total) { clear(); return; }
-      const bucket = Math.floor(second / per);
-      const at = left + Math.min(total, (bucket + .5) * per) / total * (right - left);
-      charts.forEach(other => {
-        if (!other.cross) {
-          other.cross = document.createElementNS("http://www.w3.org/2000/svg", "line");
-          other.cross.setAttribute("class", "cross");
-          other.svg.append(other.cross);
-        }
-        other.cross.setAttribute("x1", at);
-        other.cross.setAttribute("x2", at);
-        other.cross.setAttribute("y1", 22);
-        other.cross.setAttribute("y2", other.svg.viewBox.baseVal.height - 34);
-      });
-      tip.replaceChildren();
-      const head = document.createElement("b");
-      head.textContent = per === 1 ? `second ${bucket}` : `seconds ${bucket * per} to ${Math.min(total, (bucket + 1) * per) - 1}`;
-      tip.append(head);
-      lines.forEach(line => {
-        const value = line.values[bucket];
-        const row = document.createElement("div");
-        const chip = document.createElement("i");
-        chip.className = line.class;
-        const name = document.createElement("span");
-        name.textContent = line.name;
-        const text = document.createElement("span");
-        text.textContent = value === null || value === undefined ? "–" : write[unit](value);
-        row.append(chip, name, text);
-        tip.append(row);
-      });
-      tip.hidden = false;
-      const width = tip.offsetWidth, height = tip.offsetHeight;
-      tip.style.left = (event.clientX + 16 + width > innerWidth ? event.clientX - 16 - width : event.clientX + 16) + "px";
-      tip.style.top = Math.max(4, Math.min(innerHeight - height - 4, event.clientY - height / 2)) + "px";
-    };
-    charts.forEach(chart => {
-      chart.svg.addEventListener("pointermove", event => show(chart, event));
-      chart.svg.addEventListener("pointerleave", clear);
-    });
-  });
 })();

@@ -78,7 +78,7 @@ class RamDiskTest {
 
   @Test
   void nothingIsMadeAfterItsRemoval() throws Exception {
-    RamDisk disk = RamDisk.measured(dir);
+    RamDisk disk = RamDisk.measured(dir, dir.resolve("disk"));
     disk.remove();
     assertThatThrownBy(() -> disk.create(1)).isInstanceOf(IllegalStateException.class);
   }

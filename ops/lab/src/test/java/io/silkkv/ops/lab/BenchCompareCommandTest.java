@@ -15,6 +15,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -62,16 +63,18 @@ class BenchCompareCommandTest {
 
   private Path write(String name, Figure p99) throws IOException {
     Path file = dir.resolve(name);
-    ReportJson.write(
+    Files.writeString(
         file,
-        new RunReport(
-            "bench engine",
-            "2026-11-30T00:00:00Z",
-            new MachineFacts(2, -1, "", "Linux", "Java", null),
-            List.of(),
-            List.of(
-                new Row("silkkv-silk", "burst", "put", 3, List.of(), Map.of(Metric.P99_US, p99))),
-            List.of()));
+        ReportJson.encode(
+            new RunReport(
+                "bench engine",
+                "2026-11-30T00:00:00Z",
+                new MachineFacts(2, -1, "", "Linux", "Java", null),
+                List.of(),
+                List.of(
+                    new Row(
+                        "silkkv-silk", "burst", "put", 3, List.of(), Map.of(Metric.P99_US, p99))),
+                List.of())));
     return file;
   }
 

@@ -8,18 +8,14 @@ import io.silkkv.ops.base.ExitCode;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class LabCommandsTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
-
-  @TempDir private Path dir;
 
   private int run(String... args) {
     Console console =
@@ -39,9 +35,7 @@ class LabCommandsTest {
   @Test
   void withoutACommandTheCommandsAreListed() {
     assertThat(run()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(text(err))
-        .contains("kv", "bench", "chaos")
-        .doesNotContain("bench-cluster-worker", "bench-step-worker", "rheakv-node");
+    assertThat(text(err)).contains("kv", "bench", "chaos").doesNotContain("bench-worker");
   }
 
   @ParameterizedTest
@@ -55,11 +49,11 @@ class LabCommandsTest {
         "bench engine --systems rocksdb-fixed|needs a rate",
         "bench engine --systems rocksdb --mode closed --rate 5|--mode closed has no --rate",
         "bench engine --systems rocksdb --device-limit fast|'fast' is not a rate",
-        "bench engine --systems rocksdb --memtable 1KB|--memtable is 1000 bytes",
-        "bench engine --systems rocksdb --seconds 0|--seconds is 0.0, but must be 1 to",
+        "bench engine --systems rocksdb --memtable 1KB|--memtable is 1,000, but must be at least 4,194,304",
+        "bench engine --systems rocksdb --seconds 0|--seconds is 0, but must be 1 to",
         "bench speed --only fil-100|--only 'fil-100' is unknown; did you mean 'fill-100'?",
         "bench speed --rounds 0|--rounds must be 1 to 100",
-        "bench space --keys 1|--keys is 1, but must be at least 10000",
+        "bench space --keys 1|--keys is 1, but must be at least 10,000",
         "bench space --packages /no/file|--packages: cannot read /no/file",
         "bench cluster --systems mysql|'mysql' is not a system: choose from silkkv",
         "bench cluster --systems etcd,etcd|--systems names one twice",
@@ -86,13 +80,7 @@ class LabCommandsTest {
 
   @Test
   void aPeerThatIsNotInstalledIsNamedWithTheCommandThatInstallsIt() {
-    System.setProperty("silkkv.launcher", Path.of("../bin/silkkv").toAbsolutePath().toString());
-    try {
-      assertThat(run("bench", "cluster", "--systems=silkkv,etcd", "--dir=" + dir.resolve("bench")))
-          .isEqualTo(ExitCode.BAD_INPUT);
-    } finally {
-      System.clearProperty("silkkv.launcher");
-    }
+    assertThat(run("bench", "cluster", "--systems=silkkv,etcd")).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(text(err)).contains("apt-get install etcd-server");
   }
 }

@@ -15,9 +15,11 @@ import java.util.stream.Collectors;
 /**
  * What was found, as text, JSON and a page.
  *
+ * @param command what was typed
  * @param firstErrors what the first calls that failed said
  */
-public record AvailabilityResult(List<Finding> findings, List<String> firstErrors) {
+record AvailabilityResult(
+    String command, MachineFacts machine, List<Finding> findings, List<String> firstErrors) {
   private static final List<Column> COLUMNS =
       List.of(
           new Column("step", true),
@@ -35,18 +37,8 @@ public record AvailabilityResult(List<Finding> findings, List<String> firstError
           .serializeSpecialFloatingPointValues()
           .create();
 
-  public AvailabilityResult {
-    findings = List.copyOf(findings);
-    firstErrors = List.copyOf(firstErrors);
-  }
-
-  /** Whether no limit was missed. */
-  public boolean met() {
-    return findings.stream().allMatch(Finding::met);
-  }
-
   /** The table and the count of limits. */
-  public String text(int width) {
+  String text(int width) {
     TextTable table = new TextTable(2, COLUMNS);
     findings.forEach(finding -> table.row(cells(finding)));
     StringBuilder text = new StringBuilder(table.text(width)).append('\n').append(count());
@@ -76,36 +68,17 @@ public record AvailabilityResult(List<Finding> findings, List<String> firstError
         Locale.ROOT, value < 10 && value != Math.rint(value) ? "%.2f" : "%,.0f", value);
   }
 
-  /** What a file holds: names and units are those of {@link Finding}. */
-  private record Report(
-      String command, MachineFacts machine, List<Finding> findings, List<String> firstErrors) {}
-
-  /**
-   * Everything, for a file.
-   *
-   * @param command what was typed
-   */
-  public String json(String command) {
-    return GSON.toJson(new Report(command, MachineFacts.read(null), findings, firstErrors)) + "\n";
+  String json() {
+    return GSON.toJson(this) + "\n";
   }
 
-  /**
-   * A page.
-   *
-   * @param command what was typed
-   */
-  public String page(String command) {
+  String page() {
     Markup page = PageFrame.begin("Availability").element("h1", "Availability under write load");
     page.element("p", count() + ". ").element("pre", command);
-    page.open("table").open("tr");
-    COLUMNS.forEach(column -> page.element("th", column.title()));
-    page.close("tr");
-    for (Finding finding : findings) {
-      page.open("tr");
-      cells(finding).forEach(cell -> page.element("td", cell));
-      page.close("tr");
-    }
-    page.close("table");
+    page.table(
+        2,
+        COLUMNS.stream().map(Column::title).toList(),
+        findings.stream().map(AvailabilityResult::cells).toList());
     firstErrors.forEach(error -> page.element("p", "a call failed: " + error));
     return PageFrame.end(page);
   }

@@ -1,6 +1,6 @@
 package io.silkkv.ops.bench.availability;
 
-import java.util.Arrays;
+import io.silkkv.ops.page.Figure;
 import java.util.List;
 
 /**
@@ -21,9 +21,7 @@ record Finding(
 
   /** The median, with a limit that it has to be under. */
   static Finding median(String step, String figure, List<Double> all, double limit) {
-    double[] sorted = all.stream().mapToDouble(Double::doubleValue).sorted().toArray();
-    double median = (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
-    return new Finding(step, figure + " p50", median, limit, true, all);
+    return new Finding(step, figure + " p50", Figure.median(all).value(), limit, true, all);
   }
 
   /** The largest value, with a limit that it must not exceed. */
@@ -38,9 +36,7 @@ record Finding(
 
   private static Finding most(
       String step, String figure, List<Double> all, double limit, boolean strict) {
-    double most =
-        Arrays.stream(all.stream().mapToDouble(Double::doubleValue).toArray())
-            .reduce(Double.NEGATIVE_INFINITY, Math::max);
+    double most = all.stream().reduce(Double.NEGATIVE_INFINITY, Math::max);
     return new Finding(step, figure + " max", most, limit, strict, all);
   }
 

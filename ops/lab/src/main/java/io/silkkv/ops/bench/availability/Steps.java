@@ -1,130 +1,211 @@
 package io.silkkv.ops.bench.availability;
 
-import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.cluster.Contestant;
+import io.silkkv.ops.bench.cluster.SilkReplicas;
+import io.silkkv.ops.bench.cluster.SilkSystem;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.bench.load.figures.OpFigures;
+import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.Metric;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.function.Consumer;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
 
-/** Leaders that die or move, and nodes that restart. Limits are in milliseconds. For one thread. */
+/**
+ * Leaders that die or move, and nodes that restart or return. The limits are those that
+ * docs/benchmarks.md promises. For one thread.
+ */
 final class Steps {
-  private static final double KILL_MEDIAN_LIMIT = 3_000;
-  private static final double KILL_LIMIT = 6_000;
-  private static final double TRANSFER_LIMIT = 300;
+  private static final double KILL_MEDIAN_MILLIS = 3_000;
+  private static final double KILL_MILLIS = 6_000;
+  private static final double TRANSFER_MILLIS = 300;
+  private static final double RETURN_SECONDS = 30;
+  private static final double RETURN_P99_RATIO = 2;
 
-  /** How long after a transfer is looked for silence. */
-  private static final double AFTER_TRANSFER_SECONDS = 1;
+  /** Until a load is under way. */
+  private static final double LEAD_SECONDS = 0.2;
 
-  private final Stage stage;
-  private final double calmSeconds;
-  private final Consumer<String> progress;
+  /** About as long as a return takes, so that both see as many flushes. */
+  private static final double COMPARISON_SECONDS = 10;
 
-  Steps(Stage stage, double calmSeconds, Consumer<String> progress) {
-    this.stage = stage;
-    this.calmSeconds = calmSeconds;
-    this.progress = progress;
+  /** What a follower may have got between its last answer and its end. */
+  private static final long MARGIN_ENTRIES = 1_000;
+
+  private static final int FIRST_ERRORS = 5;
+
+  private final AvailabilityBench plan;
+  private final Bench bench;
+  private final SilkSystem silk;
+  private final SilkReplicas replicas;
+  private final Contestant contestant;
+  private final List<String> errors = new ArrayList<>();
+
+  Steps(
+      AvailabilityBench plan,
+      Bench bench,
+      SilkSystem silk,
+      SilkReplicas replicas,
+      Contestant contestant) {
+    this.plan = plan;
+    this.bench = bench;
+    this.silk = silk;
+    this.replicas = replicas;
+    this.contestant = contestant;
+  }
+
+  /** Leadership moves to the next node when it is asked to. */
+  List<Finding> transfers(int count) throws IOException, InterruptedException {
+    List<Measurement> rounds = new ArrayList<>();
+    List<Double> calls = new ArrayList<>();
+    for (int round = 1; round <= count; round++) {
+      String leader = calm(round);
+      rounds.add(
+          during(
+              "transfer",
+              round,
+              () -> {
+                long start = bench.nanos();
+                replicas.transferLeadership(leader, replicas.after(leader));
+                calls.add(1e3 * bench.secondsSince(start));
+                Settling.pause(1);
+              }));
+    }
+    return List.of(
+        Finding.median("transfer", "no write, ms", silence(rounds), TRANSFER_MILLIS),
+        Finding.mostUnder("transfer", "no write, ms", silence(rounds), TRANSFER_MILLIS),
+        Finding.info("transfer", "call, ms", calls),
+        Finding.info("transfer", "failed calls", failed(rounds)));
   }
 
   /** SIGKILL to the leader; it comes back before the next one. */
   List<Finding> kills(int count) throws IOException, InterruptedException {
-    List<Double> away = new ArrayList<>();
-    List<Double> failed = new ArrayList<>();
-    for (int i = 1; i <= count; i++) {
-      stage.pause(calmSeconds);
-      String leader = stage.leader();
-      Window window = stage.load().open();
-      stage.cluster().node(leader).kill();
-      // Until there is another leader, and longer: what comes right after it counts, too.
-      String next = stage.leader();
-      stage.pause(calmSeconds);
-      stage.start(leader);
-      stage.load().shut(window);
-      away.add(window.silenceMillis(stage.now()));
-      failed.add((double) window.failed());
-      say("kill %d of %d: %s, then %s; no write for %.0f ms", i, count, leader, next, last(away));
+    List<Measurement> rounds = new ArrayList<>();
+    for (int round = 1; round <= count; round++) {
+      String leader = calm(round);
+      rounds.add(
+          during(
+              "kill",
+              round,
+              () -> {
+                silk.cluster().node(leader).kill();
+                // Until there is another leader, and longer: what comes right after it counts, too.
+                String unused = replicas.leader();
+                Settling.pause(plan.calmSeconds());
+                silk.start(leader);
+              }));
     }
     return List.of(
-        Finding.median("leader killed", "no write, ms", away, KILL_MEDIAN_LIMIT),
-        Finding.most("leader killed", "no write, ms", away, KILL_LIMIT),
-        Finding.info("leader killed", "failed calls", failed));
-  }
-
-  /** Leadership moves to the next node when it is asked to. */
-  List<Finding> transfers(int count) throws InterruptedException {
-    List<Double> away = new ArrayList<>();
-    List<Double> calls = new ArrayList<>();
-    List<Double> failed = new ArrayList<>();
-    for (int i = 1; i <= count; i++) {
-      stage.pause(calmSeconds);
-      String leader = stage.leader();
-      String next = stage.after(leader);
-      Window window = stage.load().open();
-      long start = stage.now();
-      try {
-        stage.admin().transferLeadership(stage.address(leader), Stage.SHARD, next);
-      } catch (StatusRuntimeException e) {
-        throw new OpsException(
-            ExitCode.UNAVAILABLE, leader + " did not hand over to " + next + ": " + e, e);
-      }
-      calls.add((stage.now() - start) / 1e6);
-      stage.pause(AFTER_TRANSFER_SECONDS);
-      stage.load().shut(window);
-      away.add(window.silenceMillis(stage.now()));
-      failed.add((double) window.failed());
-      say(
-          "transfer %d of %d: %s to %s in %.0f ms; no write for %.0f ms",
-          i, count, leader, next, last(calls), last(away));
-    }
-    return List.of(
-        Finding.median("transfer", "no write, ms", away, TRANSFER_LIMIT),
-        Finding.mostUnder("transfer", "no write, ms", away, TRANSFER_LIMIT),
-        Finding.info("transfer", "call, ms", calls),
-        Finding.info("transfer", "failed calls", failed));
+        Finding.median("leader killed", "no write, ms", silence(rounds), KILL_MEDIAN_MILLIS),
+        Finding.most("leader killed", "no write, ms", silence(rounds), KILL_MILLIS),
+        Finding.info("leader killed", "failed calls", failed(rounds)));
   }
 
   /** Every node stops and starts, one after the other. */
-  List<Finding> restarts(int rounds) throws IOException, InterruptedException {
-    List<Double> failed = new ArrayList<>();
-    List<Double> away = new ArrayList<>();
-    List<Double> slowest = new ArrayList<>();
-    for (int round = 1; round <= rounds; round++) {
-      for (String node : stage.cluster().spec().nodeIds()) {
-        stage.pause(calmSeconds);
-        boolean leads = stage.leader().equals(node);
-        Window window = stage.load().open();
-        stage.stop(node);
-        stage.start(node);
-        stage.load().shut(window);
-        failed.add((double) window.failed());
-        away.add(window.silenceMillis(stage.now()));
-        slowest.add(window.latencyMillis(100));
-        say(
-            "restart %d of %d: %s%s; %.0f of %d calls failed, the slowest took %.0f ms, no write"
-                + " for %.0f ms",
-            round,
-            rounds,
-            node,
-            leads ? ", the leader" : "",
-            last(failed),
-            window.done() + window.failed(),
-            last(slowest),
-            last(away));
+  List<Finding> restarts(int count) throws IOException, InterruptedException {
+    List<Measurement> rounds = new ArrayList<>();
+    for (int round = 1; round <= count; round++) {
+      for (String node : silk.cluster().spec().nodeIds()) {
+        String unused = calm(round);
+        rounds.add(
+            during(
+                "restart of " + node,
+                round,
+                () -> {
+                  silk.stop(node);
+                  silk.start(node);
+                }));
       }
     }
     return List.of(
-        Finding.most("rolling restart", "failed calls", failed, 0),
-        Finding.info("rolling restart", "slowest call, ms", slowest),
-        Finding.info("rolling restart", "no write, ms", away));
+        Finding.most("rolling restart", "failed calls", failed(rounds), 0),
+        Finding.info("rolling restart", "slowest call, ms", millis(rounds, OpFigures::max)),
+        Finding.info("rolling restart", "no write, ms", silence(rounds)));
   }
 
-  private static double last(List<Double> values) {
-    return values.get(values.size() - 1);
+  /** A follower is killed, stays away until the log begins after what it has, and comes back. */
+  List<Finding> returns(int count) throws IOException, InterruptedException {
+    List<Measurement> before = new ArrayList<>();
+    List<Measurement> away = new ArrayList<>();
+    List<Measurement> back = new ArrayList<>();
+    for (int round = 1; round <= count; round++) {
+      String node = replicas.after(calm(round));
+      before.add(contestant.drive("before a return", round, plan.puts(COMPARISON_SECONDS)));
+      away.add(
+          during(
+              "absence",
+              round,
+              () -> {
+                long applied = replicas.replicaOn(node).getAppliedIndex();
+                silk.cluster().node(node).kill();
+                replicas.awaitLogStart(applied + MARGIN_ENTRIES);
+              }));
+      back.add(during("return", round, () -> silk.start(node)));
+      if (replicas.replicaOn(node).getInstalledCheckpoints() == 0) {
+        throw new OpsException(
+            ExitCode.FAULT, node + " came back without a checkpoint: nothing was measured");
+      }
+    }
+    List<Double> without = millis(before, OpFigures::p99);
+    List<Double> with = millis(back, OpFigures::p99);
+    List<Double> ratios =
+        IntStream.range(0, count).mapToObj(i -> with.get(i) / without.get(i)).toList();
+    List<Double> seconds =
+        back.stream().map(round -> round.load().seconds() - LEAD_SECONDS).toList();
+    return List.of(
+        Finding.most("return", "until caught up, s", seconds, RETURN_SECONDS),
+        Finding.median("return", "p99 during / before", ratios, RETURN_P99_RATIO),
+        Finding.info("return", "p99 before, ms", without),
+        Finding.info("return", "p99 while away, ms", millis(away, OpFigures::p99)),
+        Finding.info("return", "p99 during, ms", with));
   }
 
-  private void say(String format, Object... arguments) {
-    progress.accept(String.format(Locale.ROOT, format, arguments));
+  /** What the first calls that failed said. */
+  List<String> firstErrors() {
+    return errors.stream().limit(FIRST_ERRORS).toList();
+  }
+
+  /** Returns the leader after the load between two events. */
+  private String calm(int round) throws IOException, InterruptedException {
+    errors.addAll(
+        contestant.drive("calm", round, plan.puts(plan.calmSeconds())).load().firstErrors());
+    return replicas.leader();
+  }
+
+  private Measurement during(String event, int round, Bench.Action action)
+      throws IOException, InterruptedException {
+    Measurement measured =
+        contestant.drive(
+            event,
+            round,
+            plan.puts(LEAD_SECONDS),
+            () -> {
+              Settling.pause(LEAD_SECONDS);
+              contestant.noteFault();
+              action.run();
+            });
+    errors.addAll(measured.load().firstErrors());
+    bench.note(
+        "  no write for %.0f ms, %d calls failed",
+        measured.figures().get(Metric.UNAVAILABLE_MS), measured.load().failed());
+    return measured;
+  }
+
+  private static List<Double> silence(List<Measurement> rounds) {
+    return rounds.stream()
+        .map(round -> round.figures().getOrDefault(Metric.UNAVAILABLE_MS, Double.NaN))
+        .toList();
+  }
+
+  private static List<Double> failed(List<Measurement> rounds) {
+    return rounds.stream().map(round -> (double) round.load().failed()).toList();
+  }
+
+  private static List<Double> millis(List<Measurement> rounds, ToLongFunction<OpFigures> latency) {
+    return rounds.stream().map(round -> round.load().worstMillis(latency)).toList();
   }
 }

@@ -1,182 +1,157 @@
 package io.silkkv.ops.bench.bulk;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import io.silkkv.client.KvClient;
-import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.load.ParkingPacer;
-import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.ops.local.FreePorts;
-import io.silkkv.ops.local.Launcher;
-import io.silkkv.ops.local.LocalCluster;
-import io.silkkv.ops.local.NodeProcess;
-import java.io.BufferedOutputStream;
-import java.io.FileOutputStream;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.Table;
+import io.silkkv.ops.bench.cluster.BulkCommands;
+import io.silkkv.ops.bench.cluster.ClusterLoad;
+import io.silkkv.ops.bench.cluster.Contestant;
+import io.silkkv.ops.bench.cluster.Drive;
+import io.silkkv.ops.bench.cluster.SilkSystem;
+import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.load.data.OpKind;
+import io.silkkv.ops.bench.report.Measurement;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Locale;
+import java.util.stream.Stream;
 
-/** Runs the real commands against three local nodes, one after the other, under live traffic. */
-public final class BulkBench {
-  private static final int RECORD_BYTES = 1 << 10;
-  private static final long SAMPLE_MILLIS = 100;
-
-  /** What a command reports: the start of its JVM would weigh on the short run of puts. */
-  private static final Pattern OWN_TIME = Pattern.compile(" in (\\d+\\.\\d) s");
-
-  /**
-   * @param putsBytes size of the file that is loaded by puts: once to warm up, once measured
-   * @param calm how long live traffic runs alone: once to settle, once measured
-   * @param nice of the commands
-   * @param bulkOptions for ingest and backup
-   */
-  public record Plan(
-      long ingestBytes,
-      long putsBytes,
-      int callsPerSecond,
-      Duration calm,
-      int nice,
-      List<String> bulkOptions,
-      List<String> settings) {}
-
-  private final Plan plan;
-  private final Console console;
-  private final Launcher launcher;
-  private final Path root;
+/**
+ * Runs the real commands against three local nodes, one after the other, under live traffic.
+ *
+ * @param putsBytes size of the file that is loaded by puts: once to warm up, once measured
+ * @param calmSeconds how long live traffic runs alone: once to settle, once measured
+ * @param bulkOptions for ingest and backup
+ */
+public record BulkBench(
+    long ingestBytes,
+    long putsBytes,
+    int callsPerSecond,
+    int calmSeconds,
+    int nice,
+    List<String> bulkOptions,
+    List<String> settings)
+    implements Benchmark {
+  private static final ClusterLoad LIVE = ClusterLoad.plain(10_000, 256);
 
   /**
-   * @param root an empty directory
+   * @param nodeRss highest peak of a node since its start
    */
-  public BulkBench(Plan plan, Console console, Launcher launcher, Path root) {
-    this.plan = plan;
-    this.console = console;
-    this.launcher = launcher;
-    this.root = root;
-  }
+  private record Phase(Measurement live, long bytes, BulkCommands.Done command, long nodeRss) {
+    double rate() {
+      return bytes / command.seconds();
+    }
 
-  public BulkResult run() throws IOException, InterruptedException {
-    console.err().println("writing the input files in " + root);
-    String sample = write("puts", plan.putsBytes());
-    String input = write("ingest", plan.ingestBytes());
-    String backups = root.resolve("backups").toString();
-    ClusterWish wish = ClusterWish.exactly(3, FreePorts.from(21_400, 30), 1);
-    // A signal must not leave processes behind.
-    Runtime.getRuntime()
-        .addShutdownHook(
-            new Thread(
-                () -> ProcessHandle.current().children().forEach(ProcessHandle::destroyForcibly)));
-    try (LocalCluster cluster =
-        LocalCluster.open(root.resolve("cluster"), wish, launcher, console.nanoClock())) {
-      cluster.start(plan.settings(), Duration.ofMinutes(2));
-      try (KvClient client = KvClient.builder().endpoints(cluster.spec().endpoints()).build();
-          LiveLoad live =
-              new LiveLoad(client.async(), plan.callsPerSecond(), console.nanoClock())) {
-        var unusedWarmUp = command(cluster, live, plan.putsBytes(), "load", sample);
-        BulkResult.Phase puts = command(cluster, live, plan.putsBytes(), "load", sample);
-        var unusedSettling = alone(cluster, live);
-        BulkResult.Phase ingest =
-            command(
-                cluster, live, plan.ingestBytes(), "load", "--ingest", "--temp-dir=" + root, input);
-        BulkResult.Phase backup =
-            command(cluster, live, plan.ingestBytes() + plan.putsBytes(), "backup", backups);
-        // Last, because a baseline with a busy JIT would flatter the rest.
-        return new BulkResult(puts, alone(cluster, live), ingest, backup);
-      }
+    double p99Millis(OpKind kind) {
+      return live.load().worstMillis(op -> op.op() == kind ? op.p99() : 0);
     }
   }
 
-  /** Random keys in random order, with values that hardly compress. */
-  private String write(String name, long bytes) throws IOException {
-    Path file = root.resolve(name + ".tsv");
-    SplittableRandom random = new SplittableRandom(bytes);
-    byte[] noise = new byte[RECORD_BYTES * 3 / 4];
-    try (FileOutputStream stored = new FileOutputStream(file.toFile());
-        OutputStream out = new BufferedOutputStream(stored, 1 << 20)) {
-      for (long written = 0; written < bytes; written += RECORD_BYTES) {
-        byte[] key =
-            (name + "/" + HexFormat.of().toHexDigits(random.nextLong()) + "\t").getBytes(UTF_8);
-        random.nextBytes(noise);
-        out.write(key);
-        out.write(Base64.getEncoder().encode(noise), 0, RECORD_BYTES - key.length - 1);
-        out.write('\n');
-      }
-      out.flush();
-      // Its writeback would disturb the measurement.
-      stored.getFD().sync();
+  @Override
+  public Verdict run(Bench bench) throws IOException, InterruptedException {
+    try (Site site = bench.site()) {
+      SilkSystem silk =
+          new SilkSystem(
+              site, SilkVariants.DEFAULTS, SilkVariants.of(List.of()), settings, List.of());
+      BulkCommands commands = new BulkCommands(site, silk.endpoints(), nice);
+      List<String> load = List.of("load", commands.file("puts", putsBytes));
+      List<String> ingest =
+          bulk(
+              "load",
+              "--ingest",
+              "--temp-dir=" + site.directory(),
+              commands.file("ingest", ingestBytes));
+      List<String> backup = bulk("backup", site.directory().resolve("backups").toString());
+      Run run = new Run(silk, new Contestant(site, silk, LIVE), commands);
+      run.contestant.fill();
+      run.phase("warm-up", putsBytes, load);
+      Phase puts = run.phase("puts", putsBytes, load);
+      run.phase("settling", 0, List.of());
+      Phase ingested = run.phase("ingest", ingestBytes, ingest);
+      Phase saved = run.phase("backup", ingestBytes + putsBytes, backup);
+      // Last, because a baseline with a busy JIT would flatter the rest.
+      Phase alone = run.phase("alone", 0, List.of());
+      List<Phase> phases = List.of(puts, alone, ingested, saved);
+      bench.report(null, phases.stream().map(Phase::live).toList());
+      return Verdict.of(
+          table(phases, alone)
+              + String.format(
+                  Locale.ROOT,
+                  "%ningest is %.1f times as fast as puts%n",
+                  ingested.rate() / puts.rate()));
     }
-    return file.toString();
   }
 
-  private BulkResult.Phase alone(LocalCluster cluster, LiveLoad live) throws InterruptedException {
-    console.err().println("live traffic alone");
-    new ParkingPacer(console.nanoClock())
-        .awaitTime(console.nanoClock().getAsLong() + plan.calm().toNanos());
-    return new BulkResult.Phase(
-        0, plan.calm().toMillis() / 1e3, live.take(), 0, peakOfNodes(cluster));
+  private List<String> bulk(String... words) {
+    return Stream.concat(Stream.of(words), bulkOptions.stream()).toList();
   }
 
-  private BulkResult.Phase command(LocalCluster cluster, LiveLoad live, long bytes, String... words)
-      throws IOException, InterruptedException {
-    List<String> arguments = new ArrayList<>(List.of(words));
-    if (arguments.contains("--ingest") || arguments.contains("backup")) {
-      arguments.addAll(plan.bulkOptions());
+  /** The phases of one cluster. */
+  private final class Run {
+    private final SilkSystem silk;
+    private final Contestant contestant;
+    private final BulkCommands commands;
+
+    Run(SilkSystem silk, Contestant contestant, BulkCommands commands) {
+      this.silk = silk;
+      this.contestant = contestant;
+      this.commands = commands;
     }
-    arguments.add("--endpoint=" + String.join(",", cluster.spec().endpoints()));
-    console.err().println("silkkv " + String.join(" ", words));
-    Path log = root.resolve("command.log");
-    ProcessBuilder builder =
-        launcher.command(arguments).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.command().addAll(0, List.of("nice", "-n", Integer.toString(plan.nice())));
-    // These are for another cluster.
-    builder
-        .environment()
-        .keySet()
-        .removeIf(name -> name.matches("SILKKV_(CACERT|CERT|KEY|TOKEN.*)"));
-    Process process = builder.start();
-    long peak = 0;
-    while (!process.waitFor(SAMPLE_MILLIS, TimeUnit.MILLISECONDS)) {
-      peak = Math.max(peak, peakRss(process.pid()));
+
+    /** Without words, live traffic runs alone. */
+    @CanIgnoreReturnValue
+    Phase phase(String name, long bytes, List<String> words)
+        throws IOException, InterruptedException {
+      BulkCommands.Done[] done = {new BulkCommands.Done(calmSeconds, 0)};
+      Drive drive =
+          Drive.steady(
+              ClusterLoad.ClusterOp.MIXED, callsPerSecond, words.isEmpty() ? calmSeconds : 1);
+      Measurement live =
+          contestant.drive(
+              name, 1, drive, words.isEmpty() ? null : () -> done[0] = commands.run(words));
+      return new Phase(
+          live,
+          bytes,
+          done[0],
+          silk.pids().stream().mapToLong(BulkCommands::peakRssBytes).max().orElse(0));
     }
-    String printed = Files.readString(log);
-    Matcher time = OWN_TIME.matcher(printed);
-    console.err().print(printed.indent(2));
-    if (process.exitValue() != ExitCode.OK || !time.find()) {
-      throw new OpsException(
-          ExitCode.FAULT, "'" + words[0] + "' failed; the nodes' logs are in " + root);
-    }
-    return new BulkResult.Phase(
-        bytes, Double.parseDouble(time.group(1)), live.take(), peak, peakOfNodes(cluster));
   }
 
-  private static long peakOfNodes(LocalCluster cluster) {
-    return cluster.nodes().stream()
-        .mapToLong(NodeProcess::pid)
-        .map(BulkBench::peakRss)
-        .max()
-        .orElse(0);
+  private static Table table(List<Phase> phases, Phase alone) {
+    Table table =
+        new Table(
+            "PHASE",
+            "DATA",
+            "SECONDS",
+            "PER SECOND",
+            "GET P99",
+            "PUT P99",
+            "FAILED",
+            "COMMAND RSS",
+            "NODE RSS");
+    for (Phase phase : phases) {
+      table.row(
+          phase.live().workload(),
+          size(phase.bytes()),
+          String.format(Locale.ROOT, "%.1f", phase.command().seconds()),
+          size((long) phase.rate()),
+          latency(phase.p99Millis(OpKind.GET), alone.p99Millis(OpKind.GET)),
+          latency(phase.p99Millis(OpKind.PUT), alone.p99Millis(OpKind.PUT)),
+          phase.live().load().failed(),
+          size(phase.command().peakRssBytes()),
+          size(phase.nodeRss()));
+    }
+    return table;
   }
 
-  /** 0 when the process has ended, or the system does not say. */
-  private static long peakRss(long pid) {
-    try {
-      return Files.readAllLines(Path.of("/proc", Long.toString(pid), "status")).stream()
-          .filter(line -> line.startsWith("VmHWM:"))
-          .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-          .sum();
-    } catch (IOException unknown) {
-      return 0;
-    }
+  private static String latency(double millis, double aloneMillis) {
+    return String.format(Locale.ROOT, "%.1f ms (%.1fx)", millis, millis / aloneMillis);
+  }
+
+  private static String size(long bytes) {
+    return bytes <= 0 ? "-" : ByteSize.rounded(bytes);
   }
 }

@@ -1,9 +1,8 @@
 package io.silkkv.ops.bench.cluster;
 
-import java.io.IOException;
+import io.silkkv.ops.bench.load.Settling;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Tells when servers have done what loads left behind: flushes, compactions, and those that begin
@@ -47,14 +46,25 @@ final class Aftermath {
   }
 
   /** Waits until the servers of one system have done what a load left, or for a bounded time. */
-  static void await(ClusterSystem system) throws IOException, InterruptedException {
-    Aftermath aftermath = new Aftermath(3);
-    double cores;
+  static void await(ClusterSystem system) throws InterruptedException {
+    new Aftermath(3).await(List.of(system));
+  }
+
+  void await(List<ClusterSystem> systems) throws InterruptedException {
+    List<Double> cores;
     do {
-      ServerFigures before = ServerFigures.read(system.pids());
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(1, TimeUnit.SECONDS);
-      cores = ServerFigures.read(system.pids()).since(before).cpuSeconds();
-    } while (!aftermath.isOver(List.of(cores)));
+      cores = usedIn(1, systems).stream().map(ServerFigures::cpuSeconds).toList();
+    } while (!isOver(cores));
+  }
+
+  /** What the servers of each system use in the next seconds. */
+  static List<ServerFigures> usedIn(int seconds, List<ClusterSystem> systems)
+      throws InterruptedException {
+    List<ServerFigures> before =
+        systems.stream().map(system -> ServerFigures.read(system.pids())).toList();
+    Settling.pause(seconds);
+    return IntStream.range(0, systems.size())
+        .mapToObj(i -> ServerFigures.read(systems.get(i).pids()).since(before.get(i)))
+        .toList();
   }
 }

@@ -1,87 +1,101 @@
 package io.silkkv.ops.bench.cluster;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.ops.bench.report.Metric;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.function.LongSupplier;
 
-/**
- * Counts successes in steps of ten milliseconds and says for how long there were none. Thread-safe.
- */
+/** What a fault did to the successes of a load. Times are nanoseconds of one clock. Thread-safe. */
 final class Availability {
-  static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int RATE_STEPS = 50;
   private static final double RATE_BACK = 0.8;
 
-  private final LongSupplier nanoClock;
-  private final long startNanos;
-  private final AtomicIntegerArray successes;
+  private final long start;
+
+  /** Successes by step of time. */
+  @GuardedBy("this")
+  private final int[] successes;
+
+  @GuardedBy("this")
+  private OptionalLong fault = OptionalLong.empty();
+
+  /** The last success, the fault or the end, whichever is latest. */
+  @GuardedBy("this")
+  private long last;
+
+  @GuardedBy("this")
+  private long longestSilence;
+
+  @GuardedBy("this")
+  private long silenceEnd;
 
   /**
-   * Starts now.
-   *
-   * @param seconds how long it counts; what comes later is left out
+   * @param seconds for which the rate is known
    */
-  Availability(LongSupplier nanoClock, double seconds) {
-    this.nanoClock = nanoClock;
-    this.startNanos = nanoClock.getAsLong();
-    this.successes =
-        new AtomicIntegerArray((int) Math.ceil(seconds * TimeUnit.SECONDS.toNanos(1) / STEP_NANOS));
+  Availability(long start, double seconds) {
+    this.start = start;
+    this.last = start;
+    this.successes = new int[(int) Math.ceil(seconds * 1e9 / STEP_NANOS)];
   }
 
-  /** An operation has just succeeded. */
-  void success() {
-    int step = step(nanoClock.getAsLong());
-    if (step < successes.length()) {
-      successes.getAndIncrement(step);
+  synchronized void fault(long now) {
+    fault = OptionalLong.of(now);
+    last = now;
+    longestSilence = 0;
+  }
+
+  synchronized void success(long now) {
+    if (step(now) < successes.length) {
+      successes[step(now)]++;
     }
+    end(now);
+  }
+
+  /** Silence until the end of the load counts too. */
+  synchronized void end(long now) {
+    if (now - last > longestSilence) {
+      longestSilence = now - last;
+      silenceEnd = now;
+    }
+    last += Math.max(0, now - last);
+  }
+
+  /** Empty without a fault. */
+  synchronized Map<Metric, Double> figures() {
+    if (fault.isEmpty()) {
+      return Map.of();
+    }
+    int struck = step(fault.getAsLong());
+    // Shorter silence is what any pause of the machine looks like.
+    int from = longestSilence >= SILENCE_NANOS ? step(silenceEnd) : struck;
+    return Map.of(
+        Metric.UNAVAILABLE_MS, longestSilence / 1e6, Metric.RATE_BACK_MS, rateBack(struck, from));
   }
 
   private int step(long nanos) {
-    return (int) Math.min(Integer.MAX_VALUE, (nanos - startNanos) / STEP_NANOS);
+    return (int) ((nanos - start) / STEP_NANOS);
   }
 
-  /** What a fault at a time of the clock did. */
-  FaultFigures around(int member, long faultNanos) {
-    int fault = Math.min(step(faultNanos), successes.length());
-    int longest = 0;
-    int longestEnd = fault;
-    int empty = 0;
-    for (int step = fault; step < successes.length(); step++) {
-      empty = successes.get(step) == 0 ? empty + 1 : 0;
-      if (empty > longest) {
-        longest = empty;
-        longestEnd = step + 1;
-      }
-    }
-    // Shorter silence is what any pause of the machine looks like.
-    int from = longest * STEP_NANOS >= SILENCE_NANOS ? longestEnd : fault;
-    return new FaultFigures(member, millis(longest), rateBack(fault, from));
-  }
-
-  /** From the fault; looks from another step on. */
-  private double rateBack(int fault, int from) {
+  /** Milliseconds from the fault, looking from another step on; NaN when it did not come back. */
+  @GuardedBy("this")
+  private double rateBack(int struck, int from) {
     // The start of a round is left out: the calls in flight have yet to get going.
-    int settled = fault / 5;
-    double wanted =
-        RATE_BACK * RATE_STEPS * sum(settled, fault) / Math.max(1.0, (double) fault - settled);
-    for (int step = from; step + RATE_STEPS <= successes.length(); step++) {
+    int settled = struck / 5;
+    double wanted = RATE_BACK * RATE_STEPS * sum(settled, struck) / Math.max(1, struck - settled);
+    for (int step = from; step + RATE_STEPS <= Math.min(successes.length, step(last)); step++) {
       if (sum(step, step + RATE_STEPS) >= wanted) {
-        return millis(step - fault);
+        return (step - struck) * (STEP_NANOS / 1e6);
       }
     }
     return Double.NaN;
   }
 
-  private long sum(int from, int to) {
-    long sum = 0;
-    for (int step = from; step < to; step++) {
-      sum += successes.get(step);
-    }
-    return sum;
-  }
-
-  private static double millis(int steps) {
-    return (double) TimeUnit.NANOSECONDS.toMillis(steps * STEP_NANOS);
+  @GuardedBy("this")
+  private int sum(int from, int to) {
+    return Arrays.stream(successes, from, to).sum();
   }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.ops.bench.load.Phase;
 import io.silkkv.ops.bench.load.data.KeyChooser;
 import io.silkkv.ops.bench.load.data.KeyFormat;
 import io.silkkv.ops.bench.load.data.OpKind;
@@ -91,6 +92,17 @@ public record ClusterLoad(
               + name
               + "' is not an operation: choose from put, get, mixed, scan, mixed-size, small");
     }
+  }
+
+  /** Values of one size in one shard; each {@link Drive} has its own rate. */
+  public static ClusterLoad plain(int keys, int valueBytes) {
+    return new ClusterLoad(Drive.OPEN_IN_FLIGHT, valueBytes, keys, 1, 1, 0, Large.NONE);
+  }
+
+  /** This load for so many seconds. */
+  Drive drive(ClusterOp op, double seconds) {
+    return new Drive(
+        op, inFlight, isOpen() ? List.of(new Phase(seconds, rate(op))) : List.of(), seconds);
   }
 
   /** The same load with at most so many calls under way. */

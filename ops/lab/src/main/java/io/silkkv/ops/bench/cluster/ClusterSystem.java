@@ -1,22 +1,28 @@
 package io.silkkv.ops.bench.cluster;
 
-import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.Console;
-import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.local.FreePorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Three server processes of one system on this machine, and what can happen to them. Members are
  * numbered from 0, in the order of the end points. For one thread, but {@link #close}, which may
  * come from any and ends the processes without asking.
  */
-interface ClusterSystem extends AutoCloseable {
+public interface ClusterSystem extends AutoCloseable {
+  /** The systems beside SilkKV. */
+  List<String> PEERS = List.of("etcd", "rheakv");
+
   /** Servers of each system. */
   int MEMBERS = 3;
 
@@ -24,7 +30,7 @@ interface ClusterSystem extends AutoCloseable {
   Duration START_LIMIT = Duration.ofMinutes(2);
 
   /** Ports that a system uses, from its first one on. */
-  int PORTS = 30;
+  int PORTS = 50;
 
   /**
    * A system that is not started yet.
@@ -33,27 +39,33 @@ interface ClusterSystem extends AutoCloseable {
    * @param splitAt first keys of all shards but the first
    */
   static ClusterSystem of(
-      String name,
-      List<String> settings,
-      List<String> splitAt,
-      Path root,
-      int port,
-      Launcher launcher,
-      Console console)
+      Site site, String name, SilkVariants variants, List<String> settings, List<String> splitAt)
       throws IOException {
-    if (SilkVariants.isSilkKv(name)) {
-      return new SilkSystem(name, settings, root, port, splitAt, launcher, console.nanoClock());
-    }
     return switch (name) {
-      case "etcd" ->
-          new EtcdSystem(
-              EtcdSystem.binary(console.environment().getOrDefault("PATH", "")),
-              root,
-              port,
-              console.nanoClock());
-      case "rheakv" -> new RheaSystem(root, port, splitAt, launcher, console.nanoClock());
-      default -> throw new IllegalArgumentException("no system " + name);
+      case "etcd" -> new EtcdSystem(site, freePorts());
+      case "rheakv" -> new RheaSystem(site, freePorts(), splitAt);
+      default -> new SilkSystem(site, name, variants, settings, splitAt);
     };
+  }
+
+  /** The first of {@link #PORTS}. */
+  static int freePorts() {
+    return FreePorts.from(7600, PORTS);
+  }
+
+  /**
+   * @throws OpsException when a name stands for no system that this machine has
+   */
+  static void check(List<String> names, SilkVariants variants, Console console) {
+    List<String> known = Stream.concat(variants.names().stream(), PEERS.stream()).toList();
+    for (String name : names) {
+      if (!known.contains(name)) {
+        throw Flags.bad("'" + name + "' is not a system: choose from " + String.join(", ", known));
+      }
+    }
+    if (names.contains("etcd")) {
+      Path unused = EtcdSystem.binary(console.environment().getOrDefault("PATH", ""));
+    }
   }
 
   /** The name on the command line. */
@@ -65,9 +77,9 @@ interface ClusterSystem extends AutoCloseable {
   /** host:port for clients, of all members. */
   List<String> endpoints();
 
-  /** What clients need. */
-  default Credentials credentials() {
-    return Credentials.PLAINTEXT;
+  /** Variables that the process of its client needs. */
+  default Map<String, String> clientEnvironment() {
+    return Map.of();
   }
 
   /** Process id of the member that runs now. */
@@ -86,6 +98,16 @@ interface ClusterSystem extends AutoCloseable {
 
   /** Starts a killed member again with its data, and waits until it serves. */
   void restart(int member) throws IOException, InterruptedException;
+
+  /** Starts the members whose process is gone. */
+  default void restartKilled() throws IOException, InterruptedException {
+
+    for (int member = 0; member < MEMBERS; member++) {
+      if (ProcessHandle.of(pid(member)).isEmpty()) {
+        restart(member);
+      }
+    }
+  }
 
   /** What the servers run with, for the report. */
   SortedMap<String, String> facts();

@@ -1,17 +1,22 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
+import io.silkkv.ops.bench.load.Settling;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** A cluster under load, behind its own client. */
 interface ClusterTarget extends AsyncLoadTarget {
-  /**
-   * Address (host:port) of the server that leads the shard of the lowest keys, as listed in the
-   * cluster's end points. Waits for a leader, within the target's deadline.
-   *
-   * @throws io.silkkv.ops.base.OpsException when none is found
-   */
-  String leader() throws InterruptedException;
+  /** The end point that leads the shard of the lowest keys, if one does now. */
+  Optional<String> leader();
+
+  /** Waits as long as a cluster that has just started may take. */
+  static String awaitLeader(Supplier<Optional<String>> leader, LongSupplier nanoClock)
+      throws InterruptedException {
+    return Settling.find("a leader", leader, nanoClock, 30);
+  }
 
   /** What the client really does, for the report. */
   SortedMap<String, String> facts();

@@ -2,8 +2,11 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Worker;
 import java.io.File;
 import java.io.IOException;
+import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -14,16 +17,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /**
  * etcd with its own defaults, but for the space that it may fill: it keeps every version of every
  * key, and would refuse writes in the middle of a long run.
  */
 final class EtcdSystem implements ClusterSystem {
-  private static final long POLL_MILLIS = 100;
   private static final int PORTS_PER_MEMBER = 10;
   private static final long QUOTA_BYTES = 8L << 30;
 
@@ -31,18 +38,17 @@ final class EtcdSystem implements ClusterSystem {
   private final int basePort;
   private final LongSupplier nanoClock;
   private final Path root;
-  private final List<MemberProcess> members = new ArrayList<>();
+  private final String version;
 
-  EtcdSystem(Path binary, Path root, int basePort, LongSupplier nanoClock) {
-    this.binary = binary;
-    this.root = root;
+  /** By number; read by whoever closes. */
+  private final Map<Integer, Process> members = new ConcurrentHashMap<>();
+
+  EtcdSystem(Site site, int basePort) {
+    this.binary = binary(site.bench().console().environment().getOrDefault("PATH", ""));
+    this.root = site.directory().resolve(name());
     this.basePort = basePort;
-    this.nanoClock = nanoClock;
-    for (int i = 0; i < MEMBERS; i++) {
-      members.add(
-          new MemberProcess(
-              "etcd number " + i, directory(i).resolve("etcd.log"), ProcessBuilder::new));
-    }
+    this.nanoClock = site.bench().console().nanoClock();
+    this.version = version();
   }
 
   /**
@@ -72,11 +78,29 @@ final class EtcdSystem implements ClusterSystem {
   @Override
   public void start() throws IOException, InterruptedException {
     for (int i = 0; i < MEMBERS; i++) {
-      members.get(i).start(command(i));
+      launch(i);
     }
     for (int i = 0; i < MEMBERS; i++) {
       awaitHealthy(i);
     }
+  }
+
+  private void launch(int index) throws IOException {
+    Files.createDirectories(directory(index));
+    members.put(
+        index,
+        new ProcessBuilder(command(index))
+            .redirectErrorStream(true)
+            .redirectOutput(Redirect.appendTo(log(index).toFile()))
+            .start());
+  }
+
+  private Path log(int index) {
+    return directory(index).resolve("etcd.log");
+  }
+
+  private Process member(int index) {
+    return Objects.requireNonNull(members.get(index));
   }
 
   private List<String> command(int index) {
@@ -102,11 +126,9 @@ final class EtcdSystem implements ClusterSystem {
     long deadline = nanoClock.getAsLong() + START_LIMIT.toNanos();
     HttpClient http = HttpClient.newHttpClient();
     while (!healthy(http, index)) {
-      boolean ended = members.get(index).endedWithin(POLL_MILLIS);
-      if (ended || nanoClock.getAsLong() > deadline) {
+      if (member(index).waitFor(100, TimeUnit.MILLISECONDS) || nanoClock.getAsLong() > deadline) {
         throw new OpsException(
-            ExitCode.UNAVAILABLE,
-            members.get(index).name() + " did not start: " + members.get(index).lastWords());
+            ExitCode.UNAVAILABLE, "etcd did not start. " + Worker.endOf(log(index)));
       }
     }
   }
@@ -126,16 +148,12 @@ final class EtcdSystem implements ClusterSystem {
 
   @Override
   public List<String> endpoints() {
-    List<String> endpoints = new ArrayList<>();
-    for (int i = 0; i < MEMBERS; i++) {
-      endpoints.add(client(i));
-    }
-    return endpoints;
+    return IntStream.range(0, MEMBERS).mapToObj(this::client).toList();
   }
 
   @Override
   public long pid(int member) {
-    return members.get(member).pid();
+    return member(member).pid();
   }
 
   @Override
@@ -145,19 +163,19 @@ final class EtcdSystem implements ClusterSystem {
 
   @Override
   public void kill(int member) throws InterruptedException {
-    members.get(member).kill();
+    member(member).destroyForcibly().waitFor();
   }
 
   @Override
   public void restart(int member) throws IOException, InterruptedException {
-    members.get(member).start(command(member));
+    launch(member);
     awaitHealthy(member);
   }
 
   @Override
   public SortedMap<String, String> facts() {
     SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("version", version());
+    facts.put("version", version);
     facts.put("members", String.valueOf(MEMBERS));
     facts.put("shards", "1 (etcd has no others)");
     facts.put("quota_backend_bytes", String.valueOf(QUOTA_BYTES));
@@ -191,6 +209,7 @@ final class EtcdSystem implements ClusterSystem {
 
   @Override
   public void close() {
-    members.forEach(MemberProcess::destroy);
+    // A device can be taken away only when its process is gone.
+    members.values().forEach(process -> process.destroyForcibly().onExit().join());
   }
 }

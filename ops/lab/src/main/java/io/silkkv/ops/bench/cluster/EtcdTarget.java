@@ -6,19 +6,16 @@ import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.options.GetOption;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutionException;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +26,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdTarget implements ClusterTarget {
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(1);
-  private static final long POLL_MILLIS = 50;
 
   /** The end of the key space in etcd's range requests. */
   private static final ByteSequence NO_END = ByteSequence.from(new byte[] {0});
 
   private final List<String> endpoints;
   private final Duration deadline;
-  private final LongSupplier nanoClock;
+
   private final Client client;
   private final KV kv;
 
@@ -44,8 +40,8 @@ final class EtcdTarget implements ClusterTarget {
       throws InterruptedException {
     this.endpoints = List.copyOf(endpoints);
     this.deadline = deadline;
-    this.nanoClock = nanoClock;
-    String leader = leader();
+
+    String leader = ClusterTarget.awaitLeader(this::leader, nanoClock);
     List<String> urls = new ArrayList<>();
     urls.add(url(leader));
     endpoints.stream().filter(endpoint -> !endpoint.equals(leader)).forEach(e -> urls.add(url(e)));
@@ -62,30 +58,20 @@ final class EtcdTarget implements ClusterTarget {
   }
 
   @Override
-  public String leader() throws InterruptedException {
-    long end = nanoClock.getAsLong() + deadline.toNanos();
-    while (nanoClock.getAsLong() < end) {
-      for (String endpoint : endpoints) {
-        if (leads(endpoint)) {
-          return endpoint;
-        }
-      }
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-    }
-    throw new OpsException(
-        ExitCode.UNAVAILABLE, "no etcd of " + endpoints + " leads within " + deadline);
+  public Optional<String> leader() {
+    return endpoints.stream().filter(EtcdTarget::leads).findFirst();
   }
 
-  private static boolean leads(String endpoint) throws InterruptedException {
+  private static boolean leads(String endpoint) {
     try (Client probe = Client.builder().endpoints(url(endpoint)).build()) {
       StatusResponse status =
           probe
               .getMaintenanceClient()
               .statusMember(url(endpoint))
-              .get(STATUS_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+              .orTimeout(STATUS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+              .join();
       return status.getLeader() == status.getHeader().getMemberId();
-    } catch (ExecutionException | TimeoutException e) {
+    } catch (CompletionException e) {
       // Down or paused: then it does not lead, and that is the answer.
       return false;
     }

@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * What {@link PeakBench} measures.
  *
- * @param systems names out of the variants and {@link ClusterBench#PEERS}
+ * @param systems names out of the variants and {@link ClusterSystem#PEERS}
  * @param prefillBytes of values that are there before the load, which overwrites them
  * @param limit bytes per second that each node may read, and may write
  * @param deviceBytes size of each node's device; 0 for what the load needs
@@ -21,9 +21,6 @@ public record PeakPlan(
     long limit,
     long deviceBytes,
     Fault fault) {
-  /** Calls that hang must not keep others back. */
-  private static final int IN_FLIGHT = 2048;
-
   private static final long SPARE_BYTES = 512L << 20;
 
   public PeakPlan {
@@ -31,8 +28,7 @@ public record PeakPlan(
   }
 
   ClusterLoad load() {
-    int keys = Math.toIntExact(prefillBytes / valueBytes);
-    return new ClusterLoad(IN_FLIGHT, valueBytes, keys, 1, 1, peaks.rate(), ClusterLoad.Large.NONE);
+    return ClusterLoad.plain(Math.toIntExact(prefillBytes / valueBytes), valueBytes);
   }
 
   /** Names the load in a report: figures of different loads must not be compared. */

@@ -1,19 +1,20 @@
 package io.silkkv.ops.bench.cluster;
 
-import io.silkkv.ops.bench.load.Progress;
-import io.silkkv.ops.bench.load.figures.Measurement;
-import io.silkkv.ops.bench.report.PeakRound;
-import io.silkkv.ops.bench.report.RunProgress;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Sampler;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.report.Backlog;
+import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.PeakReport;
 import io.silkkv.ops.device.ScheduledThreads;
 import java.io.File;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,82 +28,64 @@ final class PeakRun implements AutoCloseable {
   private static final int MOST_GRACES = 24;
 
   private final PeakPlan plan;
-  private final ClusterSystem system;
-  private final WorkerProcess worker;
+  private final Bench bench;
+  private final Contestant contestant;
+  private final Consumer<Measurement> measured;
   private final ScheduledThreads loops;
   private final ScheduledThreads compiler;
-  private final RunProgress progress;
-  private final SortedMap<String, String> facts;
   private final @Nullable SilkReplicas replicas;
 
   /** What one stretch of load found. */
-  private record Driven(
-      Stretch stretch, RoundAnswer answer, ServerFigures used, ReplicaLooks looks) {}
+  private record Driven(Measurement round, ReplicaLooks looks) {}
 
-  /**
-   * @param loops the threads behind the devices
-   */
-  PeakRun(
-      PeakPlan plan,
-      ClusterSystem system,
-      WorkerProcess worker,
-      ScheduledThreads loops,
-      RunProgress progress) {
+  PeakRun(PeakPlan plan, Site site, Contestant contestant, Consumer<Measurement> measured) {
     this.plan = plan;
-    this.system = system;
-    this.worker = worker;
-    this.loops = loops;
-    this.compiler = ScheduledThreads.ofCompiler(Path.of("/proc", worker.pid() + "", "task"));
-    this.progress = progress;
-    this.facts = system.facts();
-    this.replicas = system instanceof SilkSystem silk ? silk.replicas() : null;
+    this.bench = site.bench();
+    this.contestant = contestant;
+    this.measured = measured.andThen(round -> site.bench().note("%s", PeakReport.line(round)));
+    this.loops = site.deviceThreads();
+    this.compiler =
+        site.keepArranged(
+            ScheduledThreads.ofCompiler(Path.of("/proc", contestant.generatorPid() + "", "task")));
+    this.replicas = contestant.system() instanceof SilkSystem silk ? silk.replicas() : null;
   }
 
-  /**
-   * @param scrape whether SilkKV's nodes leave their metrics beside their logs, after the warm-up
-   *     and at the end
-   */
-  void all(Consumer<PeakRound> measured, boolean scrape) throws IOException, InterruptedException {
-    Consumer<PeakRound> told = measured.andThen(round -> progress.note(round.text()));
-    arrangeThreads();
+  void all() throws IOException, InterruptedException {
     int part = 0;
     for (Stretch stretch : plan.peaks().warmUp()) {
-      told.accept(round(drive(stretch, "warm-up"), "-warm-up", ++part, Double.NaN, List.of()));
+      measured.accept(drive(stretch, "-warm-up", ++part).round());
     }
-    scrape(scrape, "metrics-warm.txt");
+    scrape("metrics-warm.txt");
     for (int round = 1; round <= plan.peaks().rounds(); round++) {
-      if (plan.fault().isReturn()) {
-        withReturn(Objects.requireNonNull(replicas), round, told);
-      } else {
-        Driven driven = drive(plan.peaks().round(), "round " + round);
-        told.accept(round(driven, "", round, Double.NaN, doubts(driven)));
-      }
+      measured.accept(
+          plan.fault().isReturn()
+              ? withReturn(Objects.requireNonNull(replicas), round)
+              : doubted(drive(plan.peaks().round(), "", round), new ArrayList<>()));
     }
-    scrape(scrape, "metrics.txt");
+    scrape("metrics.txt");
   }
 
-  private void scrape(boolean wanted, String file) throws IOException, InterruptedException {
-    if (wanted && system instanceof SilkSystem silk) {
+  private void scrape(String file) throws IOException, InterruptedException {
+    if (bench.keepsLogs() && contestant.system() instanceof SilkSystem silk) {
       silk.scrape(file);
     }
   }
 
   /** The follower's absence is a workload of its own, so that the round shows its return alone. */
-  private void withReturn(SilkReplicas silk, int round, Consumer<PeakRound> told)
+  private Measurement withReturn(SilkReplicas silk, int round)
       throws IOException, InterruptedException {
     ReplicaLooks before = new ReplicaLooks(List.of(silk.look()));
     String follower = silk.stopFollower();
-    Driven away = drive(plan.peaks().absence(), "round " + round + " without " + follower);
-    told.accept(round(away, "-away", round, Double.NaN, List.of()));
+    measured.accept(drive(plan.peaks().absence(), "-away", round).round());
     silk.resumeFollower();
-    Driven back = drive(plan.peaks().afterAbsence(), "round " + round + " with " + follower);
+    Driven back = drive(plan.peaks().afterAbsence(), "", round);
     ReplicaLooks looks = back.looks();
     for (int i = 0; i < MOST_GRACES && Double.isNaN(looks.secondsToCatchUp(follower)); i++) {
-      looks = looks.then(drive(GRACE, "waiting for " + follower).looks());
+      looks = looks.then(drive(GRACE, "-waiting", round).looks());
     }
     double seconds = looks.secondsToCatchUp(follower);
     boolean fetched = looks.checkpoints(follower) > before.checkpoints(follower);
-    List<String> doubts = doubts(back);
+    List<String> doubts = new ArrayList<>();
     if (Double.isNaN(seconds)) {
       doubts.add("the follower had not caught up two minutes after the round");
     } else if (fetched && plan.fault() == Fault.CATCH_UP) {
@@ -110,80 +93,51 @@ final class PeakRun implements AutoCloseable {
     } else if (!fetched && plan.fault() == Fault.CHECKPOINT) {
       doubts.add("the follower needed no checkpoint: raise --rate or --peak-seconds");
     }
-    told.accept(round(back, "", round, seconds, doubts));
+    return doubted(back, doubts).with(Map.of(Metric.CATCH_UP_S, seconds));
   }
 
-  /** Why the figures of a round must not be quoted. */
-  private List<String> doubts(Driven driven) {
-    List<String> doubts = new ArrayList<>();
-    if (plan.peaks().rounds() < ClusterBench.ROUNDS_TO_QUOTE) {
-      doubts.add("fewer than " + ClusterBench.ROUNDS_TO_QUOTE + " rounds");
-    }
-    if (system.name().equals(SilkVariants.FLOOR) && driven.looks().traffic().containsKey("l0")) {
+  /** With the reasons why its figures must not be quoted. */
+  private Measurement doubted(Driven driven, List<String> doubts) {
+    Measurement round = ClusterBench.quotable(driven.round(), plan.peaks().rounds());
+    if (round.system().equals(SilkVariants.FLOOR) && round.seconds().io().containsKey("l0")) {
       doubts.add("the floor compacted, as an idle tree does: shorten --valley-seconds");
     }
-    return doubts;
+    return round.with(round.load().doubted(doubts));
   }
 
-  private Driven drive(Stretch stretch, String what) throws IOException {
-    ServerFigures before = ServerFigures.read(system.pids());
-    progress.begin(system.name() + " " + what, stretch.seconds(), true);
-    try (ReplicaWatch watch = replicas == null ? null : new ReplicaWatch(replicas::look)) {
-      RoundAnswer answer = worker.peak(stretch, plan.peaks().valleyRate(), this::heard);
-      ReplicaLooks looks = watch == null ? ReplicaLooks.NONE : watch.end(stretch.seconds());
-      return new Driven(stretch, answer, ServerFigures.read(system.pids()).since(before), looks);
-    } finally {
-      progress.end();
+  private Driven drive(Stretch stretch, String suffix, int number)
+      throws IOException, InterruptedException {
+    try (var watch = replicas == null ? null : new Sampler<>(1, replicas::look)) {
+      Measurement round =
+          contestant.drive(
+              plan.workload() + suffix,
+              number,
+              stretch.drive(plan.peaks().rate(), plan.peaks().valleyRate()));
+      ReplicaLooks looks =
+          watch == null ? ReplicaLooks.NONE : new ReplicaLooks(watch.end(stretch.seconds() + 1));
+      Backlog backlog = looks.backlog(stretch);
+      return new Driven(
+          round
+              .with(new Measurement.Watched(looks.traffic(), List.of(), backlog))
+              .with(backlog.figures())
+              .with(
+                  Map.of(
+                      Metric.SPACE_AMP, spaceAmplification(),
+                      Metric.LEADER_CHANGES, looks.leaderChanges(),
+                      Metric.BACKGROUND_BYTES_PER_S, looks.backgroundBytes() / stretch.seconds()))
+              .withOption("round", plan.peaks().text())
+              .withOption("warm_up_seconds", plan.peaks().warmUpSeconds())
+              .withOption("device_threads_run", loops.state())
+              .withOption("generator_compiler_threads_run", compiler.state()),
+          looks);
     }
-  }
-
-  private void heard(Progress now) {
-    progress.progress(now);
-    try {
-      arrangeThreads();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  /** The kernel and the generator's JVM start new ones when they need them. */
-  private void arrangeThreads() throws IOException, InterruptedException {
-    loops.arrange();
-    compiler.arrange();
-  }
-
-  private PeakRound round(
-      Driven driven, String suffix, int round, double catchUpSeconds, List<String> doubts) {
-    SortedMap<String, String> options = new TreeMap<>(facts);
-    options.putAll(driven.answer().facts());
-    options.put("keys", String.valueOf(plan.load().keys()));
-    options.put("round", plan.peaks().text());
-    options.put("warm_up_seconds", String.valueOf(plan.peaks().warmUpSeconds()));
-    options.put("device_threads_run", loops.state());
-    options.put("generator_compiler_threads_run", compiler.state());
-    return new PeakRound(
-        new Measurement(
-            system.name(),
-            plan.workload() + suffix,
-            round,
-            driven.answer().load().doubted(doubts),
-            driven.used().process(),
-            driven.used().storage(driven.answer().load(), plan.valueBytes(), spaceAmplification()),
-            options,
-            driven.looks().traffic(),
-            List.of()),
-        driven.looks().backlog(driven.stretch()),
-        driven.looks().leaderChanges(),
-        catchUpSeconds);
   }
 
   /** Of the fullest device, logs included. Each node has one to itself. */
   private double spaceAmplification() {
     long most = 0;
     for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
-      File device = system.dataDirectory(member).toFile();
+      File device = contestant.system().dataDirectory(member).toFile();
       most = Math.max(most, device.getTotalSpace() - device.getFreeSpace());
     }
     return (double) most / plan.prefillBytes();

@@ -98,6 +98,17 @@ record ReplicaLooks(List<Map<String, Replica>> looks) {
     return series;
   }
 
+  /** What flushes and compactions moved; NaN for a system that does not tell. */
+  double backgroundBytes() {
+    SortedMap<String, List<Double>> traffic = traffic();
+    return looks.isEmpty()
+        ? Double.NaN
+        : Stream.of("flush", "l0", "deep")
+            .flatMap(name -> traffic.getOrDefault(name, List.of()).stream())
+            .mapToDouble(Double::doubleValue)
+            .sum();
+  }
+
   /** Terms that began; NaN when no node answered. */
   double leaderChanges() {
     double[] terms =

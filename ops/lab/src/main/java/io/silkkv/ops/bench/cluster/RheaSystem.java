@@ -1,42 +1,36 @@
 package io.silkkv.ops.bench.cluster;
 
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Worker;
+import io.silkkv.ops.bench.load.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 
 /** RheaKV as {@link RheaOptions} sets it up; its servers are {@link RheaNode}s. */
 final class RheaSystem implements ClusterSystem {
-  private static final long POLL_MILLIS = 50;
+
   private static final int PORTS_PER_MEMBER = 10;
 
-  private final Path root;
+  private final Site site;
   private final int basePort;
   private final List<String> splitAt;
-  private final LongSupplier nanoClock;
-  private final List<MemberProcess> members = new ArrayList<>();
+  private final Map<Integer, Worker> members = new HashMap<>();
 
   /**
    * @param splitAt first keys of all regions but the first
    */
-  RheaSystem(
-      Path root, int basePort, List<String> splitAt, Launcher launcher, LongSupplier nanoClock) {
-    this.root = root;
+  RheaSystem(Site site, int basePort, List<String> splitAt) {
+    this.site = site;
     this.basePort = basePort;
     this.splitAt = List.copyOf(splitAt);
-    this.nanoClock = nanoClock;
-    for (int i = 0; i < MEMBERS; i++) {
-      members.add(
-          new MemberProcess(
-              "RheaKV number " + i, directory(i).resolve("rheakv.log"), launcher::command));
-    }
   }
 
   @Override
@@ -50,49 +44,38 @@ final class RheaSystem implements ClusterSystem {
       launch(i);
     }
     for (int i = 0; i < MEMBERS; i++) {
-      awaitReady(i);
+      member(i).awaitStart();
     }
   }
 
   private void launch(int index) throws IOException {
-    // The log tells when this start is ready, not one before.
-    Files.deleteIfExists(members.get(index).log());
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "rheakv-node",
-                "--dir=" + dataDirectory(index),
-                "--address=" + endpoints().get(index),
-                "--members=" + String.join(",", endpoints())));
-    if (!splitAt.isEmpty()) {
-      command.add("--split-at=" + String.join(",", splitAt));
-    }
-    members.get(index).start(command);
+    Path log = Files.createDirectories(directory(index)).resolve("rheakv.log");
+    var launch = new Worker.Launch("rheakv-node", Map.of(), log, Progress.Listener.none());
+    members.put(
+        index,
+        site.worker(
+            launch,
+            RheaNode.class,
+            dataDirectory(index),
+            endpoints().get(index),
+            endpoints(),
+            splitAt));
   }
 
-  private void awaitReady(int index) throws IOException, InterruptedException {
-    MemberProcess member = members.get(index);
-    long deadline = nanoClock.getAsLong() + START_LIMIT.toNanos();
-    while (Files.readAllLines(member.log()).stream().noneMatch(l -> l.startsWith("ready "))) {
-      if (member.endedWithin(POLL_MILLIS) || nanoClock.getAsLong() > deadline) {
-        throw new OpsException(
-            ExitCode.UNAVAILABLE, member.name() + " did not start: " + member.lastWords());
-      }
-    }
+  private Worker member(int index) {
+    return Objects.requireNonNull(members.get(index));
   }
 
   @Override
   public List<String> endpoints() {
-    List<String> endpoints = new ArrayList<>();
-    for (int i = 0; i < MEMBERS; i++) {
-      endpoints.add("127.0.0.1:" + (basePort + PORTS_PER_MEMBER * i));
-    }
-    return endpoints;
+    return IntStream.range(0, MEMBERS)
+        .mapToObj(i -> "127.0.0.1:" + (basePort + PORTS_PER_MEMBER * i))
+        .toList();
   }
 
   @Override
   public long pid(int member) {
-    return members.get(member).pid();
+    return member(member).pid();
   }
 
   @Override
@@ -102,13 +85,13 @@ final class RheaSystem implements ClusterSystem {
 
   @Override
   public void kill(int member) throws InterruptedException {
-    members.get(member).kill();
+    member(member).kill();
   }
 
   @Override
   public void restart(int member) throws IOException, InterruptedException {
     launch(member);
-    awaitReady(member);
+    member(member).awaitStart();
   }
 
   @Override
@@ -121,11 +104,11 @@ final class RheaSystem implements ClusterSystem {
   }
 
   private Path directory(int index) {
-    return root.resolve("r" + index);
+    return site.directory().resolve("rheakv/r" + index);
   }
 
   @Override
   public void close() {
-    members.forEach(MemberProcess::destroy);
+    // Workers end with their site.
   }
 }

@@ -10,6 +10,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -129,14 +130,11 @@ final class RheaTarget implements ClusterTarget {
   }
 
   @Override
-  public String leader() {
+  public Optional<String> leader() {
     try {
-      return leader(RheaOptions.FIRST_REGION).toString();
-    } catch (RouteTableException e) {
-      throw new OpsException(
-          ExitCode.UNAVAILABLE,
-          "RheaKV's first region has no leader within " + deadline + ": " + e.getMessage(),
-          e);
+      return Optional.of(leader(RheaOptions.FIRST_REGION).toString());
+    } catch (RouteTableException none) {
+      return Optional.empty();
     }
   }
 

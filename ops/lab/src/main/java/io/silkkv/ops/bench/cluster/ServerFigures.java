@@ -1,10 +1,10 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.ops.bench.load.ProcessWatch;
 import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.load.figures.ProcessFigures;
-import io.silkkv.ops.bench.load.figures.StorageFigures;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * What server processes have used so far, all together.
@@ -50,23 +49,18 @@ record ServerFigures(
     return new ProcessFigures(cpuSeconds, peakRssBytes, -1, -1, compilerSeconds);
   }
 
-  /**
-   * Per member, for what a load has put.
-   *
-   * @param spaceAmp null when unknown
-   */
-  StorageFigures storage(LoadResult load, int valueBytes, @Nullable Double spaceAmp) {
+  /** Per member, for what a load has put; NaN when unknown. */
+  double writeAmplification(LoadResult load, int valueBytes) {
     long puts =
         load.operations().stream()
             .filter(kind -> kind.op() == OpKind.PUT)
             .mapToLong(OpFigures::count)
             .sum();
     double put = (double) puts * valueBytes * ClusterSystem.MEMBERS;
-    Double writeAmp = put > 0 && writtenBytes > 0 ? Double.valueOf(writtenBytes / put) : null;
-    return new StorageFigures(null, null, writeAmp, null, spaceAmp);
+    return put > 0 && writtenBytes > 0 ? writtenBytes / put : Double.NaN;
   }
 
-  static ServerFigures read(List<Long> pids) throws IOException {
+  static ServerFigures read(List<Long> pids) {
     double cpu = 0;
     long peak = 0;
     double threads = 0;
@@ -110,16 +104,7 @@ record ServerFigures(
     }
   }
 
-  private static long number(long pid, String file, String field) throws IOException {
-    Path status = Path.of("/proc", String.valueOf(pid), file);
-    if (!Files.isReadable(status)) {
-      return -1;
-    }
-    for (String line : Files.readAllLines(status)) {
-      if (line.startsWith(field)) {
-        return Long.parseLong(line.replaceAll("[^0-9]", ""));
-      }
-    }
-    return -1;
+  private static long number(long pid, String file, String field) {
+    return ProcessWatch.number(Path.of("/proc", String.valueOf(pid), file), field);
   }
 }

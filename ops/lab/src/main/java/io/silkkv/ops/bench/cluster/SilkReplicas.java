@@ -25,12 +25,14 @@ import java.util.stream.Collectors;
  * The replicas of a SilkKV with one data shard, seen through the nodes' admin service. For one
  * thread.
  */
-final class SilkReplicas implements AutoCloseable {
+public final class SilkReplicas implements AutoCloseable {
   /** Three nodes that do not answer must not take longer than the second between two looks. */
   private static final Duration LOOK_LIMIT = Duration.ofMillis(300);
 
   private static final Duration CALL_LIMIT = Duration.ofMinutes(1);
   private static final double SETTLE_SECONDS = 600;
+  private static final double ANSWER_SECONDS = 30;
+  private static final long SHARD = 2;
 
   private final LocalCluster cluster;
   private final AdminClient admin;
@@ -97,11 +99,56 @@ final class SilkReplicas implements AutoCloseable {
         .sum();
   }
 
+  /** The node that leads the shard; waits for one. */
+  public String leader() throws InterruptedException {
+    return Settling.find(
+        "a leader",
+        () -> admin.leader(SHARD).filter(node -> cluster.node(node).isAlive()),
+        nanoClock,
+        ANSWER_SECONDS);
+  }
+
+  /** The node after another one. */
+  public String after(String node) {
+    List<String> nodes = cluster.spec().nodeIds();
+    return nodes.get((nodes.indexOf(node) + 1) % nodes.size());
+  }
+
+  public void transferLeadership(String from, String to) {
+    admin.transferLeadership(cluster.spec().address(from), SHARD, to);
+  }
+
+  /** What a node says about its replica; waits until it answers. */
+  public ReplicaStatus replicaOn(String node) throws InterruptedException {
+    return Settling.find(
+        node, () -> status(node).flatMap(SilkReplicas::replica), nanoClock, ANSWER_SECONDS);
+  }
+
+  /** Waits until the leader's log begins after an index. */
+  public void awaitLogStart(long index) throws InterruptedException {
+    String leader = leader();
+    Settling.find(
+        "the leader to cut its log: raise the load, or lower engine.memtable-bytes",
+        () ->
+            status(leader)
+                .flatMap(SilkReplicas::replica)
+                .filter(replica -> replica.getLogStartIndex() > index),
+        nanoClock,
+        SETTLE_SECONDS);
+  }
+
+  /** Empty while a node starts or is busy. */
+  private Optional<NodeStatus> status(String node) {
+    try {
+      return Optional.of(quick.status(cluster.spec().address(node)));
+    } catch (StatusRuntimeException silent) {
+      return Optional.empty();
+    }
+  }
+
   /** Freezes a follower, and returns its id. A restart would measure the start of a JVM. */
   String stopFollower() throws IOException, InterruptedException {
-    String leader = replica(cluster.spec().endpoints().get(0)).getLeaderNodeId();
-    List<String> ids = cluster.spec().nodeIds();
-    String follower = ids.get((ids.indexOf(leader) + 1) % ids.size());
+    String follower = after(leader());
     stopped = follower;
     cluster.node(follower).pause();
     return follower;
@@ -117,20 +164,13 @@ final class SilkReplicas implements AutoCloseable {
     Map<String, ReplicaLooks.Replica> look = new TreeMap<>();
     for (String id : cluster.spec().nodeIds()) {
       if (!id.equals(stopped)) {
-        ask(id).ifPresent(replica -> look.put(id, replica));
+        status(id).flatMap(SilkReplicas::figures).ifPresent(replica -> look.put(id, replica));
       }
     }
     return look;
   }
 
-  private Optional<ReplicaLooks.Replica> ask(String id) {
-    NodeStatus status;
-    try {
-      status = quick.status(cluster.spec().address(id));
-    } catch (StatusRuntimeException e) {
-      // A gap in the node's series says so.
-      return Optional.empty();
-    }
+  private static Optional<ReplicaLooks.Replica> figures(NodeStatus status) {
     return replica(status)
         .map(
             replica ->

@@ -2,15 +2,17 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
-import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.local.ClusterWish;
-import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +24,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** SilkKV with the settings of {@code silkkv up}, but for those that a variant is about. */
-final class SilkSystem implements ClusterSystem {
+public final class SilkSystem implements ClusterSystem {
   private static final Duration LEADER_LIMIT = Duration.ofSeconds(15);
 
   private final LocalCluster cluster;
@@ -30,6 +32,7 @@ final class SilkSystem implements ClusterSystem {
   private final NodeIo io;
   private final String name;
   private final LongSupplier nanoClock;
+  private final Map<String, String> clientEnvironment;
   private List<String> settings;
 
   /**
@@ -37,23 +40,25 @@ final class SilkSystem implements ClusterSystem {
    * @param settings {@code key=value} of all nodes
    * @param splitAt first keys of all shards but the first
    */
-  SilkSystem(
-      String name,
-      List<String> settings,
-      Path root,
-      int basePort,
-      List<String> splitAt,
-      Launcher launcher,
-      LongSupplier nanoClock)
+  public SilkSystem(
+      Site site, String name, SilkVariants variants, List<String> settings, List<String> splitAt)
       throws IOException {
     this.name = name;
-    this.nanoClock = nanoClock;
+    this.nanoClock = site.bench().console().nanoClock();
     this.settings = List.copyOf(settings);
     ClusterWish wish =
-        new ClusterWish(MEMBERS, basePort, splitAt.size() + 1, splitAt, UUID::randomUUID);
+        new ClusterWish(
+            MEMBERS, ClusterSystem.freePorts(), splitAt.size() + 1, splitAt, UUID::randomUUID);
     this.cluster =
         LocalCluster.open(
-            root, SilkVariants.isSecure(name) ? wish.withTls() : wish, launcher, nanoClock);
+            site.directory().resolve(name),
+            SilkVariants.isSecure(name) ? wish.withTls() : wish,
+            variants.launcher(name),
+            nanoClock);
+    this.clientEnvironment = new HashMap<>(cluster.credentials().fileVariables());
+    variants
+        .libraries(name)
+        .ifPresent(jars -> clientEnvironment.put("_SILKKV_CLIENT_LIB", jars.toString()));
     this.io = new NodeIo(cluster.credentials());
     this.nodeIds = cluster.spec().nodeIds();
   }
@@ -73,7 +78,7 @@ final class SilkSystem implements ClusterSystem {
 
   /** Group after group to the next member: so each leads its share, as a busy cluster's do. */
   private void spreadLeaders() {
-    try (AdminClient admin = new AdminClient(endpoints(), LEADER_LIMIT, credentials())) {
+    try (AdminClient admin = new AdminClient(endpoints(), LEADER_LIMIT, cluster.credentials())) {
       ClusterMap map = admin.map();
       Set<UUID> groups = new HashSet<>();
       for (Shard shard : map.shards().shards()) {
@@ -92,8 +97,12 @@ final class SilkSystem implements ClusterSystem {
   }
 
   @Override
-  public Credentials credentials() {
-    return cluster.credentials();
+  public Map<String, String> clientEnvironment() {
+    return clientEnvironment;
+  }
+
+  public LocalCluster cluster() {
+    return cluster;
   }
 
   @Override
@@ -113,7 +122,20 @@ final class SilkSystem implements ClusterSystem {
 
   @Override
   public void restart(int member) throws IOException, InterruptedException {
-    cluster.restart(nodeIds.get(member), settings, START_LIMIT);
+    start(nodeIds.get(member));
+  }
+
+  /** A clean stop. */
+  public void stop(String node) throws InterruptedException {
+    cluster.node(node).requestStop();
+    if (!cluster.node(node).awaitExit(START_LIMIT)) {
+      throw new OpsException(ExitCode.FAULT, node + " did not stop");
+    }
+  }
+
+  /** Starts a node and waits until it is ready: it has caught up. */
+  public void start(String node) throws IOException, InterruptedException {
+    cluster.restart(node, settings, START_LIMIT);
   }
 
   /** Variables of the members that are started from now on, besides this process's own. */
@@ -131,7 +153,7 @@ final class SilkSystem implements ClusterSystem {
   }
 
   /** The caller closes them. */
-  SilkReplicas replicas() {
+  public SilkReplicas replicas() {
     return new SilkReplicas(cluster, nanoClock);
   }
 

@@ -10,29 +10,24 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.Credentials;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** SilkKV through its Java client, with the client's defaults but the deadline and its use. */
-public final class SilkTarget implements ClusterTarget {
-  private static final long POLL_MILLIS = 50;
+final class SilkTarget implements ClusterTarget {
 
   private final Use use;
   private final KvClient client;
   private final AsyncKvClient async;
   private final AdminClient admin;
   private final Duration deadline;
-  private final LongSupplier nanoClock;
+
   private final ScanThreads scans;
 
   /**
@@ -42,24 +37,18 @@ public final class SilkTarget implements ClusterTarget {
    * @param scans how they read
    * @param separation whether large writes take turns and, with scans, a connection of their own
    */
-  public record Use(ReadMode reads, ScanOptions scans, boolean separation) {
+  record Use(ReadMode reads, ScanOptions scans, boolean separation) {
     /** As an application has it that asks for nothing special. */
-    public static final Use DEFAULTS = new Use(ReadMode.LEADER, ScanOptions.all(), true);
+    static final Use DEFAULTS = new Use(ReadMode.LEADER, ScanOptions.all(), true);
   }
 
   /**
    * @param endpoints host:port of nodes
    * @param deadline of each call, with its retries
    * @param inFlight most calls under way at a time
-   * @param nanoClock a clock that never goes back, in nanoseconds
    */
-  public SilkTarget(
-      List<String> endpoints,
-      Credentials credentials,
-      Use use,
-      Duration deadline,
-      int inFlight,
-      LongSupplier nanoClock) {
+  SilkTarget(
+      List<String> endpoints, Credentials credentials, Use use, Duration deadline, int inFlight) {
     this.use = use;
     KvClientBuilder builder =
         credentials
@@ -74,7 +63,7 @@ public final class SilkTarget implements ClusterTarget {
     this.async = client.async();
     this.admin = new AdminClient(endpoints, Duration.ofSeconds(1), credentials);
     this.deadline = deadline;
-    this.nanoClock = nanoClock;
+
     this.scans = new ScanThreads(inFlight);
   }
 
@@ -110,19 +99,10 @@ public final class SilkTarget implements ClusterTarget {
   }
 
   @Override
-  public String leader() throws InterruptedException {
-    long end = nanoClock.getAsLong() + deadline.toNanos();
-    while (nanoClock.getAsLong() < end) {
-      ClusterMap map = admin.map();
-      @Nullable String leader = map.leaders().get(map.shards().shards().get(0).shardId());
-      if (leader != null) {
-        return map.shards().node(leader).address();
-      }
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-    }
-    throw new OpsException(
-        ExitCode.UNAVAILABLE, "SilkKV's first shard has no leader within " + deadline);
+  public Optional<String> leader() {
+    ClusterMap map = admin.map();
+    return Optional.ofNullable(map.leaders().get(map.shards().shards().get(0).shardId()))
+        .map(leader -> map.shards().node(leader).address());
   }
 
   @Override

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -110,8 +111,15 @@ public final class SilkVariants {
   }
 
   /** What starts the processes of a system. */
-  Launcher launcher(String system, Launcher own) {
+  Launcher launcher(String system) {
+    Launcher own = Launcher.ofThisProcess();
     return new Launcher(builds.getOrDefault(system, own.script()), own.javaHome());
+  }
+
+  /** The jars of a system that is another build. */
+  Optional<Path> libraries(String system) {
+    return Optional.ofNullable(builds.get(system))
+        .map(script -> script.resolveSibling("../target/dist/lib"));
   }
 
   /** Whether a system's name is one of SilkKV. */

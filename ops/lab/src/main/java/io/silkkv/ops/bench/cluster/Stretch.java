@@ -1,7 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.Phase;
-import io.silkkv.ops.bench.load.Schedule;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,8 +15,8 @@ record Stretch(int peakSeconds, int valleySeconds) {
     return peakSeconds + valleySeconds;
   }
 
-  /** Calls at equal distances, at these rates per second. */
-  Schedule schedule(double peakRate, double valleyRate) {
+  /** Half puts and half gets, at these rates per second. */
+  Drive drive(double peakRate, double valleyRate) {
     List<Phase> phases = new ArrayList<>();
     if (peakSeconds > 0) {
       phases.add(new Phase(peakSeconds, peakRate));
@@ -25,6 +24,6 @@ record Stretch(int peakSeconds, int valleySeconds) {
     if (valleySeconds > 0) {
       phases.add(new Phase(valleySeconds, valleyRate));
     }
-    return Schedule.of(phases, seconds(), Long.MAX_VALUE, Schedule.Arrivals.EVEN, 0);
+    return new Drive(ClusterLoad.ClusterOp.MIXED, Drive.OPEN_IN_FLIGHT, phases, seconds());
   }
 }

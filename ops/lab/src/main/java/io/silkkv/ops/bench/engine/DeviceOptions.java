@@ -41,6 +41,13 @@ final class DeviceOptions {
           "Of a device in memory (default: three times the pre-fill, twice what is put, and 1GiB).")
   private @Nullable String size;
 
+  /**
+   * @param directory on the disk to measure; null for a device in memory
+   * @param limitBytesPerSecond for reads and for writes; 0 for no limit
+   * @param ramBytes size of the device in memory
+   */
+  record Device(@Nullable Path directory, long limitBytesPerSecond, long ramBytes) {}
+
   /** What the device carries, in bytes per second; 0 when nobody said. */
   long deviceRate() {
     return rate == null ? limit() : ControlGroup.rate("--device-rate", rate);
@@ -56,14 +63,14 @@ final class DeviceOptions {
    * @param workload and
    * @param plan for the size of a device in memory
    */
-  DeviceChoice choose(Workload workload, RunPlan plan) {
+  Device choose(Workload workload, RunPlan plan) {
     long limitBytes = limit();
     boolean ram = device == null ? limitBytes > 0 : device.equals(RAM);
     if (!ram) {
       String directory = device == null ? System.getProperty("java.io.tmpdir", "/tmp") : device;
-      return new DeviceChoice(Path.of(directory), limitBytes, 0);
+      return new Device(Path.of(directory), limitBytes, 0);
     }
-    return new DeviceChoice(null, limitBytes, ramBytes(workload, plan));
+    return new Device(null, limitBytes, ramBytes(workload, plan));
   }
 
   private long ramBytes(Workload workload, RunPlan plan) {

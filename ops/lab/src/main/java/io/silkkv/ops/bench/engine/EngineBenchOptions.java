@@ -1,7 +1,8 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Flags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -42,21 +43,19 @@ public final class EngineBenchOptions {
   /**
    * @throws OpsException naming the option that is unknown or out of range
    */
-  EngineBenchPlan plan() {
-    if (rounds < 1 || rounds > 100) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT, "--rounds is " + rounds + ", but must be 1 to 100");
-    }
+  public Benchmark benchmark() {
+    Flags.within("--rounds", rounds, 1, 100);
     long deviceRate = device.deviceRate();
     WorkloadOptions options = load.workload();
     Workload workload = Workloads.create(options);
     RunPlan run = load.plan();
-    return new EngineBenchPlan(
-        variants.addTo(system.systems(deviceRate)),
-        options,
-        system.settings(deviceRate),
-        run,
-        device.choose(workload, run),
-        rounds);
+    return new EngineBench(
+        new EngineBench.Plan(
+            variants.addTo(system.systems(deviceRate)),
+            options,
+            system.settings(deviceRate),
+            run,
+            device.choose(workload, run),
+            rounds));
   }
 }

@@ -1,9 +1,13 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.engine.VolumeProbe;
+import io.silkkv.engine.io.DirectIo;
+import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.WorkerLoop;
 import io.silkkv.ops.bench.load.ClosedLoop;
 import io.silkkv.ops.bench.load.Driver;
 import io.silkkv.ops.bench.load.LoadLimits;
@@ -19,27 +23,31 @@ import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
 import io.silkkv.ops.bench.load.data.Values;
 import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.Measurement;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.load.figures.ProcessFigures;
-import io.silkkv.ops.bench.load.figures.StorageFigures;
+import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.device.ScheduledThreads;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One system under one workload, from the empty directory to the figures: pre-fill, settle, open
- * again, warm-up, settle, measure, drain. For one thread.
+ * again, warm-up, settle, measure, drain. The worker behind an {@link EngineTrial}.
  */
-final class EngineRun {
+public final class EngineRun {
+  private static final int PROBE_MILLIS = 1_000;
   private static final int ORACLE_SAMPLE = 64;
   private static final Path TASKS = Path.of("/proc/self/task");
 
@@ -52,72 +60,71 @@ final class EngineRun {
   private final WorkerTask task;
   private final RunPlan plan;
   private final Workload workload;
-  private final Opening opening;
-  private final Consumer<WorkerMessage> parent;
+  private final WorkerLoop.Parent parent;
   private final LongSupplier nanoClock;
   private final long initialKeys;
   private final Oracle oracle;
   private final SortedMap<String, String> notes = new TreeMap<>();
 
-  /** Opens the system in its directory, again and again. */
-  @FunctionalInterface
-  interface Opening {
-    /**
-     * @param fixedRate bytes per second for systems with a fixed rate
-     */
-    MeasuredEngine open(long fixedRate) throws Exception;
-  }
+  private @Nullable MeasuredEngine engine;
 
-  /** Where the run waits for the parent, and asks for the probe. */
-  @FunctionalInterface
-  interface Gate {
-    VolumeProbe.@Nullable Result pass() throws IOException, InterruptedException;
-  }
+  /** Operations of the warm-up. */
+  private long warmed;
 
-  EngineRun(
-      WorkerTask task, Opening opening, Consumer<WorkerMessage> parent, LongSupplier nanoClock) {
+  public EngineRun(WorkerLoop.Parent parent, WorkerTask task) {
     this.task = task;
     this.plan = task.plan();
     this.workload = Workloads.create(task.workload());
-    this.opening = opening;
+
     this.parent = parent;
-    this.nanoClock = nanoClock;
+    this.nanoClock = parent.nanoClock();
     this.initialKeys = workload.keysIn(plan.prefillBytes(), plan.seed());
     this.oracle =
         new Oracle(
             workload.keyFormat(), new Values(plan.seed(), plan.compressedShare()), ORACLE_SAMPLE);
   }
 
-  /**
-   * Runs it all.
-   *
-   * @param gate passed between the warm-up and the measured phase
-   */
-  Measurement run(Gate gate) throws Exception {
+  public void prepare() throws Exception {
     if (initialKeys > 0) {
       // A fixed rate is chosen for the load: with 30 MB/s the pre-fill would take minutes.
-      try (MeasuredEngine engine = opening.open(NO_LIMIT)) {
-        fill(new CountingTarget(engine));
-        engine.flush();
-        settle(engine, "after the pre-fill");
+      try (MeasuredEngine filled = open(NO_LIMIT)) {
+        fill(new CountingTarget(filled));
+        filled.flush();
+        settle(filled, "after the pre-fill");
       }
     }
-    try (MeasuredEngine engine = opening.open(task.fixedRate())) {
-      settle(engine, "before the warm-up");
-      CountingTarget target = new CountingTarget(engine);
-      long warmed = warmUp(target);
-      settle(engine, "before the measured phase");
-      engine.beforeMeasuring();
-      VolumeProbe.Result probe = gate.pass();
-      if (probe != null) {
-        engine.calibrate(probe.budget());
-      }
-      return measure(engine, target, warmed);
-    }
+    engine = open(task.system().fixedRate());
+    settle(engine, "before the warm-up");
+    warmed = warmUp(new CountingTarget(engine));
+    settle(engine, "before the measured phase");
+    engine.beforeMeasuring();
+  }
+
+  private MeasuredEngine open(long fixedRate) throws Exception {
+    return EngineSystems.open(
+        task.system().name(),
+        Files.createDirectories(task.directory()),
+        task.settings(),
+        new EngineSystems.Context(nanoClock, plan.seed(), fixedRate, task.system().options()));
+  }
+
+  public VolumeProbe.Result probe() throws IOException {
+    VolumeProbe.Result found =
+        new VolumeProbe(
+                new LocalFileSystem(new IoCounters(), DirectIo.ON),
+                nanoClock,
+                new SplittableRandom(plan.seed()))
+            .run(task.directory(), PROBE_MILLIS);
+    Objects.requireNonNull(engine).calibrate(found.budget());
+    return found;
+  }
+
+  public Measurement measure() throws Exception {
+    return measure(Objects.requireNonNull(engine));
   }
 
   private void fill(LoadTarget target) throws InterruptedException {
-    say("pre-fill: %,d keys, %s", initialKeys, ByteSize.text(plan.prefillBytes()));
+    parent.note("pre-fill: %,d keys, %s", initialKeys, ByteSize.text(plan.prefillBytes()));
     LoadResult result =
         new ClosedLoop(nanoClock, LoadLimits.DEFAULT)
             .run(
@@ -129,7 +136,7 @@ final class EngineRun {
                 Progress.Listener.none());
     check(result, "the pre-fill");
     oracle.alwaysPresent(initialKeys);
-    say("pre-fill took %.1f s", result.seconds());
+    parent.note("pre-fill took %.1f s", result.seconds());
   }
 
   /** Latencies of a pre-fill or warm-up do not count, errors do. */
@@ -152,17 +159,14 @@ final class EngineRun {
     if (plan.warmUpSeconds() <= 0) {
       return 0;
     }
-    say("warm-up: %.0f s", plan.warmUpSeconds());
+    parent.note("warm-up: %.0f s", plan.warmUpSeconds());
     List<Phase> peak = List.of(new Phase(plan.warmUpSeconds() / WARM_UP_PHASES, workload.peak()));
     Schedule schedule =
         Schedule.of(peak, plan.warmUpSeconds(), Long.MAX_VALUE, plan.arrivals(), plan.seed());
     LoadResult result =
         load(target, schedule, plan.warmUpSeconds(), Long.MAX_VALUE, 0, unused -> {});
     check(result, "the warm-up");
-    if (!plan.closed()) {
-      return schedule.count();
-    }
-    return result.operations().stream().mapToLong(OpFigures::count).sum();
+    return plan.closed() ? result.count() : schedule.count();
   }
 
   private LoadResult load(
@@ -182,67 +186,53 @@ final class EngineRun {
             .run(schedule, source, driver, oracle, listener);
   }
 
-  private Measurement measure(MeasuredEngine engine, CountingTarget target, long first)
-      throws Exception {
+  private Measurement measure(MeasuredEngine engine) throws Exception {
+    CountingTarget target = new CountingTarget(engine);
     ScheduledThreads compiler = ScheduledThreads.ofCompiler(TASKS);
     compiler.arrange();
     notes.put("compiler_threads_run", compiler.state());
     // The cache of the engine that was filled is dead now, and larger than all that comes.
     System.gc();
-    say("measuring: %.0f s", plan.seconds());
+    parent.note("measuring: %.0f s", plan.seconds());
     Schedule schedule =
         Schedule.of(
             workload.phases(), plan.seconds(), plan.operations(), plan.arrivals(), plan.seed());
     MeasuredEngine.Counters before = engine.counters();
-    long putBefore = target.putBytes();
-    long gotBefore = target.gotBytes();
-    IoSeries io = IoSeries.start(engine);
+    IoSeries io = new IoSeries(engine);
     ProcessWatch watch = ProcessWatch.start();
-    LoadResult result =
-        load(
-            target,
-            schedule,
-            plan.seconds(),
-            plan.operations(),
-            first,
-            progress -> parent.accept(new WorkerMessage.Running(progress)));
+    LoadResult result = load(target, schedule, plan.seconds(), plan.operations(), warmed, parent);
     ProcessFigures process = watch.stop();
     SortedMap<String, List<Double>> traffic = io.stop();
     MeasuredEngine.Counters after = engine.counters();
     long debt = engine.debtBytes();
-    long fileBytes = FileBytes.below(Path.of(task.directory()));
-    Double drained = drain(engine);
+    long fileBytes = FileBytes.below(task.directory());
+    double drained = drain(engine);
     long written = engine.counters().writtenBytes() - before.writtenBytes();
     notes.put(
         "engine_stall_ms",
         Long.toString(TimeUnit.NANOSECONDS.toMillis(after.stallNanos() - before.stallNanos())));
     notes.putAll(engine.effectiveOptions());
-    StorageFigures storage =
-        new StorageFigures(
-            debt,
-            drained,
-            ratio(written, target.putBytes() - putBefore),
-            ratio(
-                after.clientReadBytes() - before.clientReadBytes(), target.gotBytes() - gotBefore),
-            ratio(fileBytes, Math.round(liveBytes(first + operationsOf(result)))));
+    Map<Metric, Double> storage =
+        Map.of(
+            Metric.DEBT_BYTES_END, (double) debt,
+            Metric.DRAIN_S, drained,
+            Metric.WRITE_AMP, ratio(written, target.putBytes()),
+            Metric.READ_AMP,
+                ratio(after.clientReadBytes() - before.clientReadBytes(), target.gotBytes()),
+            Metric.SPACE_AMP, ratio(fileBytes, Math.round(liveBytes(warmed + result.count()))));
     return new Measurement(
-        task.label(),
+        task.system().label(),
         workload.name(),
         task.round(),
         result,
         process,
         storage,
         notes,
-        traffic,
-        List.of());
+        Measurement.Watched.of(traffic));
   }
 
-  private static @Nullable Double ratio(long above, long below) {
-    return below > 0 ? (double) above / below : null;
-  }
-
-  private static long operationsOf(LoadResult result) {
-    return result.operations().stream().mapToLong(OpFigures::count).sum();
+  private static double ratio(long above, long below) {
+    return below > 0 ? (double) above / below : Double.NaN;
   }
 
   /** Keys and values that a reader can still find, by the averages of the workload. */
@@ -252,28 +242,24 @@ final class EngineRun {
   }
 
   private void settle(MeasuredEngine engine, String when) throws Exception {
-    say("waiting for the tree to settle %s", when);
+    parent.note("waiting for the tree to settle %s", when);
     Double seconds = Settling.await(engine::isSettled, nanoClock, plan.settleSeconds());
     if (seconds == null) {
       notes.put("settled_" + when.replace(' ', '_'), "not within the limit");
-      say("the tree has not settled within %.0f s", plan.settleSeconds());
+      parent.note("the tree has not settled within %.0f s", plan.settleSeconds());
     }
   }
 
-  /** Seconds until the engine had nothing left to do; null when it did not get there. */
-  private @Nullable Double drain(MeasuredEngine engine) throws Exception {
+  /** Seconds until the engine had nothing left to do; NaN when it did not get there. */
+  private double drain(MeasuredEngine engine) throws Exception {
     if (engine.debtNeverShrinks()) {
-      return null;
+      return Double.NaN;
     }
-    say("waiting for the debt of %s to be worked off", ByteSize.text(engine.debtBytes()));
+    parent.note("waiting for the debt of %s to be worked off", ByteSize.text(engine.debtBytes()));
     Double seconds = Settling.await(engine::isIdle, nanoClock, plan.drainSeconds());
     if (seconds == null) {
       notes.put("drained", String.format(Locale.ROOT, "not within %.0f s", plan.drainSeconds()));
     }
-    return seconds;
-  }
-
-  private void say(String format, Object... arguments) {
-    parent.accept(new WorkerMessage.Stage(String.format(Locale.ROOT, format, arguments)));
+    return Objects.requireNonNullElse(seconds, Double.NaN);
   }
 }

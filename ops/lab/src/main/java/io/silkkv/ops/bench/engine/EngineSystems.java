@@ -8,6 +8,9 @@ import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Worker;
+import io.silkkv.ops.bench.load.Progress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -22,6 +25,9 @@ import java.util.function.LongSupplier;
  * touches them when it is called.
  */
 final class EngineSystems {
+  /** Load generator, memtable buffers in flight, tables' indexes; the block cache comes on top. */
+  private static final long HEAP_MIB = 768;
+
   private static final Map<String, Definition> DEFINITIONS = define();
 
   /** Opens an engine. */
@@ -232,6 +238,15 @@ final class EngineSystems {
    */
   private static long guessedFixedRate(long deviceRate) {
     return deviceRate * 45 / 100;
+  }
+
+  /** A process for an engine. Its JVM flags are a node's, but for the sizes. */
+  static Worker.Launch launch(Bench bench, long cacheBytes, Progress.Listener listener) {
+    long heap = HEAP_MIB + (cacheBytes >> 20);
+    long direct = 2 * (EngineSettings.UNFLUSHED_BYTES >> 20) + 256;
+    String sizes = "-Xms" + heap + "m -Xmx" + heap + "m -XX:MaxDirectMemorySize=" + direct + "m ";
+    String users = bench.console().environment().getOrDefault("SILKKV_JAVA_OPTS", "");
+    return new Worker.Launch("engine", Map.of("SILKKV_JAVA_OPTS", sizes + users), null, listener);
   }
 
   /** Opens a system, whose directory may hold what it left there. For the worker. */

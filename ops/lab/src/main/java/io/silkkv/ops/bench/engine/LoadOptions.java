@@ -2,8 +2,8 @@ package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Choice;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.load.Schedule;
 import java.util.List;
 import java.util.Map;
@@ -173,23 +173,22 @@ final class LoadOptions {
    * @throws OpsException naming the option that is out of range
    */
   RunPlan plan() {
-    within("--threads", threads, 1, 1024);
-    within("--seconds", seconds, 1, MOST_SECONDS);
-    if (operations < 1) {
-      throw refused("--ops is " + operations + ", but must be at least 1");
-    }
-    within("--warm-up-seconds", warmUpSeconds, 0, MOST_SECONDS);
-    within("--settle-seconds", settleSeconds, 0, MOST_SECONDS);
-    within("--drain-seconds", drainSeconds, 0, MOST_SECONDS);
+    Flags.within("--threads", threads, 1, 1024);
+    Flags.within("--seconds", seconds, 1, MOST_SECONDS);
+    Flags.atLeast("--ops", operations, 1);
+    Flags.within("--warm-up-seconds", warmUpSeconds, 0, MOST_SECONDS);
+    Flags.within("--settle-seconds", settleSeconds, 0, MOST_SECONDS);
+    Flags.within("--drain-seconds", drainSeconds, 0, MOST_SECONDS);
     if (!(compressedShare > 0 && compressedShare <= 1)) {
-      throw refused("--compressed-share is " + compressedShare + ", but must be above 0, up to 1");
+      throw Flags.bad(
+          "--compressed-share is " + compressedShare + ", but must be above 0, up to 1");
     }
     Map<String, Boolean> modes = new TreeMap<>(Map.of("open", false, "closed", true));
     Map<String, Schedule.Arrivals> kinds =
         new TreeMap<>(Map.of("even", Schedule.Arrivals.EVEN, "poisson", Schedule.Arrivals.POISSON));
     boolean closed = Choice.of("--mode", mode, modes);
     if (closed && rate != null) {
-      throw refused("--mode closed has no --rate: it sends as fast as it is answered");
+      throw Flags.bad("--mode closed has no --rate: it sends as fast as it is answered");
     }
     return new RunPlan(
         closed,
@@ -210,16 +209,5 @@ final class LoadOptions {
       return ByteSize.parse("--prefill", prefill);
     }
     return Workloads.wantsPrefill(workload) ? 1_000_000_000 : 0;
-  }
-
-  private static void within(String option, double value, double least, double most) {
-    if (!(value >= least && value <= most)) {
-      throw refused(
-          option + " is " + value + ", but must be " + (long) least + " to " + (long) most);
-    }
-  }
-
-  private static OpsException refused(String message) {
-    return new OpsException(ExitCode.BAD_INPUT, message);
   }
 }

@@ -1,38 +1,40 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.ops.bench.report.RunProgress;
-import io.silkkv.ops.device.Leftovers;
-import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.local.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How much disk the same data takes in SilkKV's engine and in RocksDB: each data set with each
  * variant, when all of it was merged into the last level, and what overwriting leaves behind in a
- * tree that settled by itself. For one thread.
+ * tree that settled by itself.
+ *
+ * @param keys of the random set
+ * @param packages load file of the second set; null to leave it out
+ * @param directory where the files are written; null is the one for temporary files
  */
-public final class SpaceBench {
-  private static final double SETTLE_SECONDS = 600;
+record SpaceBench(long keys, @Nullable Path packages, @Nullable Path directory)
+    implements Benchmark {
+  private static final double HALF = 0.5;
 
   /** How often every key is overwritten, on average. */
   private static final int OVERWRITES = 3;
-
-  private final SpacePlan plan;
-  private final RunProgress progress;
 
   /** Writes a data set into an open engine. */
   @FunctionalInterface
   private interface Writer {
     /** Returns the bytes of its keys and values. */
-    long write(StepProcess system) throws IOException, InterruptedException;
+    long write(EngineSteps system) throws IOException, InterruptedException;
   }
 
   /**
@@ -43,123 +45,79 @@ public final class SpaceBench {
    */
   record Report(List<SpaceFigures> sets, Map<String, Double> overwriteSpaceAmp) {}
 
-  /**
-   * @throws io.silkkv.ops.base.OpsException naming the option that is out of range
-   */
-  public SpaceBench(SpaceOptions options, RunProgress progress) {
-    this.plan = options.plan();
-    this.progress = progress;
-  }
-
-  /**
-   * Measures.
-   *
-   * @param width characters per line of the tables
-   */
-  public SuiteResult run(Launcher launcher, int width) throws IOException, InterruptedException {
-    Files.createDirectories(plan.directory());
-    Path root = Files.createTempDirectory(plan.directory(), "silkkv-space-");
-    try (Leftovers leftovers = new Leftovers(progress::note)) {
-      leftovers.add("directory " + root, () -> LocalCluster.deleteTree(root));
-      EngineSettings largest = SpaceVariant.SILKKV.settings(0);
-      List<StepProcess> systems = new ArrayList<>();
+  @Override
+  public Verdict run(Bench bench) throws IOException, InterruptedException {
+    try (Site site = bench.site(directory)) {
+      Map<String, EngineSteps> systems = new LinkedHashMap<>();
       for (String system : List.of(SpeedBench.OURS, SpeedBench.THEIRS)) {
-        StepProcess process = StepProcess.start(launcher, system, largest);
-        leftovers.add("the process of " + system, process::kill);
-        systems.add(process);
+        systems.put(system, EngineSteps.start(site, system, SpaceVariant.SILKKV.settings(0)));
       }
       List<SpaceFigures> sets = new ArrayList<>();
-      for (Map.Entry<String, Writer> set : sets().entrySet()) {
-        sets.add(measure(set.getKey(), set.getValue(), systems, root));
+      StepData random = new StepData(StepData.KeyStyle.HASHED, keys, 400, HALF);
+      sets.add(measure(site, systems, "random", system -> system.fill(random).liveBytes()));
+      Path file = packages;
+      if (file != null) {
+        sets.add(measure(site, systems, "packages", system -> system.load(file.toAbsolutePath())));
       }
-      Report report = new Report(sets, overwrite(systems, root));
-      return new SuiteResult(
-          SpaceTable.text(report, width),
-          WorkerMessage.GSON.toJson(report) + "\n",
+      StepData small = new StepData(StepData.KeyStyle.NUMBERED, 8 * keys, 20, HALF);
+      sets.add(measure(site, systems, "small", system -> system.fill(small).liveBytes()));
+      Map<String, Double> amplification = new LinkedHashMap<>();
+      for (Map.Entry<String, EngineSteps> system : systems.entrySet()) {
+        amplification.put(system.getKey(), overwrite(site, system.getKey(), system.getValue()));
+      }
+      Report report = new Report(sets, amplification);
+      bench.writeJson(report);
+      return new Verdict(
+          SpaceTable.text(report, bench.width()),
           sets.stream().allMatch(SpaceFigures::met) && SpaceTable.overwriteMet(report));
     }
   }
 
-  private Map<String, Writer> sets() {
-    Map<String, Writer> sets = new LinkedHashMap<>();
-    sets.put("random", system -> fill(system, plan.random()));
-    Path packages = plan.packages();
-    if (packages != null) {
-      sets.put(
-          "packages",
-          system -> system.ask(StepOrder.load(packages.toAbsolutePath().toString())).liveBytes());
-    }
-    sets.put("small", system -> fill(system, plan.small()));
-    return sets;
-  }
-
-  private static long fill(StepProcess system, StepData data)
-      throws IOException, InterruptedException {
-    return system.ask(StepOrder.write(StepOrder.Kind.FILL, data)).liveBytes();
-  }
-
-  private SpaceFigures measure(String set, Writer writer, List<StepProcess> systems, Path root)
+  private static SpaceFigures measure(
+      Site site, Map<String, EngineSteps> systems, String set, Writer writer)
       throws IOException, InterruptedException {
     Map<SpaceVariant, Long> bytes = new EnumMap<>(SpaceVariant.class);
+    Path files = site.directory().resolve("engine");
     long live = 0;
     for (SpaceVariant variant : SpaceVariant.values()) {
-      StepProcess system = systems.get(variant.ours() ? 0 : 1);
-      Path directory = root.resolve(set + "-" + variant.label());
-      system.open(directory.toString(), variant.settings(0));
+      EngineSteps system =
+          Objects.requireNonNull(systems.get(variant.ours() ? SpeedBench.OURS : SpeedBench.THEIRS));
+      system.open(files, variant.settings(0));
       live = writer.write(system);
-      system.ask(StepOrder.of(StepOrder.Kind.FLUSH));
+      system.flush();
       // Each has its own way of merging what is left into the last level.
       if (variant.ours()) {
-        system.open(directory.toString(), variant.settings(1));
+        system.open(files, variant.settings(1));
       } else {
-        system.ask(StepOrder.of(StepOrder.Kind.COMPACT));
+        system.compact();
       }
-      StepAnswer merged = system.ask(StepOrder.await(StepOrder.Kind.SETTLE, SETTLE_SECONDS));
-      bytes.put(variant, merged.fileBytes());
-      progress.note(
-          String.format(
-              Locale.ROOT,
-              "  %-9s %-22s %,14d of %,d bytes",
-              set,
-              variant.label(),
-              merged.fileBytes(),
-              live));
-      close(system, root, directory);
+      bytes.put(variant, settledBytes(site, system, files, set + " " + variant.label(), live));
     }
     return new SpaceFigures(set, live, bytes);
   }
 
-  /** Opens an empty engine elsewhere, so that the files of the last one can go. */
-  private static void close(StepProcess system, Path root, Path directory)
+  /** Returns bytes on disk per live byte. */
+  private double overwrite(Site site, String name, EngineSteps system)
       throws IOException, InterruptedException {
-    Path empty = Files.createTempDirectory(root, "empty-");
-    system.open(empty.toString(), SpaceVariant.SILKKV.settings(0));
-    LocalCluster.deleteTree(directory);
+    StepData data = new StepData(StepData.KeyStyle.HASHED, 4 * keys, 1024, 1);
+    Path files = site.directory().resolve("engine");
+    system.open(files, SpaceVariant.SILKKV_RAW.settings(0));
+    system.fill(data);
+    for (int i = 0; i < OVERWRITES; i++) {
+      system.overwrite(data);
+    }
+    return (double) settledBytes(site, system, files, "overwrite " + name, data.liveBytes())
+        / data.liveBytes();
   }
 
-  private Map<String, Double> overwrite(List<StepProcess> systems, Path root)
+  /** Closes the engine, and deletes its files. */
+  private static long settledBytes(
+      Site site, EngineSteps system, Path files, String what, long live)
       throws IOException, InterruptedException {
-    Map<String, Double> amplification = new LinkedHashMap<>();
-    StepData data = plan.overwritten();
-    for (StepProcess system : systems) {
-      Path directory = root.resolve("overwrite-" + system.system());
-      system.open(directory.toString(), SpaceVariant.SILKKV_RAW.settings(0));
-      system.ask(StepOrder.write(StepOrder.Kind.FILL, data));
-      for (int i = 0; i < OVERWRITES; i++) {
-        system.ask(StepOrder.write(StepOrder.Kind.OVERWRITE, data));
-      }
-      StepAnswer settled = system.ask(StepOrder.await(StepOrder.Kind.SETTLE, SETTLE_SECONDS));
-      amplification.put(system.system(), (double) settled.fileBytes() / data.liveBytes());
-      progress.note(
-          String.format(
-              Locale.ROOT,
-              "  overwrite %-22s %,14d of %,d bytes, settled after %.1f s",
-              system.system(),
-              settled.fileBytes(),
-              data.liveBytes(),
-              settled.seconds()));
-      close(system, root, directory);
-    }
-    return amplification;
+    long bytes = system.settle().fileBytes();
+    site.bench().note("  %-32s %,14d of %,d bytes", what, bytes, live);
+    system.close();
+    LocalCluster.deleteTree(files);
+    return bytes;
   }
 }

@@ -1,7 +1,8 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Flags;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -35,17 +36,11 @@ public final class SpaceOptions {
   /**
    * @throws OpsException naming the option that is out of range
    */
-  SpacePlan plan() {
-    if (keys < 10_000) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT, "--keys is " + keys + ", but must be at least 10000");
-    }
+  public Benchmark benchmark() {
+    Flags.atLeast("--keys", keys, 10_000);
     if (packages != null && !Files.isReadable(packages)) {
-      throw new OpsException(ExitCode.BAD_INPUT, "--packages: cannot read " + packages);
+      throw Flags.bad("--packages: cannot read " + packages);
     }
-    return new SpacePlan(
-        keys,
-        packages,
-        device == null ? Path.of(System.getProperty("java.io.tmpdir", "/tmp")) : device);
+    return new SpaceBench(keys, packages, device);
   }
 }

@@ -1,50 +1,37 @@
 package io.silkkv.ops.bench.engine;
 
-import io.silkkv.ops.bench.report.RunProgress;
-import io.silkkv.ops.device.Leftovers;
-import io.silkkv.ops.local.Launcher;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.engine.EngineSteps.Reads;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.local.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * SilkKV's engine beside RocksDB, step by step: each system has one process for the whole run, and
  * they take turns of a few seconds while the other one has nothing to do. So both are warm, and
- * what disturbs the machine for a minute disturbs both. For one thread.
+ * what disturbs the machine for a minute disturbs both.
  */
-public final class SpeedBench {
+final class SpeedBench implements Benchmark {
   static final String OURS = "silkkv-none";
   static final String THEIRS = "rocksdb";
 
-  private static final double SETTLE_SECONDS = 300;
-  private static final Set<SpeedStep> IN_CACHE =
-      EnumSet.of(SpeedStep.READ_CACHED, SpeedStep.READ_ABSENT, SpeedStep.SCAN);
-
-  private final SpeedPlan plan;
-  private final RunProgress progress;
-  private final SpeedFigures figures = new SpeedFigures();
-  private final List<StepProcess> systems = new ArrayList<>();
-
-  /** Turns so far; each draws its own keys, the same for both systems. */
-  private long turn;
-
-  /**
-   * @throws io.silkkv.ops.base.OpsException naming the option that is unknown or out of range
-   */
-  public SpeedBench(SpeedOptions options, RunProgress progress) {
-    this.plan = options.plan();
-    this.progress = progress;
-  }
+  private static final Map<SpeedStep, Reads> READS =
+      Map.of(
+          SpeedStep.READ_ABSENT, Reads.GET_ABSENT,
+          SpeedStep.SCAN, Reads.SCAN,
+          SpeedStep.SCAN_16K, Reads.SCAN);
 
   /**
    * Everything, for a file.
@@ -56,175 +43,140 @@ public final class SpeedBench {
       Map<SpeedStep, Map<String, List<StepAnswer>>> rounds,
       SortedMap<String, Map<String, String>> options) {}
 
-  /**
-   * Measures all steps of the plan.
-   *
-   * @param width characters per line of the table
-   */
-  public SuiteResult run(Launcher launcher, int width) throws IOException, InterruptedException {
-    Files.createDirectories(plan.directory());
-    Path root = Files.createTempDirectory(plan.directory(), "silkkv-speed-");
-    try (Leftovers leftovers = new Leftovers(progress::note)) {
-      leftovers.add("directory " + root, () -> LocalCluster.deleteTree(root));
+  private record Engine(String name, EngineSteps steps, Site site) {
+    /** Of a fill. */
+    Path directory(int fill) {
+      return site.directory().resolve(name + "-" + fill);
+    }
+  }
+
+  private final SpeedPlan plan;
+  private final SpeedFigures figures = new SpeedFigures();
+  private final SortedMap<String, Map<String, String>> options = new TreeMap<>();
+  private final List<Engine> engines = new ArrayList<>();
+
+  /** Rounds of fills so far. */
+  private int fills;
+
+  /** Turns of reads so far; each draws its own keys, the same for both systems. */
+  private long turn;
+
+  SpeedBench(SpeedPlan plan) {
+    this.plan = plan;
+  }
+
+  @Override
+  public Verdict run(Bench bench) throws IOException, InterruptedException {
+    try (Site site = bench.site(plan.directory())) {
       for (String system : List.of(OURS, THEIRS)) {
-        StepProcess process = StepProcess.start(launcher, system, plan.cached());
-        leftovers.add("the process of " + system, process::kill);
-        systems.add(process);
+        engines.add(new Engine(system, EngineSteps.start(site, system, plan.cached()), site));
       }
-      warmUp(root);
+      // So that the first counted fill does not pay for compiling.
+      fill(null, new StepData(StepData.KeyStyle.HASHED, Math.max(1, plan.keys() / 4), 100, 1));
       if (plan.steps().stream().anyMatch(step -> step.compareTo(SpeedStep.FILL_1K) < 0)) {
-        fill(SpeedStep.FILL_100, plan.small(), root);
-        settle();
-        readCached(root);
-        readDisk(root);
+        fill(SpeedStep.FILL_100, plan.small());
+        readSmall(bench);
       }
       if (plan.steps().contains(SpeedStep.FILL_1K)) {
-        fill(SpeedStep.FILL_1K, plan.large(), root);
+        fill(SpeedStep.FILL_1K, plan.large());
       }
       if (plan.steps().stream().anyMatch(step -> step.compareTo(SpeedStep.FILL_1K) > 0)) {
-        fill(SpeedStep.FILL_16K, plan.blobs(), root);
-        read(List.of(SpeedStep.READ_16K), plan.blobs(), 8);
-        read(List.of(SpeedStep.SCAN_16K), plan.blobs(), 2);
+        fill(SpeedStep.FILL_16K, plan.blobs());
+        read(plan.blobs(), 8, SpeedStep.READ_16K);
+        read(plan.blobs(), 2, SpeedStep.SCAN_16K);
       }
-      SortedMap<String, Map<String, String>> options = new TreeMap<>();
-      systems.forEach(system -> options.put(system.system(), system.options()));
-      List<SpeedFigures.Verdict> verdicts = figures.verdicts(OURS, THEIRS);
-      return new SuiteResult(
-          SpeedTable.text(verdicts, width),
-          WorkerMessage.GSON.toJson(new Report(verdicts, figures.rounds(), options)) + "\n",
-          verdicts.stream().allMatch(SpeedFigures.Verdict::met));
     }
+    List<SpeedFigures.Verdict> verdicts = figures.verdicts(OURS, THEIRS);
+    bench.writeJson(new Report(verdicts, figures.rounds(), options));
+    return new Verdict(
+        SpeedTable.text(verdicts, bench.width()),
+        verdicts.stream().allMatch(SpeedFigures.Verdict::met));
   }
 
-  private static String directory(Path root, StepProcess system) {
-    return root.resolve(system.system()).toString();
-  }
-
-  /** So that the first counted fill does not pay for compiling. */
-  private void warmUp(Path root) throws IOException, InterruptedException {
-    StepData few = new StepData(StepData.KeyStyle.HASHED, Math.max(1, plan.keys() / 4), 100, 1);
-    for (StepProcess system : systems) {
-      progress.note("warm-up of " + system.system());
-      system.open(directory(root, system), plan.filling());
-      system.ask(StepOrder.write(StepOrder.Kind.FILL, few));
-      system.ask(StepOrder.await(StepOrder.Kind.WORK_OFF, SETTLE_SECONDS));
-    }
-  }
-
-  /** Leaves the data of the last round open and settled. */
-  private void fill(SpeedStep step, StepData data, Path root)
+  /**
+   * Leaves the data of the last round open and settled. A step that is not wanted has one round.
+   */
+  private void fill(@Nullable SpeedStep step, StepData data)
       throws IOException, InterruptedException {
-    int rounds = plan.steps().contains(step) ? plan.rounds() : 1;
-    for (int round = 1; round <= rounds; round++) {
-      for (StepProcess system : systems) {
-        // The engine still holds the files of the round before, so the new ones lie beside them.
-        String directory = directory(root, system) + "-" + step.label() + "-" + round;
-        system.open(directory, plan.filling());
-        deleteAllBut(root, system, Path.of(directory));
-        StepAnswer answer = system.ask(StepOrder.write(StepOrder.Kind.FILL, data));
-        StepAnswer settled = system.ask(StepOrder.await(StepOrder.Kind.WORK_OFF, SETTLE_SECONDS));
-        if (plan.steps().contains(step)) {
-          figures.add(step, system.system(), answer);
-          say(step, system, round, answer);
-          progress.note(
-              String.format(
-                  Locale.ROOT,
-                  "    settled after %.1f s with %.1f s of processor time",
-                  settled.seconds(),
-                  settled.cpuSeconds()));
+    boolean counts = step != null && plan.steps().contains(step);
+    for (int round = 1; round <= (counts ? plan.rounds() : 1); round++) {
+      fills++;
+      for (Engine engine : engines) {
+        // The engine holds the files of the fill before until it has opened others.
+        open(engine, plan.filling());
+        LocalCluster.deleteTree(engine.directory(fills - 1));
+        StepAnswer answer = engine.steps().fill(data);
+        StepAnswer settled = engine.steps().workOff();
+        if (counts) {
+          count(Objects.requireNonNull(step), engine, round, answer);
         }
+        engine
+            .site()
+            .bench()
+            .note(
+                "    %s settled after %.1f s with %.1f s of CPU time",
+                engine.name(), settled.seconds(), settled.cpuSeconds());
       }
     }
   }
 
-  /** Both trees come down to the last level, each in its own way, so that reads meet equal ones. */
-  private void settle() throws IOException, InterruptedException {
-    for (StepProcess system : systems) {
-      progress.note("merging all of " + system.system());
-      system.ask(StepOrder.await(StepOrder.Kind.SETTLE, SETTLE_SECONDS));
-      system.ask(StepOrder.of(StepOrder.Kind.COMPACT));
-      system.ask(StepOrder.await(StepOrder.Kind.SETTLE, SETTLE_SECONDS));
-    }
+  private void open(Engine engine, EngineSettings settings)
+      throws IOException, InterruptedException {
+    options.put(engine.name(), engine.steps().open(engine.directory(fills), settings));
   }
 
-  private static void deleteAllBut(Path root, StepProcess system, Path kept) throws IOException {
-    List<Path> old;
-    try (Stream<Path> all = Files.list(root)) {
-      old =
-          all.filter(path -> String.valueOf(path.getFileName()).startsWith(system.system()))
-              .filter(path -> !path.equals(kept))
-              .toList();
+  private void readSmall(Bench bench) throws IOException, InterruptedException {
+    for (Engine engine : engines) {
+      // Both trees come down to the last level, each in its own way, so that reads meet equal ones.
+      bench.note("merging all of %s, and filling its cache", engine.name());
+      engine.steps().settle();
+      engine.steps().compact();
+      engine.steps().settle();
+      open(engine, plan.cached());
+      checked(engine, engine.steps().read(Reads.HALF, plan.small(), 2, 0, 0));
     }
-    for (Path each : old) {
-      LocalCluster.deleteTree(each);
+    read(plan.small(), 2, SpeedStep.READ_CACHED, SpeedStep.READ_ABSENT, SpeedStep.SCAN);
+    for (Engine engine : engines) {
+      open(engine, plan.uncached());
     }
-  }
-
-  private void readCached(Path root) throws IOException, InterruptedException {
-    List<SpeedStep> steps = plan.steps().stream().filter(IN_CACHE::contains).toList();
-    if (steps.isEmpty()) {
-      return;
-    }
-    for (StepProcess system : systems) {
-      progress.note("filling the cache of " + system.system());
-      system.open(filled(root, system), plan.cached());
-      system.ask(StepOrder.read(StepOrder.Kind.GET_HALF, plan.small(), 2, 0, 0));
-    }
-    read(steps, plan.small(), 2);
-  }
-
-  private void readDisk(Path root) throws IOException, InterruptedException {
-    if (!plan.steps().contains(SpeedStep.READ_DISK)) {
-      return;
-    }
-    for (StepProcess system : systems) {
-      system.open(filled(root, system), plan.uncached());
-    }
-    read(List.of(SpeedStep.READ_DISK), plan.small(), 8);
-  }
-
-  private String filled(Path root, StepProcess system) {
-    int last = plan.steps().contains(SpeedStep.FILL_100) ? plan.rounds() : 1;
-    return directory(root, system) + "-" + SpeedStep.FILL_100.label() + "-" + last;
+    read(plan.small(), 8, SpeedStep.READ_DISK);
   }
 
   /** The first turn of each is a warm-up. */
-  private void read(List<SpeedStep> wanted, StepData data, int threads)
+  private void read(StepData data, int threads, SpeedStep... steps)
       throws IOException, InterruptedException {
-    List<SpeedStep> steps = wanted.stream().filter(plan.steps()::contains).toList();
     for (int round = 0; round <= plan.rounds(); round++) {
-      for (SpeedStep step : steps) {
+      for (SpeedStep step : Stream.of(steps).filter(plan.steps()::contains).toList()) {
         turn++;
-        for (StepProcess system : systems) {
+        for (Engine engine : engines) {
+          Reads reads = READS.getOrDefault(step, Reads.GET);
           StepAnswer answer =
-              system.ask(StepOrder.read(kind(step), data, threads, plan.seconds(), turn));
+              checked(engine, engine.steps().read(reads, data, threads, plan.seconds(), turn));
           if (round > 0) {
-            figures.add(step, system.system(), answer);
-            say(step, system, round, answer);
+            count(step, engine, round, answer);
           }
         }
       }
     }
   }
 
-  private static StepOrder.Kind kind(SpeedStep step) {
-    return switch (step) {
-      case READ_CACHED, READ_DISK, READ_16K -> StepOrder.Kind.GET;
-      case READ_ABSENT -> StepOrder.Kind.GET_ABSENT;
-      case SCAN, SCAN_16K -> StepOrder.Kind.SCAN;
-      case FILL_100, FILL_1K, FILL_16K -> StepOrder.Kind.FILL;
-    };
+  /** After a wrong read no figure is worth anything. */
+  private static StepAnswer checked(Engine engine, StepAnswer answer) {
+    if (answer.wrong() > 0) {
+      throw new OpsException(
+          ExitCode.FAULT,
+          engine.name() + ": " + answer.wrong() + " reads did not return what was written");
+    }
+    return answer;
   }
 
-  private void say(SpeedStep step, StepProcess system, int round, StepAnswer answer) {
-    progress.note(
-        String.format(
-            Locale.ROOT,
-            "  %-12s round %d  %-12s %,11.0f/s  %6.2f us of processor time each",
-            step.label(),
-            round,
-            system.system(),
-            answer.perSecond(),
-            answer.cpuMicros()));
+  private void count(SpeedStep step, Engine engine, int round, StepAnswer answer) {
+    figures.add(step, engine.name(), answer);
+    engine
+        .site()
+        .bench()
+        .note(
+            "  %-12s round %d  %-12s %,11.0f/s  %6.2f us of CPU time each",
+            step.label(), round, engine.name(), answer.perSecond(), answer.cpuMicros());
   }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.engine;
 
+import io.silkkv.ops.page.Figure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,20 +57,14 @@ final class SpeedFigures {
           List<StepAnswer> b = systems.getOrDefault(theirs, List.of());
           int count = Math.min(a.size(), b.size());
           if (count > 0) {
-            List<Double> ratios =
-                IntStream.range(0, count)
-                    .mapToObj(i -> a.get(i).perSecond() / b.get(i).perSecond())
-                    .sorted()
-                    .toList();
+            Figure ratio =
+                Figure.median(
+                    IntStream.range(0, count)
+                        .mapToObj(i -> a.get(i).perSecond() / b.get(i).perSecond())
+                        .toList());
             verdicts.add(
                 new Verdict(
-                    step,
-                    line(a),
-                    line(b),
-                    count,
-                    median(ratios),
-                    ratios.get(0),
-                    ratios.get(count - 1)));
+                    step, line(a), line(b), count, ratio.value(), ratio.min(), ratio.max()));
           }
         });
     return verdicts;
@@ -77,15 +72,7 @@ final class SpeedFigures {
 
   private static Line line(List<StepAnswer> answers) {
     return new Line(
-        median(answers.stream().map(StepAnswer::perSecond).sorted().toList()),
-        median(answers.stream().map(StepAnswer::cpuMicros).sorted().toList()));
-  }
-
-  /** Of an even number, the mean of the two in the middle. */
-  static double median(List<Double> sorted) {
-    int middle = sorted.size() / 2;
-    return sorted.size() % 2 == 1
-        ? sorted.get(middle)
-        : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
+        Figure.median(answers.stream().map(StepAnswer::perSecond).toList()).value(),
+        Figure.median(answers.stream().map(StepAnswer::cpuMicros).toList()).value());
   }
 }

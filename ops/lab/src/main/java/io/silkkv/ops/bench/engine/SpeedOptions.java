@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Benchmark;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,14 +56,15 @@ public final class SpeedOptions {
   /**
    * @throws OpsException naming the option that is unknown or out of range
    */
-  SpeedPlan plan() {
-    return SpeedPlan.of(
-        only,
-        rounds,
-        keys,
-        largeKeys,
-        seconds,
-        device == null ? Path.of(System.getProperty("java.io.tmpdir", "/tmp")) : device);
+  public Benchmark benchmark() {
+    return new SpeedBench(
+        SpeedPlan.of(
+            only,
+            rounds,
+            keys,
+            largeKeys,
+            seconds,
+            device == null ? Path.of(System.getProperty("java.io.tmpdir", "/tmp")) : device));
   }
 
   /** The steps, for the help. */

@@ -1,8 +1,8 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.Choice;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Flags;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
@@ -31,10 +31,10 @@ record SpeedPlan(
 
   SpeedPlan {
     if (rounds < 1 || rounds > 100 || !(seconds >= 0.1 && seconds <= 3600)) {
-      throw refused("--rounds must be 1 to 100 and --seconds 0.1 to 3600");
+      throw Flags.bad("--rounds must be 1 to 100 and --seconds 0.1 to 3600");
     }
     if (keys < 10_000 || largeKeys < 10_000) {
-      throw refused("--keys and --large-keys must be at least 10000: fewer say nothing");
+      throw Flags.bad("--keys and --large-keys must be at least 10000: fewer say nothing");
     }
   }
 
@@ -103,9 +103,5 @@ record SpeedPlan(
         true,
         0,
         0);
-  }
-
-  private static OpsException refused(String message) {
-    return new OpsException(ExitCode.BAD_INPUT, message);
   }
 }

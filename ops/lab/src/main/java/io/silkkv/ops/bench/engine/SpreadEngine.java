@@ -41,7 +41,7 @@ import java.util.function.LongSupplier;
  * The engine of a {@link VolumeWorker}: a model of a large one, with small tables and a small
  * cache. One thread fills it; then any may read.
  */
-final class SpreadEngine implements AutoCloseable, EngineListener {
+final class SpreadEngine implements EngineListener {
   private static final int VALUE_BYTES = 1000;
   private static final int BATCH = 64;
   private static final long TABLE_BYTES = 2 << 20;
@@ -66,8 +66,8 @@ final class SpreadEngine implements AutoCloseable, EngineListener {
     this.task = task;
     IoPolicy policy = IoPolicy.parse("silk:pace-seconds=0");
     List<SeveralVolumes.Disk> disks = new ArrayList<>();
-    for (String directory : task.directories()) {
-      disks.add(disk(Path.of(directory)));
+    for (Path directory : task.directories()) {
+      disks.add(disk(directory));
     }
     SeveralVolumes.Disk first = disks.remove(0);
     var shared = new EngineResources.Options(16 * TABLE_BYTES, CACHE_BYTES, policy);
@@ -181,11 +181,5 @@ final class SpreadEngine implements AutoCloseable, EngineListener {
   public void failed(EngineException cause) {
     // The engine has logged it. Whoever waits for room or rest would wait for ever.
     Runtime.getRuntime().halt(ExitCode.FAULT);
-  }
-
-  @Override
-  public void close() {
-    engine.close();
-    resources.close();
   }
 }

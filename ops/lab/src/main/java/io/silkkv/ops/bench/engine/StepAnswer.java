@@ -1,10 +1,9 @@
 package io.silkkv.ops.bench.engine;
 
 import java.util.SortedMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * What a {@link StepWorker} did; one JSON object per line.
+ * What one of the {@link Steps} did.
  *
  * @param operations that succeeded; scans count once each
  * @param seconds that they took
@@ -13,8 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param writtenBytes what flushes and compactions wrote meanwhile
  * @param fileBytes of all files of the engine afterwards, but for logs that people read
  * @param liveBytes of keys and values that were put
- * @param options what the engine says that it runs with; empty when nothing was opened
- * @param failure why there is no result; null for a result
+ * @param options always empty; files have the field
  */
 record StepAnswer(
     long operations,
@@ -24,8 +22,7 @@ record StepAnswer(
     long writtenBytes,
     long fileBytes,
     long liveBytes,
-    SortedMap<String, String> options,
-    @Nullable String failure) {
+    SortedMap<String, String> options) {
 
   double perSecond() {
     return operations / seconds;

@@ -3,6 +3,9 @@ package io.silkkv.ops.bench.engine;
 import com.sun.management.OperatingSystemMXBean;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.engine.EngineSteps.Reads;
+import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.frame.WorkerLoop;
 import io.silkkv.ops.bench.load.Settling;
 import io.silkkv.ops.load.LoadFormat;
 import io.silkkv.ops.load.LoadLine;
@@ -11,23 +14,27 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Carries out orders on one engine after the other, in loops that do nothing but make keys, call,
- * and look at the first bytes of what comes back. For one thread.
+ * The worker behind {@link EngineSteps}. Its loops do nothing but make keys, call, and look at the
+ * first bytes of what comes back.
  */
-final class Steps implements AutoCloseable {
+public final class Steps implements AutoCloseable {
+  private static final double SETTLE_SECONDS = 600;
   private static final int SCAN_ENTRIES = 100;
 
   /** Operations between two looks at the clock. */
@@ -36,6 +43,7 @@ final class Steps implements AutoCloseable {
   private static final double NANOS = 1e9;
 
   private final LongSupplier nanoClock;
+  private final String system;
   private final OperatingSystemMXBean process =
       ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
@@ -52,145 +60,124 @@ final class Steps implements AutoCloseable {
     long run(int thread) throws Exception;
   }
 
-  Steps(LongSupplier nanoClock) {
-    this.nanoClock = nanoClock;
-  }
-
-  StepAnswer run(StepOrder order) throws Exception {
-    LongAdder wrong = new LongAdder();
-    return switch (order.kind()) {
-      case OPEN -> open(order);
-      case FLUSH -> measured(1, wrong, 0, thread -> flush());
-      case WORK_OFF -> measured(1, wrong, 0, thread -> settle(engine()::isIdle, order.seconds()));
-      case SETTLE ->
-          measured(
-              1,
-              wrong,
-              0,
-              thread -> settle(engine()::isSettled, order.seconds()) + awaitNoneObsolete());
-      case COMPACT -> measured(1, wrong, 0, thread -> compact());
-      case LOAD -> load(Path.of(Objects.requireNonNull(order.file())));
-      case FILL, OVERWRITE ->
-          measured(1, wrong, data(order).liveBytes(), thread -> puts(data(order), order.kind()));
-      case GET_HALF -> measured(order.threads(), wrong, 0, thread -> half(order, thread, wrong));
-      case GET, GET_ABSENT, SCAN ->
-          measured(order.threads(), wrong, 0, thread -> reads(order, thread, wrong));
-    };
-  }
-
-  private static StepData data(StepOrder order) {
-    return Objects.requireNonNull(order.data());
+  public Steps(WorkerLoop.Parent parent, String system) {
+    this.nanoClock = parent.nanoClock();
+    this.system = system;
   }
 
   private MeasuredEngine engine() {
     return Objects.requireNonNull(engine, "no engine is open");
   }
 
-  private StepAnswer open(StepOrder order) throws Exception {
+  public Map<String, String> open(Path in, EngineSettings settings) throws Exception {
     close();
-    directory = Files.createDirectories(Path.of(Objects.requireNonNull(order.directory())));
+    directory = Files.createDirectories(in);
     engine =
-        EngineSystems.open(
-            Objects.requireNonNull(order.system()),
-            directory,
-            Objects.requireNonNull(order.settings()),
-            new EngineSystems.Context(nanoClock, 1, 0));
-    return answer(0, 0, 0, 0, 0, 0, engine.effectiveOptions());
+        EngineSystems.open(system, directory, settings, new EngineSystems.Context(nanoClock, 1, 0));
+    return engine.effectiveOptions();
   }
 
-  private StepAnswer answer(
-      long operations,
-      double seconds,
-      double cpuSeconds,
-      long wrong,
-      long written,
-      long live,
-      SortedMap<String, String> options)
-      throws IOException {
-    return new StepAnswer(
-        operations,
-        seconds,
-        cpuSeconds,
+  public StepAnswer fill(StepData data) throws Exception {
+    return measured(1, new LongAdder(), data.liveBytes(), thread -> puts(data, true));
+  }
+
+  public void overwrite(StepData data) throws Exception {
+    long unused = puts(data, false);
+  }
+
+  public long load(Path file) throws Exception {
+    long live = 0;
+    LoadFormat format = LoadFormat.ofName(String.valueOf(file.getFileName()));
+    try (LoadReader reader = new LoadReader(Files.newInputStream(file), format)) {
+      for (LoadLine line = reader.next(); line != null; line = reader.next()) {
+        if (!(line instanceof LoadLine.Entry entry)) {
+          throw Flags.bad(file + " line " + line.number() + " cannot be used");
+        }
+        engine().put(entry.key(), entry.value());
+        live += entry.key().length + entry.value().length;
+      }
+    }
+    return live;
+  }
+
+  public void flush() throws Exception {
+    engine().flush();
+  }
+
+  public StepAnswer workOff() throws Exception {
+    return flushAndAwait(engine()::isIdle);
+  }
+
+  public StepAnswer settle() throws Exception {
+    return flushAndAwait(() -> engine().isSettled() && engine().obsoleteBytes() == 0);
+  }
+
+  public void compact() throws Exception {
+    engine().compact();
+  }
+
+  public StepAnswer read(Reads reads, StepData data, int threads, double seconds, long turn)
+      throws Exception {
+    LongAdder wrong = new LongAdder();
+    return measured(
+        threads,
         wrong,
-        written,
-        FileBytes.below(directory),
-        live,
-        options,
-        null);
+        0,
+        thread ->
+            reads == Reads.HALF
+                ? half(data, threads, thread, wrong)
+                : reads(reads, data, seconds, turn * 1000 + thread, wrong));
   }
 
   /** Runs a body on so many threads and waits for all. */
   private StepAnswer measured(int threads, LongAdder wrong, long live, Body body) throws Exception {
-    LongAdder operations = new LongAdder();
-    AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-    List<Thread> all = new ArrayList<>();
-    for (int i = 0; i < threads; i++) {
-      int index = i;
-      all.add(
-          new Thread(
-              () -> {
-                try {
-                  operations.add(body.run(index));
-                } catch (Throwable e) {
-                  failure.compareAndSet(null, e);
-                }
-              },
-              "step-" + i));
-    }
+    ExecutorService pool = Executors.newFixedThreadPool(threads);
+    List<Callable<Long>> bodies =
+        IntStream.range(0, threads)
+            .<Callable<Long>>mapToObj(thread -> () -> body.run(thread))
+            .toList();
     long written = engine().counters().writtenBytes();
     long cpu = process.getProcessCpuTime();
     long began = nanoClock.getAsLong();
-    all.forEach(Thread::start);
-    for (Thread thread : all) {
-      thread.join();
+    long operations = 0;
+    try {
+      for (Future<Long> done : pool.invokeAll(bodies)) {
+        operations += done.get();
+      }
+    } finally {
+      pool.shutdown();
     }
-    long ended = nanoClock.getAsLong();
-    double cpuSeconds = (process.getProcessCpuTime() - cpu) / NANOS;
-    Throwable cause = failure.get();
-    if (cause != null) {
-      throw new OpsException(ExitCode.FAULT, "the engine failed: " + cause, cause);
-    }
-    return answer(
-        operations.sum(),
-        (ended - began) / NANOS,
-        cpuSeconds,
+    return new StepAnswer(
+        operations,
+        (nanoClock.getAsLong() - began) / NANOS,
+        (process.getProcessCpuTime() - cpu) / NANOS,
         wrong.sum(),
         engine().counters().writtenBytes() - written,
+        FileBytes.below(directory),
         live,
         new TreeMap<>());
   }
 
-  private long flush() throws Exception {
-    engine().flush();
-    return 1;
+  private StepAnswer flushAndAwait(Settling.Look look) throws Exception {
+    return measured(
+        1,
+        new LongAdder(),
+        0,
+        thread -> {
+          flush();
+          if (Settling.await(look, nanoClock, SETTLE_SECONDS) == null) {
+            throw new OpsException(ExitCode.FAULT, "the tree has not settled in ten minutes");
+          }
+          return 1;
+        });
   }
 
-  private long settle(Settling.Look look, double limitSeconds) throws Exception {
-    flush();
-    if (Settling.await(look, nanoClock, limitSeconds) == null) {
-      throw new OpsException(
-          ExitCode.FAULT, "the tree has not settled within " + limitSeconds + " s");
-    }
-    return 1;
-  }
-
-  private long awaitNoneObsolete() throws Exception {
-    Settling.until(() -> engine().obsoleteBytes() == 0);
-    return 0;
-  }
-
-  private long compact() throws Exception {
-    engine().compact();
-    return 1;
-  }
-
-  private long puts(StepData data, StepOrder.Kind kind) throws Exception {
+  private long puts(StepData data, boolean fill) throws Exception {
     MeasuredEngine target = engine();
     SplittableRandom random = new SplittableRandom(data.keys());
     byte[] key = new byte[StepData.KEY_BYTES];
     byte[] value = new byte[data.valueBytes()];
     for (long i = 0; i < data.keys(); i++) {
-      boolean fill = kind == StepOrder.Kind.FILL;
       long number = fill ? i : random.nextLong(data.keys());
       data.key(number, key);
       data.value(number, fill ? 0 : i + 1, value);
@@ -199,49 +186,11 @@ final class Steps implements AutoCloseable {
     return data.keys();
   }
 
-  private StepAnswer load(Path file) throws Exception {
-    long[] live = new long[1];
-    StepAnswer answer =
-        measured(
-            1,
-            new LongAdder(),
-            0,
-            thread -> {
-              long records = 0;
-              try (LoadReader reader =
-                  new LoadReader(
-                      Files.newInputStream(file),
-                      LoadFormat.ofName(String.valueOf(file.getFileName())))) {
-                for (@Nullable LoadLine line = reader.next(); line != null; line = reader.next()) {
-                  if (!(line instanceof LoadLine.Entry entry)) {
-                    throw new OpsException(
-                        ExitCode.BAD_INPUT, file + " line " + line.number() + " cannot be used");
-                  }
-                  engine().put(entry.key(), entry.value());
-                  live[0] += entry.key().length + entry.value().length;
-                  records++;
-                }
-              }
-              return records;
-            });
-    return new StepAnswer(
-        answer.operations(),
-        answer.seconds(),
-        answer.cpuSeconds(),
-        0,
-        answer.writtenBytes(),
-        answer.fileBytes(),
-        live[0],
-        answer.options(),
-        null);
-  }
-
-  private long half(StepOrder order, int thread, LongAdder wrong) throws Exception {
-    StepData data = data(order);
+  private long half(StepData data, int threads, int thread, LongAdder wrong) throws Exception {
     MeasuredEngine target = engine();
     byte[] key = new byte[StepData.KEY_BYTES];
     long count = 0;
-    for (long i = 2L * thread; i < data.keys(); i += 2L * order.threads()) {
+    for (long i = 2L * thread; i < data.keys(); i += 2L * threads) {
       data.key(i, key);
       byte[] value = target.get(key);
       if (value == null || !data.isValue(i, 0, value)) {
@@ -252,21 +201,21 @@ final class Steps implements AutoCloseable {
     return count;
   }
 
-  private long reads(StepOrder order, int thread, LongAdder wrong) throws Exception {
-    StepData data = data(order);
+  private long reads(Reads reads, StepData data, double seconds, long seed, LongAdder wrong)
+      throws Exception {
     MeasuredEngine target = engine();
-    SplittableRandom random = new SplittableRandom(order.first() * 1000 + thread);
+    SplittableRandom random = new SplittableRandom(seed);
     byte[] key = new byte[StepData.KEY_BYTES];
-    long end = nanoClock.getAsLong() + (long) (order.seconds() * NANOS);
+    long end = nanoClock.getAsLong() + (long) (seconds * NANOS);
     long count = 0;
     do {
       for (int i = 0; i < STRIDE; i++) {
         long number = random.nextLong(data.keys());
         boolean right =
-            switch (order.kind()) {
-              case GET -> isFound(target, data, number, key);
+            switch (reads) {
+              case GET, HALF -> isFound(target, data, number, key);
               case GET_ABSENT -> isAbsent(target, data, data.keys() + number, key);
-              default -> isScanned(target, data, number, key);
+              case SCAN -> isScanned(target, data, number, key);
             };
         if (!right) {
           wrong.increment();

@@ -2,8 +2,8 @@ package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Choice;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Flags;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -103,12 +103,15 @@ final class SystemOptions {
   /** The systems in the order of their turns. */
   List<EngineSystems.Chosen> systems(long deviceRate) {
     if (systems.isEmpty()) {
-      throw refused("name what to measure, e.g. --systems silkkv-silk,rocksdb");
+      throw Flags.bad("name what to measure, e.g. --systems silkkv-silk,rocksdb");
     }
     return EngineSystems.choose(
         systems,
         fixedRates.stream()
-            .map(text -> atLeast("--fixed-rate", ByteSize.parseRate("--fixed-rate", text), 1 << 20))
+            .map(
+                text ->
+                    Flags.atLeast(
+                        "--fixed-rate", ByteSize.parseRate("--fixed-rate", text), 1 << 20))
             .toList(),
         deviceRate);
   }
@@ -120,23 +123,21 @@ final class SystemOptions {
    * @throws OpsException naming the option that is out of range
    */
   EngineSettings settings(long deviceRate) {
-    if (memtables < 1 || memtables > 64) {
-      throw refused("--memtables is " + memtables + ", but must be 1 to 64");
-    }
-    if (backgroundThreads < 1 || backgroundThreads > 64) {
-      throw refused("--background-threads is " + backgroundThreads + ", but must be 1 to 64");
-    }
+    Flags.within("--memtables", memtables, 1, 64);
+    Flags.within("--background-threads", backgroundThreads, 1, 64);
     Map<String, TableCompression> compressions = new TreeMap<>();
     for (TableCompression each : TableCompression.values()) {
       compressions.put(each.name().toLowerCase(Locale.ROOT).replace('_', '-'), each);
     }
     return new EngineSettings(
-        atLeast("--memtable", ByteSize.parse("--memtable", memtable), 4 << 20),
+        Flags.atLeast("--memtable", ByteSize.parse("--memtable", memtable), 4 << 20),
         memtables,
-        atLeast("--cache", ByteSize.parse("--cache", cache), 1 << 20),
+        Flags.atLeast("--cache", ByteSize.parse("--cache", cache), 1 << 20),
         backgroundThreads,
         directIo,
-        block == null ? 0 : (int) atLeast("--block", ByteSize.parse("--block", block), 1 << 10),
+        block == null
+            ? 0
+            : (int) Flags.atLeast("--block", ByteSize.parse("--block", block), 1 << 10),
         Choice.of("--compression", compression, compressions),
         (int) Math.min(1 << 20, ByteSize.parse("--dictionary", dictionary)),
         0,
@@ -146,17 +147,7 @@ final class SystemOptions {
         deviceRate,
         silkBudget == null
             ? 0
-            : atLeast("--silk-budget", ByteSize.parseRate("--silk-budget", silkBudget), 1 << 20));
-  }
-
-  private static long atLeast(String option, long bytes, long least) {
-    if (bytes < least) {
-      throw refused(option + " is " + bytes + " bytes, but must be at least " + least);
-    }
-    return bytes;
-  }
-
-  private static OpsException refused(String message) {
-    return new OpsException(ExitCode.BAD_INPUT, message);
+            : Flags.atLeast(
+                "--silk-budget", ByteSize.parseRate("--silk-budget", silkBudget), 1 << 20));
   }
 }

@@ -8,60 +8,41 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
 import io.silkkv.ops.bench.engine.VolumeWorker.Variant;
 import io.silkkv.ops.bench.engine.VolumeWorker.Window;
-import io.silkkv.ops.device.BlockDevice;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.bench.frame.Flags;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Worker;
+import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.device.ControlGroup;
-import io.silkkv.ops.device.Leftovers;
-import io.silkkv.ops.device.RamDisk;
-import io.silkkv.ops.local.Launcher;
-import io.silkkv.ops.local.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 
 /**
  * Gets on several limited devices in memory, with each way to place tables and beside one device.
  * Each engine has a process and limits of its own, so they can run at the same time: those with hot
- * copies throughout, the others one after the other. For one thread.
+ * copies throughout, the others one after the other.
+ *
+ * @param limit of each device, in bytes per second
  */
-public final class VolumeBench {
+public record VolumeBench(int volumes, long limit, long dataBytes, double seconds, long seed)
+    implements Benchmark {
   /** The part of the run that is reported, at its end and for skewed gets also at its start. */
   private static final int WINDOW_PART = 12;
 
-  private final Plan plan;
-  private final Consumer<String> progress;
-
-  /**
-   * What to measure.
-   *
-   * @param limit of each device, in bytes per second
-   */
-  public record Plan(int volumes, long limit, long dataBytes, double seconds, long seed) {
-    /**
-     * @throws OpsException naming the option that is out of range
-     */
-    public Plan {
-      require(volumes >= 2 && volumes <= Volumes.MOST, "--volumes must be 2 to " + Volumes.MOST);
-      require(dataBytes >= 4 * SpreadEngine.CACHE_BYTES, "--prefill must be at least 16MiB");
-      require(seconds >= 1 && seconds <= 86_400, "--seconds must be 1 to 86400");
-    }
-
-    private static void require(boolean holds, String message) {
-      if (!holds) {
-        throw new OpsException(ExitCode.BAD_INPUT, message);
-      }
-    }
-  }
-
   private record Setup(String name, boolean spread, Variant variant) {}
 
-  private record Running(Setup setup, WorkerJvm jvm, List<ControlGroup> limits) {}
+  private record Running(Setup setup, Worker worker, List<ControlGroup> limits) {}
 
   private static final List<Setup> BASELINES =
       List.of(
@@ -75,90 +56,86 @@ public final class VolumeBench {
           new Setup("overlap, copies", true, new Variant(TablePlacement.OVERLAP, true, false)),
           new Setup("overlap, copies", true, new Variant(TablePlacement.OVERLAP, true, true)));
 
-  public VolumeBench(Plan plan, Consumer<String> progress) {
-    this.plan = plan;
-    this.progress = progress;
+  /**
+   * @throws OpsException naming the option that is out of range
+   */
+  public VolumeBench {
+    Flags.within("--volumes", volumes, 2, Volumes.MOST);
+    Flags.atLeast("--prefill", dataBytes, 4 * SpreadEngine.CACHE_BYTES);
+    Flags.within("--seconds", seconds, 1, 86_400);
   }
 
-  /** Returns the table of results. */
-  public String run(Launcher launcher) throws IOException, InterruptedException {
-    try (Leftovers leftovers = new Leftovers(progress)) {
-      List<Path> devices = makeDevices(leftovers);
-      progress.accept("filling the engines with " + ByteSize.text(plan.dataBytes()) + " each");
+  @Override
+  public Verdict run(Bench bench) throws IOException, InterruptedException {
+    ExecutorService baselines = Executors.newSingleThreadExecutor();
+    ExecutorService others = Executors.newCachedThreadPool();
+    try (Site site = bench.site()) {
+      List<Path> devices = new ArrayList<>();
+      int spread = BASELINES.size() + WITH_COPIES.size() - 1;
+      for (int i = 0; i < volumes; i++) {
+        // Twice the data, for compactions; the first also has the engine with one volume.
+        long bytes = 2 * (dataBytes * spread / volumes + (i == 0 ? dataBytes : 0));
+        devices.add(site.ramDisk(site.directory().resolve(i + "/disk"), bytes));
+      }
+      bench.note("filling the engines with %s each", ByteSize.text(dataBytes));
       List<Running> all = new ArrayList<>();
       for (Setup setup : Stream.concat(BASELINES.stream(), WITH_COPIES.stream()).toList()) {
-        all.add(start(launcher, setup, devices, all.size(), leftovers));
+        all.add(start(site, setup, devices, "-" + all.size()));
       }
       for (Running each : all) {
-        var unused = each.jvm().hear();
+        each.worker().awaitStart();
       }
-      progress.accept("reading for " + plan.seconds() + " s");
-      for (Running each : all.subList(BASELINES.size(), all.size())) {
-        go(each);
-      }
+      bench.note("reading for %s s", seconds);
+      List<Future<VolumeWorker.Result>> answers =
+          all.stream()
+              .map(
+                  each ->
+                      (BASELINES.contains(each.setup()) ? baselines : others)
+                          .submit(() -> read(each)))
+              .toList();
       List<VolumeWorker.Result> results = new ArrayList<>();
-      for (Running each : all) {
-        if (BASELINES.contains(each.setup())) {
-          go(each);
-        }
-        results.add(WorkerMessage.GSON.fromJson(each.jvm().hear(), VolumeWorker.Result.class));
+      for (Future<VolumeWorker.Result> answer : answers) {
+        results.add(answer.get());
       }
-      return text(all, results);
+      return Verdict.of(text(all, results));
+    } catch (ExecutionException e) {
+      throw new OpsException(ExitCode.FAULT, "an engine failed: " + e.getCause(), e);
+    } finally {
+      baselines.shutdownNow();
+      others.shutdownNow();
     }
   }
 
-  private List<Path> makeDevices(Leftovers leftovers) throws IOException, InterruptedException {
-    List<Path> devices = new ArrayList<>();
-    int spread = BASELINES.size() + WITH_COPIES.size() - 1;
-    for (int i = 0; i < plan.volumes(); i++) {
-      Path root = Files.createTempDirectory("silkkv-bench-");
-      leftovers.add("directory " + root, () -> LocalCluster.deleteTree(root));
-      RamDisk disk = RamDisk.measured(root);
-      leftovers.add("the RAM disk in " + root, disk::remove);
-      // Twice the data, for compactions; the first also has the engine with one volume.
-      disk.create(
-          2 * (plan.dataBytes() * spread / plan.volumes() + (i == 0 ? plan.dataBytes() : 0)));
-      devices.add(disk.directory());
-    }
-    return devices;
-  }
-
-  private Running start(
-      Launcher launcher, Setup setup, List<Path> devices, int number, Leftovers leftovers)
+  private Running start(Site site, Setup setup, List<Path> devices, String suffix)
       throws IOException {
     List<Path> own = setup.spread() ? devices : devices.subList(0, 1);
-    String name = "silkkv-bench-" + ProcessHandle.current().pid() + "-" + number;
     List<ControlGroup> limits = new ArrayList<>();
     for (Path device : own) {
       // One group, with a limit for each device.
-      var group =
-          ControlGroup.create(
-              Files.readAllLines(Path.of("/proc/mounts")), name, BlockDevice.of(device));
-      leftovers.add("the control group " + group, group::close);
-      limits.add(group);
+      limits.add(site.controlGroup(suffix, device));
     }
-    WorkerJvm jvm = WorkerJvm.start(launcher, "bench-volume-worker", SpreadEngine.CACHE_BYTES);
-    leftovers.add("process " + jvm.pid(), jvm::kill);
-    limits.get(0).add(jvm.pid());
-    long millis = Math.round(plan.seconds() * 1000);
-    jvm.say(
-        WorkerMessage.GSON.toJson(
+    long millis = Math.round(seconds * 1000);
+    Worker worker =
+        site.worker(
+            EngineSystems.launch(site.bench(), SpreadEngine.CACHE_BYTES, Progress.Listener.none()),
+            VolumeWorker.class,
             new VolumeWorker.Task(
-                own.stream().map(device -> device.resolve(name).toString()).toList(),
+                own.stream().map(device -> device.resolve("engine" + suffix)).toList(),
                 setup.variant(),
-                plan.dataBytes(),
-                plan.limit(),
+                dataBytes,
+                limit,
                 BASELINES.contains(setup) ? millis / BASELINES.size() : millis,
                 millis / WINDOW_PART,
-                plan.seed())));
-    return new Running(setup, jvm, limits);
+                seed));
+    limits.get(0).add(worker.pid());
+    return new Running(setup, worker, limits);
   }
 
-  private void go(Running engine) throws IOException {
+  private VolumeWorker.Result read(Running engine) throws IOException, InterruptedException {
     for (ControlGroup group : engine.limits()) {
-      group.limit(plan.limit());
+      group.limit(limit);
     }
-    engine.jvm().say(WorkerMessage.GO);
+    return engine.worker().as(VolumeWorker.Calls.class).measure();
   }
 
   private String text(List<Running> all, List<VolumeWorker.Result> results) {
@@ -194,11 +171,11 @@ public final class VolumeBench {
                 skewed ? "-" : ratio(window.getsPerSecond(), results.get(0).last().getsPerSecond()),
                 skewed ? "-" : ratio(window.getsPerSecond(), results.get(1).last().getsPerSecond()),
                 ratio(rates.getMax(), rates.getAverage()),
-                ratio(rates.getMax(), (double) plan.limit()),
+                ratio(rates.getMax(), (double) limit),
                 String.format(Locale.ROOT, "%.1f%%", 100 * window.copyShare()));
           });
     }
-    return plan.volumes() + " volumes of " + ByteSize.text(plan.limit()) + "/s\n" + table;
+    return volumes + " volumes of " + ByteSize.text(limit) + "/s\n" + table;
   }
 
   private static String ratio(double one, double other) {

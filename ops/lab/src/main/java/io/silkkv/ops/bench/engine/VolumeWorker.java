@@ -1,14 +1,10 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.engine.volume.TablePlacement;
-import io.silkkv.ops.base.Console;
-import io.silkkv.ops.base.ExitCode;
-import io.silkkv.ops.base.OpsException;
-import java.io.BufferedReader;
+import io.silkkv.ops.bench.frame.WorkerLoop;
+import io.silkkv.ops.bench.load.Settling;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,14 +13,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * The process that holds one engine of {@link VolumeBench}. It reads a {@link Task}, fills the
- * engine and says so, waits for a line, reads as fast as it can, and answers with a {@link Result}.
+ * The worker that holds one engine of {@link VolumeBench}: it fills it, and reads as fast as it
+ * can.
  */
 public final class VolumeWorker {
   /** So many that a volume's queue outlasts a time slice of its limit. */
@@ -43,7 +38,7 @@ public final class VolumeWorker {
    * @param windowMillis length of the first and of the last part of the run, which are reported
    */
   record Task(
-      List<String> directories,
+      List<Path> directories,
       Variant variant,
       long dataBytes,
       long limit,
@@ -65,44 +60,26 @@ public final class VolumeWorker {
   /** The answer. */
   record Result(int tables, Window first, Window last) {}
 
+  /** The worker as its parent calls it. */
+  interface Calls {
+    Result measure() throws IOException, InterruptedException;
+  }
+
   private final Task task;
   private final SpreadEngine engine;
   private final LongSupplier nanoClock;
   private final LongAdder gets = new LongAdder();
   private final CountDownLatch ended = new CountDownLatch(1);
 
-  private VolumeWorker(Task task, SpreadEngine engine, LongSupplier nanoClock) {
+  public VolumeWorker(WorkerLoop.Parent parent, Task task) throws IOException {
     this.task = task;
-    this.engine = engine;
-    this.nanoClock = nanoClock;
+    this.nanoClock = parent.nanoClock();
+    this.engine = new SpreadEngine(task, nanoClock);
+    engine.fill();
   }
 
-  /** Returns the exit code of the process. */
-  public static int serve(InputStream input, Console console)
-      throws IOException, InterruptedException, ExecutionException {
-    BufferedReader lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8));
-    Task task = WorkerMessage.GSON.fromJson(lines.readLine(), Task.class);
-    if (task == null) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT, "this command is a part of 'bench engine --volumes'");
-    }
-    try (SpreadEngine engine = new SpreadEngine(task, console.nanoClock())) {
-      engine.fill();
-      tell(console, "filled");
-      if (lines.readLine() != null) {
-        engine.calibrate();
-        tell(console, new VolumeWorker(task, engine, console.nanoClock()).measure());
-      }
-    }
-    return ExitCode.OK;
-  }
-
-  private static void tell(Console console, Object answer) {
-    console.out().println(WorkerMessage.GSON.toJson(answer));
-    console.out().flush();
-  }
-
-  private Result measure() throws InterruptedException, ExecutionException {
+  public Result measure() throws InterruptedException, ExecutionException {
+    engine.calibrate();
     ExecutorService threads = Executors.newFixedThreadPool(THREADS);
     try {
       SplittableRandom seeds = new SplittableRandom(task.seed());
@@ -139,7 +116,7 @@ public final class VolumeWorker {
     long began = nanoClock.getAsLong();
     long getsBefore = gets.sum();
     List<Long> before = engine.readBytes();
-    boolean unused = ended.await(millis, TimeUnit.MILLISECONDS);
+    Settling.pause(millis / 1e3);
     List<Long> after = engine.readBytes();
     double seconds = Math.max(1, nanoClock.getAsLong() - began) / 1e9;
     return new Window(

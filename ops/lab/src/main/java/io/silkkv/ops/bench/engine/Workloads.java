@@ -1,8 +1,8 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.Choice;
-import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.load.Phase;
 import io.silkkv.ops.bench.load.data.KeyChooser;
 import io.silkkv.ops.bench.load.data.KeyFormat;
@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The workloads by name; a new one is added to {@link #define}. They follow published ones: burst,
@@ -193,7 +193,7 @@ final class Workloads {
     Workload.Recipe recipe = recipe(definition, options);
     Integer valueBytes = options.valueBytes();
     if (valueBytes != null && valueBytes < 1) {
-      throw refused("--value is " + valueBytes + ", but must be at least 1");
+      throw Flags.bad("--value is " + valueBytes + ", but must be at least 1");
     }
     ValueSizes sizes = valueBytes == null ? definition.sizes() : new ValueSizes.Fixed(valueBytes);
     KeyFormat format = definition.ordered() ? new KeyFormat.Ordered() : new KeyFormat.Scattered();
@@ -206,9 +206,7 @@ final class Workloads {
   }
 
   private static KeyFormat padded(KeyFormat format, int bytes) {
-    if (bytes < 8 || bytes > 4096) {
-      throw refused("--key is " + bytes + ", but must be 8 to 4096");
-    }
+    Flags.within("--key", bytes, 8, 4096);
     return bytes == 8 ? format : new KeyFormat.Padded(format, bytes);
   }
 
@@ -218,7 +216,7 @@ final class Workloads {
         && (options.peakSeconds() != null
             || options.valleySeconds() != null
             || options.valleyRate() != null)) {
-      throw refused(
+      throw Flags.bad(
           "workload '"
               + options.name()
               + "' has no peaks and valleys to change; leave out --peak-seconds, --valley-seconds"
@@ -237,24 +235,25 @@ final class Workloads {
       return phases;
     }
     if (!(rate > 0 && rate <= 10_000_000)) {
-      throw refused("--rate is " + rate + ", but must be above 0 and at most 10,000,000");
+      throw Flags.bad("--rate is " + rate + ", but must be above 0 and at most 10,000,000");
     }
     return Phase.scaledToPeak(phases, rate);
   }
 
   private static List<Phase> peaks(Peaks peaks, WorkloadOptions options) {
-    List<Double> lengths = or(options.peakSeconds(), peaks.seconds());
-    double valleySeconds = or(options.valleySeconds(), peaks.valleySeconds());
+    List<Double> lengths = Objects.requireNonNullElse(options.peakSeconds(), peaks.seconds());
+    double valleySeconds =
+        Objects.requireNonNullElse(options.valleySeconds(), peaks.valleySeconds());
     // What is typed is meant as it is, so it must survive the scaling to the typed peak.
-    double scale = or(options.rate(), peaks.rate()) / peaks.rate();
+    double scale = Objects.requireNonNullElse(options.rate(), peaks.rate()) / peaks.rate();
     double valleyRate =
         options.valleyRate() == null ? peaks.valleyRate() : options.valleyRate() / scale;
     if (valleyRate < 0 || valleyRate > peaks.rate()) {
-      throw refused(
+      throw Flags.bad(
           "--valley-rate is " + options.valleyRate() + ", but must be 0 to the rate of the peaks");
     }
     if (valleySeconds < 0 || lengths.stream().anyMatch(seconds -> !(seconds > 0))) {
-      throw refused("--peak-seconds must be above 0, and --valley-seconds not below 0");
+      throw Flags.bad("--peak-seconds must be above 0, and --valley-seconds not below 0");
     }
     List<Phase> phases = new ArrayList<>();
     for (double seconds : lengths) {
@@ -298,16 +297,16 @@ final class Workloads {
   private static Workload.Recipe recipe(Definition definition, WorkloadOptions options) {
     if (!(definition.recipe() instanceof Workload.Mix mix)) {
       if (options.mix() != null || options.keys() != null || options.scanEntries() != null) {
-        throw refused(
+        throw Flags.bad(
             "workload '"
                 + options.name()
                 + "' has a fixed order of operations; leave out --mix, --keys and --scan-entries");
       }
       return definition.recipe();
     }
-    int scanEntries = or(options.scanEntries(), 100);
+    int scanEntries = Objects.requireNonNullElse(options.scanEntries(), 100);
     if (scanEntries < 1) {
-      throw refused("--scan-entries is " + scanEntries + ", but must be at least 1");
+      throw Flags.bad("--scan-entries is " + scanEntries + ", but must be at least 1");
     }
     List<Share> shares =
         options.mix() == null
@@ -332,13 +331,5 @@ final class Workloads {
                 "uniform", new KeyChooser.Uniform(),
                 "zipfian", new KeyChooser.Zipfian(ZIPF),
                 "latest", new KeyChooser.Latest(ZIPF))));
-  }
-
-  private static <T> T or(@Nullable T given, T otherwise) {
-    return given == null ? otherwise : given;
-  }
-
-  private static OpsException refused(String message) {
-    return new OpsException(ExitCode.BAD_INPUT, message);
   }
 }

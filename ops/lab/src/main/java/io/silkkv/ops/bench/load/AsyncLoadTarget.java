@@ -22,4 +22,26 @@ public interface AsyncLoadTarget extends AutoCloseable {
 
   @Override
   void close();
+
+  /** The target of a load that has nothing but puts. */
+  @FunctionalInterface
+  interface Puts extends AsyncLoadTarget {
+    @Override
+    default CompletableFuture<byte @Nullable []> get(byte[] key) {
+      throw new UnsupportedOperationException("get");
+    }
+
+    @Override
+    default CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
+      throw new UnsupportedOperationException("scan");
+    }
+
+    @Override
+    default CompletableFuture<Void> delete(byte[] key) {
+      throw new UnsupportedOperationException("delete");
+    }
+
+    @Override
+    default void close() {}
+  }
 }

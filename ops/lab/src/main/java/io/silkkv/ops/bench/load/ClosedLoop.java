@@ -49,28 +49,40 @@ public final class ClosedLoop {
     long overrun = limits.overrun().toNanos();
     int mostSeconds = (int) (bound + limits.overrun().toSeconds()) + 3;
     LoadRun run =
-        new LoadRun(nanoClock, nanoClock.getAsLong(), source, oracle, Recorder.closed(mostSeconds));
+        new LoadRun(
+            nanoClock,
+            nanoClock.getAsLong(),
+            source,
+            oracle,
+            Recorder.closed(mostSeconds),
+            listener);
     Chains chains = new Chains(run, driver, (long) (bound * 1e9), operations);
     try {
       chains.start();
       while (chains.ended.getCount() > 0
           && !run.stopped()
           && run.now() <= chains.lengthNanos + overrun) {
-        run.tick(chains.ended, TICK_MILLIS, 0, listener);
+        run.tick(chains.ended, TICK_MILLIS, 0);
+        if (run.isOver()) {
+          chains.lengthNanos = Math.min(chains.lengthNanos, run.now());
+        }
       }
     } finally {
       run.stop();
     }
     run.giveUp(chains.slots);
     run.throwFatal();
-    return run.result("closed", null, 0, 0, limits, listener);
+    return run.result("closed", null, 0, 0, limits);
   }
 
   /** The slots of one run, each a chain of operations. */
   private static final class Chains {
     private final LoadRun run;
     private final Driver driver;
-    private final long lengthNanos;
+
+    /** Written by the thread that runs the load. */
+    private volatile long lengthNanos;
+
     private final long operations;
     private final List<Slot> slots;
     private final CountDownLatch ended;

@@ -35,6 +35,7 @@ final class LoadRun {
   private final OperationSource source;
   private final Oracle oracle;
   private final Recorder recorder;
+  private final Progress.Listener listener;
   private final Lateness lateness = new Lateness();
   private final AtomicLong next = new AtomicLong();
   private final AtomicLong lastAnswer = new AtomicLong();
@@ -56,7 +57,9 @@ final class LoadRun {
       long startNanos,
       OperationSource source,
       Oracle oracle,
-      Recorder recorder) {
+      Recorder recorder,
+      Progress.Listener listener) {
+    this.listener = listener;
     this.nanoClock = nanoClock;
     this.start = startNanos;
     this.source = source;
@@ -134,6 +137,7 @@ final class LoadRun {
       recorder.answered(call.kind(), slot.due(), end);
       lastAnswer.accumulateAndGet(end, Math::max);
       call.judge();
+      listener.succeeded(clockTime(end));
     } else {
       recorder.failed(call.kind(), slot.due(), end);
       call.failed();
@@ -169,23 +173,26 @@ final class LoadRun {
     return stopped;
   }
 
+  boolean isOver() {
+    return listener.isOver(now() / 1e9);
+  }
+
   void stop() {
     stopped = true;
   }
 
   /** Waits, and tells about the progress when it is time. */
-  void tick(CountDownLatch done, int millis, long behind, Progress.Listener listener)
-      throws InterruptedException {
+  void tick(CountDownLatch done, int millis, long behind) throws InterruptedException {
     boolean unused = done.await(millis, TimeUnit.MILLISECONDS);
     long now = now();
     untold.addAll(recorder.closeSeconds(now));
     if (now >= nextProgress) {
       nextProgress = now - now % PROGRESS_NANOS + PROGRESS_NANOS;
-      tell(now, behind, listener);
+      tell(now, behind);
     }
   }
 
-  private void tell(long now, long behind, Progress.Listener listener) {
+  private void tell(long now, long behind) {
     listener.progress(
         new Progress(
             now / 1e9,
@@ -210,8 +217,7 @@ final class LoadRun {
       if (waited > COUNTING_MILLIS) {
         throw new IllegalStateException("an answer could not be counted within 5 s");
       }
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(10, TimeUnit.MILLISECONDS);
+      Settling.pause(0.01);
     }
   }
 
@@ -223,15 +229,10 @@ final class LoadRun {
    * @param offeredNanos length of the schedule; 0 for a closed loop
    */
   LoadResult result(
-      String mode,
-      @Nullable JvmPauses pauses,
-      long offeredNanos,
-      long unsent,
-      LoadLimits limits,
-      Progress.Listener listener) {
+      String mode, @Nullable JvmPauses pauses, long offeredNanos, long unsent, LoadLimits limits) {
     long end = Math.max(1, Math.max(offeredNanos, lastAnswer.get()));
     untold.addAll(recorder.closeSeconds(now()));
-    tell(now(), 0, listener);
+    tell(now(), 0);
     List<SecondFigures> seconds = recorder.finish(now());
     lateness.excuse((from, to) -> pauses != null && pauses.between(clockTime(from), clockTime(to)));
     GeneratorFigures generator = lateness.figures(unsent);

@@ -22,6 +22,7 @@ public final class OpenLoop {
   /** Until the first operation is due all threads are up. */
   private static final long START_DELAY_NANOS = 50_000_000;
 
+  private static final long SECOND = 1_000_000_000;
   private static final int TICK_MILLIS = 100;
   private static final int JOIN_MILLIS = 5_000;
 
@@ -56,18 +57,21 @@ public final class OpenLoop {
             nanoClock.getAsLong() + START_DELAY_NANOS,
             source,
             oracle,
-            Recorder.open(schedule, overrun));
+            Recorder.open(schedule, overrun),
+            listener);
     Lanes lanes = new Lanes(driver, run);
-    Sending sending =
-        new Sending(schedule, run, lanes, driver.threads(), schedule.lengthNanos() + overrun);
+    Sending sending = new Sending(schedule, run, lanes, driver.threads(), overrun);
     List<Thread> threads = sending.start();
     try {
       while (sending.done.getCount() > 0 && !sending.over()) {
-        run.tick(sending.done, TICK_MILLIS, sending.behind(), listener);
+        run.tick(sending.done, TICK_MILLIS, sending.behind());
         pauses.look();
+        if (run.isOver()) {
+          sending.endWithThisSecond();
+        }
       }
       while (lanes.anySent() && !sending.over()) {
-        run.tick(new CountDownLatch(1), TICK_MILLIS, 0, listener);
+        run.tick(new CountDownLatch(1), TICK_MILLIS, 0);
         pauses.look();
       }
     } catch (InterruptedException | RuntimeException e) {
@@ -84,10 +88,9 @@ public final class OpenLoop {
     return run.result(
         "open",
         driver instanceof Driver.Blocking ? pauses : null,
-        schedule.lengthNanos(),
+        sending.length,
         sending.countUnsent(),
-        limits,
-        listener);
+        limits);
   }
 
   /** The threads of one run. */
@@ -96,16 +99,22 @@ public final class OpenLoop {
     private final LoadRun run;
     private final Lanes lanes;
     private final int threads;
-    private final long deadline;
+    private final long overrun;
     private final CountDownLatch done;
     private final AtomicLong unsent = new AtomicLong();
 
-    Sending(Schedule schedule, LoadRun run, Lanes lanes, int threads, long deadline) {
+    // Of the schedule, or less; written by the thread that runs the load.
+    private volatile long length;
+    private volatile long count;
+
+    Sending(Schedule schedule, LoadRun run, Lanes lanes, int threads, long overrun) {
       this.schedule = schedule;
       this.run = run;
       this.lanes = lanes;
       this.threads = threads;
-      this.deadline = deadline;
+      this.overrun = overrun;
+      this.length = schedule.lengthNanos();
+      this.count = schedule.count();
       this.done = new CountDownLatch(threads);
     }
 
@@ -113,14 +122,19 @@ public final class OpenLoop {
       return LoadThreads.start(threads, index -> sendAll(lanes.lane(index)), run, done);
     }
 
+    void endWithThisSecond() {
+      length = Math.min(length, (run.now() / SECOND + 1) * SECOND);
+      count = schedule.countBefore(length);
+    }
+
     boolean over() {
-      return run.stopped() || run.now() > deadline;
+      return run.stopped() || run.now() > length + overrun;
     }
 
     private void sendAll(Lanes.Lane lane) {
       while (!run.stopped()) {
         long number = run.takeNumber();
-        if (number >= schedule.count()) {
+        if (number >= count) {
           return;
         }
         if (!send(lane, number)) {
@@ -145,7 +159,7 @@ public final class OpenLoop {
         return false;
       }
       long now = run.now();
-      if (slot == null || run.stopped() || now > deadline) {
+      if (slot == null || run.stopped() || now > length + overrun) {
         return false;
       }
       run.lateness().sent(lane.busy(), slot.busy(), due, now);
@@ -156,13 +170,13 @@ public final class OpenLoop {
     /** How long the next operation has been due. */
     long behind() {
       long number = run.nextNumber();
-      return number >= schedule.count() ? 0 : run.now() - schedule.nanosAt(number);
+      return number >= count ? 0 : run.now() - schedule.nanosAt(number);
     }
 
     /** Counts the operations that no thread has taken. */
     long countUnsent() {
       long end = run.now();
-      for (long number = run.takeNumber(); number < schedule.count(); number = run.takeNumber()) {
+      for (long number = run.takeNumber(); number < count; number = run.takeNumber()) {
         unsent.incrementAndGet();
         run.unsent(number, schedule.nanosAt(number), end);
       }

@@ -99,17 +99,22 @@ public final class ProcessWatch implements AutoCloseable {
     return new ProcessFigures(cpuSeconds, peakRssBytes(STATUS), gcPause, safepoint, Double.NaN);
   }
 
-  /** -1 where the system has no such file or no such line. */
-  static long peakRssBytes(Path status) throws IOException {
-    if (!Files.isReadable(status)) {
+  /** Of a process's {@code status} file; -1 when unknown. */
+  public static long peakRssBytes(Path status) {
+    return Math.max(-1, number(status, "VmHWM:") << 10);
+  }
+
+  /** A field of a file in {@code /proc}; -1 without it, as when its process has ended. */
+  public static long number(Path file, String field) {
+    try {
+      return Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+          .filter(line -> line.startsWith(field))
+          .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+          .findFirst()
+          .orElse(-1);
+    } catch (IOException unknown) {
       return -1;
     }
-    for (String line : Files.readAllLines(status, StandardCharsets.UTF_8)) {
-      if (line.startsWith("VmHWM:")) {
-        return Long.parseLong(line.replaceAll("[^0-9]", "")) << 10;
-      }
-    }
-    return -1;
   }
 
   @Override

@@ -26,6 +26,14 @@ public record Progress(
   public interface Listener {
     void progress(Progress progress);
 
+    /** Whether the load is to end before its bound. An open loop then completes its second. */
+    default boolean isOver(double elapsedSeconds) {
+      return false;
+    }
+
+    /** An operation succeeded at this time of the clock. Called by any thread. */
+    default void succeeded(long nanos) {}
+
     /** Does not listen. */
     static Listener none() {
       return progress -> {};

@@ -1,14 +1,21 @@
 package io.silkkv.ops.bench.load;
 
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Waiting for a system without work. */
+/** Waiting for a system. */
 public final class Settling {
   private static final double NANOS = 1e9;
-  private static final long POLL_MILLIS = 20;
+  private static final double POLL_SECONDS = 0.02;
+
+  /** Servers are asked, and their latency is being measured. */
+  private static final double SEARCH_SECONDS = 0.1;
 
   /** Looks in a row without work that count as settled: between two jobs there is a moment. */
   private static final int QUIET_LOOKS = 5;
@@ -37,21 +44,34 @@ public final class Settling {
       } else {
         quiet = 0;
       }
-      pause();
+      pause(POLL_SECONDS);
       now = nanoClock.getAsLong();
     }
     return (quietSince - began) / NANOS;
   }
 
-  /** Waits until something holds, however long that takes. */
-  public static void until(Look look) throws Exception {
-    while (!look.isQuiet()) {
-      pause();
+  /**
+   * Waits until something has been found.
+   *
+   * @param what completes "gave up waiting for"
+   * @throws OpsException when the time is over
+   */
+  public static <T> T find(
+      String what, Supplier<Optional<T>> look, LongSupplier nanoClock, double limitSeconds)
+      throws InterruptedException {
+    long began = nanoClock.getAsLong();
+    while ((nanoClock.getAsLong() - began) / NANOS <= limitSeconds) {
+      Optional<T> found = look.get();
+      if (found.isPresent()) {
+        return found.get();
+      }
+      pause(SEARCH_SECONDS);
     }
+    throw new OpsException(ExitCode.UNAVAILABLE, "gave up waiting for " + what);
   }
 
-  private static void pause() throws InterruptedException {
-    // Nobody counts it down: this is a pause that an interrupt ends.
-    boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
+  /** A pause that an interrupt ends. */
+  public static void pause(double seconds) throws InterruptedException {
+    boolean unused = new CountDownLatch(1).await((long) (seconds * NANOS), TimeUnit.NANOSECONDS);
   }
 }

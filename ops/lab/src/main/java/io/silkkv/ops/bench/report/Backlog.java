@@ -23,6 +23,15 @@ public record Backlog(
     levelZero = Collections.unmodifiableMap(new TreeMap<>(levelZero));
   }
 
+  /** At the end of the peak, and of the round. */
+  public Map<Metric, Double> figures() {
+    return Map.of(
+        Metric.DEBT_BYTES_PEAK, largest(debt, peakSeconds),
+        Metric.DEBT_BYTES_END, largest(debt, seconds()),
+        Metric.LEVEL0_BYTES_PEAK, largest(levelZero, peakSeconds),
+        Metric.LEVEL0_BYTES_END, largest(levelZero, seconds()));
+  }
+
   boolean isKnown() {
     return !debt.isEmpty();
   }

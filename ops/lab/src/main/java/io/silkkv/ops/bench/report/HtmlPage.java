@@ -5,26 +5,13 @@ import io.silkkv.ops.page.Markup;
 import io.silkkv.ops.page.PageFrame;
 import io.silkkv.ops.page.Palette;
 import io.silkkv.ops.page.Unit;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 
-/**
- * A report as one page that needs nothing else: the pictures are SVG in the text, style and script
- * are inside, and nothing is fetched. Without the script only the values under the pointer and the
- * choice of systems are missing.
- */
+/** A report as one page that fetches nothing. */
 public final class HtmlPage {
   private HtmlPage() {}
 
-  /** Writes the page, replacing the file. */
-  public static void write(Path file, RunReport report) throws IOException {
-    Files.writeString(file, page(report), StandardCharsets.UTF_8);
-  }
-
-  static String page(RunReport report) {
+  public static String page(RunReport report) {
     Markup page = PageFrame.begin("SilkKV benchmark: " + String.join(", ", report.workloads()));
     header(page, report);
     for (String workload : report.workloads()) {
@@ -67,17 +54,8 @@ public final class HtmlPage {
     }
     page.open("div", "class", "keys", "role", "group", "aria-label", "Systems");
     for (int i = 0; i < systems.size(); i++) {
-      page.open(
-              "button",
-              "type",
-              "button",
-              "data-system",
-              i,
-              "aria-pressed",
-              "true",
-              "class",
-              Palette.color(i))
-          .raw("<svg viewBox=\"0 0 22 10\"><path class=\"line\" d=\"M1 5h20\"/></svg>")
+      page.open("button", "type", "button", "aria-pressed", "true", "class", Palette.color(i))
+          .element("i", "", "class", "chip")
           .text(systems.get(i))
           .close("button");
     }
@@ -106,7 +84,8 @@ public final class HtmlPage {
       view.operations().forEach(op -> page.raw(charts.latency(op)));
       page.raw(charts.rate());
       page.raw(charts.bandwidths(device == null ? Double.NaN : device.limitBytesPerSecond()));
-      page.raw(BacklogChart.of(view));
+      page.raw(charts.backlog("Debt", Backlog::debt))
+          .raw(charts.backlog("Level 0", Backlog::levelZero));
     }
     page.element("h3", "What it cost");
     page.raw(HtmlTables.costs(view));

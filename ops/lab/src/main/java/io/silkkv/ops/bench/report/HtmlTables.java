@@ -38,24 +38,10 @@ final class HtmlTables {
         .replace("-", "−");
   }
 
-  /** As {@link #pretty}, for values that are round in their unit. */
-  static String tick(Unit unit, double value) {
-    return withoutZeros(pretty(unit, value));
-  }
-
-  /** A round number. */
-  static String tick(double value) {
-    return withoutZeros(Unit.digits(value));
-  }
-
-  private static String withoutZeros(String number) {
-    return number.replaceFirst("(\\.[0-9]*?)0+(?![0-9])", "$1").replaceFirst("\\.(?![0-9])", "");
-  }
-
   /** What the load saw: one line per system and operation. */
   static String latencies(WorkloadView view) {
     List<Metric> metrics = measured(LATENCY, view.rows());
-    Markup table = head(new Markup(), List.of("system", "operation"), titles(metrics));
+    Markup table = new Markup().head(List.of("system", "operation"), titles(metrics));
     List<Row> rows = new ArrayList<>();
     // Operation by operation, because systems are compared and operations are not.
     for (String op : view.operations()) {
@@ -70,13 +56,13 @@ final class HtmlTables {
       table.close("tr");
       previous = row.op();
     }
-    return table.close("tbody").close("table").close("div").toString();
+    return table.endTable().toString();
   }
 
   /** What it cost: one line per system. */
   static String costs(WorkloadView view) {
     List<Metric> metrics = measured(COST, view.rows());
-    Markup table = head(new Markup(), List.of("system"), titles(metrics));
+    Markup table = new Markup().head(List.of("system"), titles(metrics));
     for (String system : view.systems()) {
       Row row = view.worstRow(system, unused -> 0.0);
       table.open("tr", "class", css(row, false));
@@ -84,23 +70,23 @@ final class HtmlTables {
       metrics.forEach(metric -> figure(table, metric.unit(), row.figure(metric)));
       table.close("tr");
     }
-    return table.close("tbody").close("table").close("div").toString();
+    return table.endTable().toString();
   }
 
   /** How well the load generator did its own work, and what the oracle saw. */
   static String generator(WorkloadView view) {
     Markup table =
-        head(
-            new Markup(),
-            List.of("system"),
-            List.of(
-                "lateness p50",
-                "lateness p99",
-                "lateness max",
-                "waited for a free thread",
-                "own share of time",
-                "unsent",
-                "reads checked"));
+        new Markup()
+            .head(
+                List.of("system"),
+                List.of(
+                    "lateness p50",
+                    "lateness p99",
+                    "lateness max",
+                    "waited for a free thread",
+                    "own share of time",
+                    "unsent",
+                    "reads checked"));
     for (String system : view.systems()) {
       List<Series> rounds = view.rounds(system);
       table.open("tr");
@@ -121,7 +107,7 @@ final class HtmlTables {
           Figure.sum(rounds.stream().map(round -> (double) round.readsChecked()).toList()));
       table.close("tr");
     }
-    return table.close("tbody").close("table").close("div").toString();
+    return table.endTable().toString();
   }
 
   private static void micros(
@@ -205,13 +191,6 @@ final class HtmlTables {
     return (shared ? min.substring(0, unit) : min) + "–" + max;
   }
 
-  private static Markup head(Markup table, List<String> names, List<String> figures) {
-    table.open("div", "class", "scroll").open("table").open("thead").open("tr");
-    names.forEach(name -> table.element("th", name, "class", "left", "scope", "col"));
-    figures.forEach(title -> table.element("th", title, "scope", "col"));
-    return table.close("tr").close("thead").open("tbody");
-  }
-
   private static List<String> titles(List<Metric> metrics) {
     return metrics.stream().map(Metric::title).toList();
   }
@@ -273,7 +252,7 @@ final class HtmlTables {
       values.forEach(value -> table.element("td", value));
       table.close("tr");
     }
-    return table.close("tbody").close("table").close("div").toString();
+    return table.endTable().toString();
   }
 
   /** An option that a system does not have is no difference in it. */

@@ -4,11 +4,6 @@ import io.silkkv.ops.bench.load.figures.BadSeconds;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Unit;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The figures of a result row, in the order of the file. {@link #json} is the field's name there
@@ -83,9 +78,6 @@ public enum Metric {
   /** Reads that did not return what was written; any makes the run invalid. */
   ORACLE_MISMATCHES("oracle_mismatches", "wrong", Unit.COUNT, Better.LESS, Scope.RUN);
 
-  private static final Map<String, Metric> BY_JSON =
-      Stream.of(values()).collect(Collectors.toUnmodifiableMap(Metric::json, Function.identity()));
-
   private final String json;
   private final String title;
   private final Unit unit;
@@ -152,9 +144,5 @@ public enum Metric {
       return Figure.worst(rounds);
     }
     return addsUp() ? Figure.sum(rounds) : Figure.median(rounds);
-  }
-
-  static Optional<Metric> ofJson(String name) {
-    return Optional.ofNullable(BY_JSON.get(name));
   }
 }

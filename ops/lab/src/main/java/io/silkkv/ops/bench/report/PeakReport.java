@@ -1,16 +1,14 @@
 package io.silkkv.ops.bench.report;
 
-import io.silkkv.ops.bench.load.figures.Measurement;
+import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Unit;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The report of a cluster under peaks, and its summary as text. */
+/** A cluster under peaks as text. */
 public final class PeakReport {
   private static final List<Metric> TAIL = List.of(Metric.P50_US, Metric.P99_US, Metric.P999_US);
 
@@ -23,38 +21,28 @@ public final class PeakReport {
 
   private PeakReport() {}
 
-  /** Joins the rounds as {@link Rounds} does, with what the replicas told. */
-  public static RunReport of(
-      String command, String started, MachineFacts machine, List<PeakRound> rounds) {
-    RunReport plain =
-        Rounds.report(
-            command, started, machine, rounds.stream().map(PeakRound::measurement).toList());
-    return new RunReport(
-        command,
-        started,
-        machine,
-        plain.systems(),
-        plain.rows().stream().map(row -> joined(row, rounds)).toList(),
-        IntStream.range(0, rounds.size())
-            .mapToObj(i -> plain.series().get(i).with(rounds.get(i).backlog()))
-            .toList());
-  }
-
-  private static Row joined(Row row, List<PeakRound> rounds) {
-    Map<Metric, List<Double>> values = new EnumMap<>(Metric.class);
-    for (PeakRound round : rounds) {
-      Measurement measured = round.measurement();
-      if (measured.system().equals(row.system()) && measured.workload().equals(row.workload())) {
-        round
-            .figures()
-            .forEach(
-                (metric, value) ->
-                    values.computeIfAbsent(metric, unused -> new ArrayList<>()).add(value));
-      }
+  /** One line for people. */
+  public static String line(Measurement round) {
+    List<String> parts = new ArrayList<>();
+    for (OpFigures op : round.load().operations()) {
+      parts.add(op.op().jsonName() + " p99 " + Unit.MICROS.text(op.p99() / 1e3));
     }
-    Map<Metric, Figure> figures = new EnumMap<>(row.figures());
-    values.forEach((metric, list) -> figures.put(metric, metric.join(list)));
-    return new Row(row.system(), row.workload(), row.op(), row.rounds(), row.invalid(), figures);
+    parts.add(round.load().failed() + " failed");
+    round.figures().entrySet().stream()
+        .filter(figure -> !figure.getValue().isNaN())
+        .forEach(
+            figure ->
+                parts.add(
+                    figure.getKey().title()
+                        + " "
+                        + figure.getKey().unit().text(figure.getValue())));
+    return round.system()
+        + " "
+        + round.workload()
+        + " "
+        + round.round()
+        + ": "
+        + String.join(", ", parts);
   }
 
   /**

@@ -3,11 +3,9 @@ package io.silkkv.ops.bench.report;
 import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.figures.BadSeconds;
 import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.Measurement;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.load.figures.ProcessFigures;
 import io.silkkv.ops.bench.load.figures.SecondFigures;
-import io.silkkv.ops.bench.load.figures.StorageFigures;
 import io.silkkv.ops.page.Figure;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Joins measurements: the rounds of one system under one workload become one row per operation,
@@ -89,9 +86,9 @@ public final class Rounds {
         List<SecondFigures> seconds = seconds(round.load(), op.op());
         figures.put(
             Metric.BAD_SECONDS_MACHINE,
-            round.standstills().isEmpty()
+            round.seconds().standstills().isEmpty()
                 ? Double.NaN
-                : BadSeconds.ofMachine(seconds, round.standstills()));
+                : BadSeconds.ofMachine(seconds, round.seconds().standstills()));
         figures.put(
             Metric.HELD_S,
             (double)
@@ -101,18 +98,15 @@ public final class Rounds {
         figures.put(Metric.UNANSWERED, (double) op.unanswered());
       }
     }
-    StorageFigures storage = round.storage();
-    figures.put(Metric.DEBT_BYTES_END, orUnknown(storage.debtBytesEnd()));
-    figures.put(Metric.DRAIN_S, orUnknown(storage.drainSeconds()));
-    figures.put(Metric.WRITE_AMP, orUnknown(storage.writeAmp()));
-    figures.put(Metric.READ_AMP, orUnknown(storage.readAmp()));
-    figures.put(Metric.SPACE_AMP, orUnknown(storage.spaceAmp()));
+    figures.putAll(round.figures());
     ProcessFigures process = round.process();
     figures.put(Metric.CPU_S, process.cpuSeconds());
-    long calls = round.load().operations().stream().mapToLong(OpFigures::count).sum();
+
     figures.put(
         Metric.CPU_PER_CALL_US,
-        1e6 * (process.cpuSeconds() - process.compilerSeconds()) / Math.max(1, calls));
+        1e6
+            * (process.cpuSeconds() - process.compilerSeconds())
+            / Math.max(1, round.load().count()));
     figures.put(Metric.RSS_PEAK_BYTES, unlessNegative(process.peakRssBytes()));
     figures.put(
         Metric.GC_PAUSE_MAX_MS, unlessNegative(process.gcPauseMaxNanos()) / NANOS_PER_MILLI);
@@ -127,10 +121,6 @@ public final class Rounds {
     return load.perSecond().stream()
         .filter(figures -> figures.op() == op && figures.count() > 0)
         .toList();
-  }
-
-  private static double orUnknown(@Nullable Number value) {
-    return value == null ? Double.NaN : value.doubleValue();
   }
 
   private static double unlessNegative(long value) {
@@ -165,7 +155,7 @@ public final class Rounds {
     Map<String, OpSeries> ops = new LinkedHashMap<>();
     columns.forEach((op, filled) -> ops.put(op, filled.series()));
     Map<String, List<Double>> io = new LinkedHashMap<>();
-    one.ioBytesPerSecond().forEach((name, bytes) -> io.put(ioClass(name), bytes));
+    one.seconds().io().forEach((name, bytes) -> io.put(ioClass(name), bytes));
     List<String> notes = new ArrayList<>(load.firstErrors());
     notes.addAll(load.oracle().firstMismatches());
     return new Series(
@@ -176,11 +166,11 @@ public final class Rounds {
         offered,
         ops,
         io,
-        one.standstills().stream().map(nanos -> nanos / NANOS_PER_MICRO).toList(),
+        one.seconds().standstills().stream().map(nanos -> nanos / NANOS_PER_MICRO).toList(),
         load.generator(),
         load.oracle().readsChecked(),
         notes,
-        Backlog.UNKNOWN);
+        one.seconds().backlog());
   }
 
   /** Reports have one name for what clients read, whatever the system calls it. */

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 /**
  * What a person sees while a benchmark runs: one line that is redrawn every second, and a line that
  * stays for every bad second, soon after it happened. Where nobody watches, a line every ten
- * seconds keeps a log short. For one thread.
+ * seconds keeps a log short. Thread-safe: all state is guarded by this.
  */
 public final class RunProgress implements Progress.Listener {
   private static final int LOG_EVERY_SECONDS = 10;
@@ -52,7 +52,7 @@ public final class RunProgress implements Progress.Listener {
    * @param totalSeconds how long it takes when the system keeps up
    * @param open whether operations are due by a schedule
    */
-  public void begin(String what, double totalSeconds, boolean open) {
+  public synchronized void begin(String what, double totalSeconds, boolean open) {
     this.what = what;
     this.totalSeconds = totalSeconds;
     this.open = open;
@@ -63,7 +63,7 @@ public final class RunProgress implements Progress.Listener {
   }
 
   @Override
-  public void progress(Progress now) {
+  public synchronized void progress(Progress now) {
     Map<Integer, List<SecondFigures>> bySecond = new TreeMap<>();
     now.seconds()
         .forEach(
@@ -116,13 +116,13 @@ public final class RunProgress implements Progress.Listener {
   }
 
   /** A line that stays. */
-  public void note(String text) {
+  public synchronized void note(String text) {
     erase();
     out.println(text);
   }
 
   /** The run ends; what is said next starts on a line of its own. */
-  public void end() {
+  public synchronized void end() {
     erase();
     out.flush();
   }

@@ -46,22 +46,6 @@ public record Series(
     notes = List.copyOf(notes);
   }
 
-  Series with(Backlog told) {
-    return new Series(
-        system,
-        workload,
-        round,
-        mode,
-        offered,
-        ops,
-        io,
-        standstills,
-        generator,
-        readsChecked,
-        notes,
-        told);
-  }
-
   /** Seconds of the load. Traffic may have been watched a little longer. */
   int seconds() {
     int seconds = offered.size();

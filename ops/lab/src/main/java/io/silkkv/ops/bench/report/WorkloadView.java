@@ -2,11 +2,15 @@ package io.silkkv.ops.bench.report;
 
 import io.silkkv.ops.bench.load.figures.BadSeconds;
 import io.silkkv.ops.page.Line;
+import io.silkkv.ops.page.Palette;
 import io.silkkv.ops.page.Seconds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** What a report knows about one workload, ready to be drawn: one point per bucket of seconds. */
 final class WorkloadView {
@@ -84,7 +88,7 @@ final class WorkloadView {
         lines.add(
             Line.over(
                 system,
-                color(system),
+                Palette.color(color(system)),
                 rounds.stream().map(round -> seconds.worst(round.p99())).toList(),
                 bad(rounds)));
       }
@@ -92,16 +96,14 @@ final class WorkloadView {
     return lines;
   }
 
-  /** Per bucket, whether a second of any round in it was bad. */
-  private List<Boolean> bad(List<OpSeries> rounds) {
-    List<Boolean> bad = new ArrayList<>(Collections.nCopies(seconds.buckets(), false));
+  /** Buckets with a bad second of any round. */
+  private Set<Integer> bad(List<OpSeries> rounds) {
+    Set<Integer> bad = new TreeSet<>();
     for (OpSeries round : rounds) {
       List<Boolean> perSecond = BadSeconds.of(round.p99());
-      for (int second = 0; second < perSecond.size(); second++) {
-        if (perSecond.get(second)) {
-          bad.set(second / seconds.perBucket(), true);
-        }
-      }
+      IntStream.range(0, perSecond.size())
+          .filter(perSecond::get)
+          .forEach(second -> bad.add(second / seconds.perBucket()));
     }
     return bad;
   }
@@ -109,7 +111,7 @@ final class WorkloadView {
   /** Operations of all kinds that were answered, a line per system. */
   List<Line> rates() {
     List<Line> lines = new ArrayList<>();
-    List<Boolean> unmarked = Collections.nCopies(seconds.buckets(), false);
+
     for (String system : systems) {
       List<List<Double>> rounds =
           rounds(system).stream()
@@ -119,7 +121,7 @@ final class WorkloadView {
                           sum(round.ops().values().stream().map(OpSeries::finished).toList())))
               .toList();
       if (!rounds.isEmpty()) {
-        lines.add(Line.over(system, color(system), rounds, unmarked));
+        lines.add(Line.over(system, Palette.color(color(system)), rounds, Set.of()));
       }
     }
     return lines;
@@ -136,21 +138,17 @@ final class WorkloadView {
     return sums;
   }
 
-  /** The worst operation of the worst round in each bucket, for a system; bad seconds marked. */
-  Line worst(String system) {
-    List<Double> value = new ArrayList<>(Collections.nCopies(seconds.buckets(), Double.NaN));
-    List<Boolean> marks = new ArrayList<>(Collections.nCopies(seconds.buckets(), false));
-    for (String op : operations()) {
-      for (Line line : latencies(op)) {
-        if (line.system().equals(system)) {
-          for (int i = 0; i < value.size(); i++) {
-            value.set(i, Seconds.larger(value.get(i), line.max().get(i)));
-            marks.set(i, marks.get(i) || line.marks().get(i));
-          }
-        }
+  /** The p99 of the worst operation of the worst round in each bucket. */
+  List<Double> worst(String system) {
+    List<Double> worst = new ArrayList<>(Collections.nCopies(seconds.buckets(), Double.NaN));
+    for (Series round : rounds(system)) {
+      for (OpSeries op : round.ops().values()) {
+        List<Double> p99 = seconds.worst(op.p99());
+        IntStream.range(0, p99.size())
+            .forEach(i -> worst.set(i, Seconds.larger(worst.get(i), p99.get(i))));
       }
     }
-    return new Line(system, color(system), value, value, value, marks);
+    return worst;
   }
 
   /** The row of a system whose figure is the largest among its operations. */

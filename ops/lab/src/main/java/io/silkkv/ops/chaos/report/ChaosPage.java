@@ -5,14 +5,13 @@ import io.silkkv.ops.chaos.load.Pulse;
 import io.silkkv.ops.chaos.nemesis.Strike;
 import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.Sample;
-import io.silkkv.ops.page.HoverFigure;
-import io.silkkv.ops.page.HoverFigure.Hover;
+import io.silkkv.ops.page.Chart;
 import io.silkkv.ops.page.Line;
 import io.silkkv.ops.page.Markup;
 import io.silkkv.ops.page.PageFrame;
-import io.silkkv.ops.page.Plot;
-import io.silkkv.ops.page.Scale;
+import io.silkkv.ops.page.Palette;
 import io.silkkv.ops.page.Seconds;
+import io.silkkv.ops.page.Timeline;
 import io.silkkv.ops.page.Unit;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -22,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
 
 /**
@@ -30,9 +28,6 @@ import java.util.function.ToDoubleFunction;
  * latency of each second, what the processes used, and every finding with its context.
  */
 public final class ChaosPage {
-  private static final int TOP = 30;
-  private static final int LANE = 20;
-
   private final ChaosResult result;
   private final Seconds seconds;
 
@@ -74,12 +69,12 @@ public final class ChaosPage {
     page.element("h3", "Verdict by nemesis").raw(verdicts());
     if (seconds.total() > 0) {
       page.raw(timeline()).raw(rate()).raw(latency());
-      page.raw(resource("Resident memory", Sample::rssBytes, bytes()));
-      page.raw(resource("Heap in use", Sample::heapBytes, bytes()));
-      page.raw(resource("Direct memory", Sample::directBytes, bytes()));
-      page.raw(resource("Threads", Sample::threads, count()));
-      page.raw(resource("Open files and sockets, without tables", Sample::files, count()));
-      page.raw(resource("Data on disk", Sample::diskBytes, bytes()));
+      page.raw(resource("Resident memory", Sample::rssBytes, Unit.BYTES));
+      page.raw(resource("Heap in use", Sample::heapBytes, Unit.BYTES));
+      page.raw(resource("Direct memory", Sample::directBytes, Unit.BYTES));
+      page.raw(resource("Threads", Sample::threads, Unit.COUNT));
+      page.raw(resource("Open files and sockets, without tables", Sample::files, Unit.COUNT));
+      page.raw(resource("Data on disk", Sample::diskBytes, Unit.BYTES));
     }
     page.close("section").open("section");
     page.element("h2", "Findings");
@@ -97,84 +92,50 @@ public final class ChaosPage {
     return PageFrame.end(page);
   }
 
-  private static DoubleFunction<String> bytes() {
-    return Unit.BYTES::text;
-  }
-
-  private static DoubleFunction<String> count() {
-    return Unit.COUNT::text;
-  }
-
   private String verdicts() {
-    Markup table = new Markup().open("div", "class", "scroll").open("table").open("thead");
-    table.open("tr");
-    for (String title :
-        List.of(
-            "nemesis", "strikes", "checked", "undecided", "findings", "longest gap", "verdict")) {
-      table.element("th", title, "class", title.equals("nemesis") ? "left" : "");
-    }
-    table.close("tr").close("thead").open("tbody");
+    List<List<String>> rows = new ArrayList<>();
     for (ChaosResult.Row row : result.rows()) {
-      table.open("tr").element("th", row.nemesis(), "class", "left");
-      for (String cell :
+      rows.add(
           List.of(
+              row.nemesis(),
               Unit.COUNT.text(row.strikes()),
               Unit.COUNT.text((double) row.checked()),
               Unit.COUNT.text(row.undecided()),
               Unit.COUNT.text(row.findings()),
               Unit.SECONDS.text(row.longestGap()),
-              row.verdict())) {
-        table.element("td", cell);
-      }
-      table.close("tr");
+              row.verdict()));
     }
-    return table.close("tbody").close("table").close("div").toString();
+    List<String> titles =
+        List.of("nemesis", "strikes", "checked", "undecided", "findings", "longest gap", "verdict");
+    return new Markup().table(1, titles, rows).toString();
   }
 
   private double second(long nanos) {
     return (nanos - result.origin()) / 1e9;
   }
 
-  /** The pixel of a time. */
-  private double x(double second) {
-    double share = Math.max(0, Math.min(1, second / seconds.total()));
-    return Plot.LEFT + (Plot.RIGHT - Plot.LEFT) * share;
-  }
-
   /** One lane per nemesis, a bar per strike; below, the times without a success. */
   private String timeline() {
-    List<String> lanes =
-        new ArrayList<>(result.plan().kinds().stream().map(k -> k.name()).toList());
-    int bottom = TOP + LANE * (lanes.size() + 1);
-    Markup svg = Plot.begin(Plot.height(bottom), "Faults over time");
-    for (Strike strike : result.strikes()) {
-      int lane = lanes.indexOf(strike.nemesis());
-      double from = x(second(strike.from()));
-      svg.open("g", "class", "c" + lane % 8)
-          .open("g")
-          .element("title", strike.nemesis() + ": " + strike.text())
-          .rect(
-              "chip", from, TOP + LANE * lane + 3.0, Math.max(2, x(second(strike.to())) - from), 13)
-          .close("g")
-          .close("g");
+    List<Timeline.Lane> lanes = new ArrayList<>();
+    for (String nemesis : result.plan().kinds().stream().map(kind -> kind.name()).toList()) {
+      String css = Palette.color(lanes.size());
+      List<Timeline.Bar> bars =
+          result.strikes().stream()
+              .filter(strike -> strike.nemesis().equals(nemesis))
+              .map(
+                  strike ->
+                      new Timeline.Bar(
+                          second(strike.from()), second(strike.to()), css, strike.text()))
+              .toList();
+      lanes.add(new Timeline.Lane(nemesis, "", bars));
     }
-    for (int lane = 0; lane < lanes.size(); lane++) {
-      svg.label("name", Plot.RIGHT + 14, TOP + LANE * lane + 14, lanes.get(lane));
-    }
-    for (Pulse.Gap gap : result.gaps()) {
-      double from = x(gap.from() / 1e9);
-      double top = TOP + LANE * lanes.size() + 3;
-      svg.rect("heat4", from, top, Math.max(1, x(gap.to() / 1e9) - from), 13);
-    }
-    svg.label("name", Plot.RIGHT + 14, TOP + LANE * lanes.size() + 14, "no success");
-    new Plot(svg, seconds, TOP, bottom).time();
-    return figure(
-        "Faults",
-        "Each bar is one strike, from its first harm until all was taken back. Last lane: no call"
-            + " succeeded for a quarter of a second and more.",
-        svg.close("svg"),
-        "op/s",
-        List.of());
+    List<Timeline.Bar> gaps =
+        result.gaps().stream()
+            .map(gap -> new Timeline.Bar(gap.from() / 1e9, gap.to() / 1e9, "heat4", ""))
+            .toList();
+    lanes.add(new Timeline.Lane("no success", "for a quarter of a second and more", gaps));
+    return new Timeline(seconds.total(), lanes)
+        .figure("Faults", "Each bar is one strike, from its first harm until all was taken back.");
   }
 
   private String rate() {
@@ -187,9 +148,8 @@ public final class ChaosPage {
         "Calls per second",
         "Unknown: the deadline passed, and the write may have been applied. Failed: the cluster said"
             + " no, or a read had no answer.",
-        "op/s",
-        lines,
-        count());
+        Unit.PER_SECOND,
+        lines);
   }
 
   private String latency() {
@@ -197,7 +157,7 @@ public final class ChaosPage {
         List.of(
             line("p50", 0, seconds.mean(perSecond(Pulse.Second::p50))),
             line("p99", 1, seconds.worst(perSecond(Pulse.Second::p99))));
-    return chart("Latency of successes", "Of each second.", "us", lines, Unit.MICROS::text);
+    return chart("Latency of successes", "Of each second.", Unit.MICROS, lines);
   }
 
   private List<Double> perSecond(ToDoubleFunction<Pulse.Second> value) {
@@ -205,12 +165,11 @@ public final class ChaosPage {
   }
 
   private static Line line(String name, int color, List<Double> values) {
-    return new Line(name, color, values, values, values, Collections.nCopies(values.size(), false));
+    return Line.of(name, Palette.color(color), Line.Style.SOLID, values);
   }
 
   /** A figure of all nodes over time; empty when nobody knows it. */
-  private String resource(
-      String title, ToDoubleFunction<Sample> value, DoubleFunction<String> label) {
+  private String resource(String title, ToDoubleFunction<Sample> value, Unit unit) {
     List<String> nodes = result.samples().stream().map(Sample::node).distinct().sorted().toList();
     List<Line> lines = new ArrayList<>();
     for (String node : nodes) {
@@ -226,7 +185,7 @@ public final class ChaosPage {
         lines.add(line(node, nodes.indexOf(node), values));
       }
     }
-    return lines.isEmpty() ? "" : chart(title, "Of each node's process.", "", lines, label);
+    return chart(title, "Of each node's process.", unit, lines);
   }
 
   /** A sample stands until the next one. */
@@ -238,27 +197,8 @@ public final class ChaosPage {
     }
   }
 
-  private String chart(
-      String title,
-      String explanation,
-      String unit,
-      List<Line> lines,
-      DoubleFunction<String> label) {
-    double largest =
-        lines.stream().flatMap(line -> line.value().stream()).reduce(Double.NaN, Seconds::larger);
-    int bottom = TOP + 150;
-    Markup svg = Plot.begin(Plot.height(bottom), title);
-    Plot plot = new Plot(svg, seconds, TOP, bottom);
-    Scale scale = Scale.Linear.reaching(Double.isNaN(largest) ? 1 : largest, 4, bottom, TOP);
-    plot.axes(scale, label, title.toLowerCase(Locale.ROOT));
-    plot.lines(lines, scale);
-    return figure(title, explanation, svg.close("svg"), unit, unit.isEmpty() ? List.of() : lines);
-  }
-
-  private String figure(
-      String title, String explanation, Markup svg, String unit, List<Line> lines) {
-    List<Hover> hovers = lines.stream().map(Hover::of).toList();
-    return new HoverFigure(title, explanation, svg.toString(), unit, hovers).markup(seconds);
+  private String chart(String title, String explanation, Unit unit, List<Line> lines) {
+    return new Chart(unit, seconds, lines, List.of()).figure(title, explanation);
   }
 
   private String strikes() {

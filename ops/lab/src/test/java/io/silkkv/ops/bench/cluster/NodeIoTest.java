@@ -2,10 +2,7 @@ package io.silkkv.ops.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class NodeIoTest {
@@ -24,24 +21,5 @@ class NodeIoTest {
     assertThat(NodeIo.parse(metrics))
         .containsExactly(
             Map.entry("client", 9.0), Map.entry("flush", 1.5e9 + 5), Map.entry("l0", 7.0));
-  }
-
-  @Test
-  void aSeriesHoldsWhatEachSecondAdded() {
-    List<SortedMap<String, Double>> totals =
-        List.of(of(10, 0), of(30, 5), of(20, 5), new TreeMap<>());
-    assertThat(IoSeries.differences(totals))
-        .containsExactly(
-            // A member that was killed takes its count along: that is no traffic.
-            Map.entry("deep", List.of(5.0, 0.0, 0.0)), Map.entry("log", List.of(20.0, 0.0, 0.0)));
-  }
-
-  private static SortedMap<String, Double> of(double log, double deep) {
-    return new TreeMap<>(Map.of("log", log, "deep", deep));
-  }
-
-  @Test
-  void aSystemThatTellsNothingHasNoSeries() {
-    assertThat(IoSeries.differences(List.of(new TreeMap<>(), new TreeMap<>()))).isEmpty();
   }
 }

@@ -2,7 +2,7 @@ package io.silkkv.ops.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.ops.bench.load.Schedule;
+import io.silkkv.ops.bench.load.Phase;
 import org.junit.jupiter.api.Test;
 
 class PeaksTest {
@@ -20,10 +20,8 @@ class PeaksTest {
 
   @Test
   void aRoundSendsItsPeakAndThenItsValley() {
-    Schedule schedule = burst(0).round().schedule(500, 25);
-
-    assertThat(schedule.countBefore(50_000_000_000L)).isEqualTo(25_000);
-    assertThat(schedule.count()).isEqualTo(25_250);
+    assertThat(burst(0).round().drive(500, 25).phases())
+        .containsExactly(new Phase(50, 500), new Phase(10, 25));
     assertThat(burst(60).puts()).isEqualTo(4 * 25_250 / 2.0);
   }
 

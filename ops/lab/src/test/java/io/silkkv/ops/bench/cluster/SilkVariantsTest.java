@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.client.ReadMode;
+import io.silkkv.ops.base.Console;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SilkVariantsTest {
@@ -57,8 +59,9 @@ class SilkVariantsTest {
   @Test
   void aSystemThatNobodyDefinedIsRefused() {
     SilkVariants variants = SilkVariants.of(List.of());
-    ClusterBench.checkSystems(List.of("silkkv", "silkkv-unseparated", "etcd"), variants);
-    assertThatThrownBy(() -> ClusterBench.checkSystems(List.of("silkkv-deep"), variants))
+    Console console = new Console(System.out, System.err, false, () -> 0, Map.of());
+    ClusterSystem.check(List.of("silkkv", "silkkv-unseparated", "rheakv"), variants, console);
+    assertThatThrownBy(() -> ClusterSystem.check(List.of("silkkv-deep"), variants, console))
         .hasMessageContaining("silkkv-weight0, etcd, rheakv");
   }
 }

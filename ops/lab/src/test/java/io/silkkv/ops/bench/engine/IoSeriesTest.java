@@ -5,25 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class IoSeriesTest {
   @TempDir private Path dir;
-
-  @Test
-  void totalsBecomeBytesPerSecondAndSilentClassesAreLeftOut() {
-    assertThat(
-            IoSeries.perSecond(
-                List.of(
-                    new TreeMap<>(Map.of("flush", 10L, "scrub", 5L)),
-                    new TreeMap<>(Map.of("flush", 30L, "scrub", 5L)),
-                    new TreeMap<>(Map.of("flush", 30L, "scrub", 5L)))))
-        .isEqualTo(Map.of("flush", List.of(20.0, 0.0)));
-  }
 
   @Test
   void theOperatingSystemTellsWhatReachedTheDevice() throws IOException {

@@ -14,7 +14,7 @@ class SpeedFiguresTest {
 
   private void add(SpeedStep step, String system, long operations, double seconds, double cpu) {
     figures.add(
-        step, system, new StepAnswer(operations, seconds, cpu, 0, 0, 0, 0, new TreeMap<>(), null));
+        step, system, new StepAnswer(operations, seconds, cpu, 0, 0, 0, 0, new TreeMap<>()));
   }
 
   @Test

@@ -3,9 +3,13 @@ package io.silkkv.ops.bench.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.engine.EngineSteps.Reads;
+import io.silkkv.ops.bench.frame.WorkerLoop;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,87 +20,91 @@ class StepsTest {
 
   @TempDir private Path dir;
 
-  private final Steps steps = new Steps(System::nanoTime);
+  private Steps steps;
 
   @AfterEach
   void close() throws Exception {
     steps.close();
   }
 
-  private StepAnswer open(String system, String name, int levelZeroFiles) throws Exception {
-    return steps.run(
-        StepOrder.open(
-            system,
-            dir.resolve(name).toString(),
-            new EngineSettings(
-                4 << 20,
-                2,
-                4 << 20,
-                3,
-                false,
-                0,
-                TableCompression.LZ4_ZSTD,
-                0,
-                0,
-                true,
-                levelZeroFiles,
-                true,
-                0,
-                0)));
+  private Map<String, String> open(int levelZeroFiles) throws Exception {
+    return steps.open(
+        dir.resolve("engine"),
+        new EngineSettings(
+            4 << 20,
+            2,
+            4 << 20,
+            3,
+            false,
+            0,
+            TableCompression.LZ4_ZSTD,
+            0,
+            0,
+            true,
+            levelZeroFiles,
+            true,
+            0,
+            0));
   }
 
-  private StepAnswer read(StepOrder.Kind kind) throws Exception {
-    return steps.run(StepOrder.read(kind, DATA, 2, 0.01, 1));
+  private void start(String system) throws Exception {
+    steps =
+        new Steps(
+            new WorkerLoop.Parent(
+                new Console(System.out, System.err, false, System::nanoTime, Map.of())),
+            system);
+    assertThat(open(0)).containsKey("block_cache");
+  }
+
+  private StepAnswer read(Reads reads) throws Exception {
+    return steps.read(reads, DATA, 2, 0.01, 1);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"silkkv-none", "rocksdb"})
   void everyReadFindsWhatWasFilledAlsoAfterAReopenWithOtherSettings(String system)
       throws Exception {
-    assertThat(open(system, "a", 0).options()).containsKey("block_cache");
-    StepAnswer filled = steps.run(StepOrder.write(StepOrder.Kind.FILL, DATA));
+    start(system);
+    StepAnswer filled = steps.fill(DATA);
     assertThat(filled.operations()).isEqualTo(2_000);
     assertThat(filled.liveBytes()).isEqualTo(2_000 * 116);
     assertThat(filled.seconds()).isPositive();
-    assertThat(filled.cpuSeconds()).isNotNegative();
-    steps.run(StepOrder.of(StepOrder.Kind.FLUSH));
-    open(system, "a", 1);
-    steps.run(StepOrder.await(StepOrder.Kind.WORK_OFF, 60));
-    steps.run(StepOrder.of(StepOrder.Kind.COMPACT));
-    StepAnswer half = read(StepOrder.Kind.GET_HALF);
-    assertThat(half.operations()).isEqualTo(1_000);
-    assertThat(half.wrong()).isZero();
-    for (StepOrder.Kind kind :
-        new StepOrder.Kind[] {StepOrder.Kind.GET, StepOrder.Kind.GET_ABSENT, StepOrder.Kind.SCAN}) {
-      StepAnswer answer = read(kind);
-      assertThat(answer.operations()).as("%s", kind).isPositive();
-      assertThat(answer.wrong()).as("%s", kind).isZero();
+    steps.flush();
+    open(1);
+    steps.workOff();
+    steps.compact();
+
+    for (Reads reads : Reads.values()) {
+      StepAnswer answer = read(reads);
+      assertThat(answer.operations()).as("%s", reads).isPositive();
+      assertThat(answer.wrong()).as("%s", reads).isZero();
     }
-    assertThat(half.fileBytes()).isBetween(2_000 * 50L, 2_000 * 116L);
+    assertThat(read(Reads.HALF).operations()).isEqualTo(1_000);
+    assertThat(read(Reads.HALF).fileBytes()).isBetween(2_000 * 50L, 2_000 * 116L);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"silkkv-none", "rocksdb"})
   void aReadThatReturnsSomethingElseIsCounted(String system) throws Exception {
-    open(system, "b", 0);
-    assertThat(read(StepOrder.Kind.GET).wrong()).isPositive();
-    steps.run(StepOrder.write(StepOrder.Kind.OVERWRITE, DATA));
-    assertThat(read(StepOrder.Kind.GET_HALF).wrong()).isPositive();
-    StepData twice = new StepData(StepData.KeyStyle.HASHED, 4_000, 100, 0.5);
-    steps.run(StepOrder.write(StepOrder.Kind.FILL, twice));
-    assertThat(read(StepOrder.Kind.GET_ABSENT).wrong()).isPositive();
+    start(system);
+    assertThat(read(Reads.GET).wrong()).isPositive();
+
+    steps.overwrite(DATA);
+    assertThat(read(Reads.HALF).wrong()).isPositive();
+
+    steps.fill(new StepData(StepData.KeyStyle.HASHED, 4_000, 100, 0.5));
+    assertThat(read(Reads.GET_ABSENT).wrong()).isPositive();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"silkkv-none", "rocksdb"})
   void aFileIsLoadedAndALineThatIsNoneIsRefused(String system) throws Exception {
-    open(system, "c", 0);
-    Path good = Files.writeString(dir.resolve("good.tsv"), "a\t1\nbb\t22\n");
-    StepAnswer loaded = steps.run(StepOrder.load(good.toString()));
-    assertThat(loaded.operations()).isEqualTo(2);
-    assertThat(loaded.liveBytes()).isEqualTo(6);
+    start(system);
+    assertThat(steps.load(Files.writeString(dir.resolve("good.tsv"), "a\t1\nbb\t22\n")))
+        .isEqualTo(6);
+
     Path bad = Files.writeString(dir.resolve("bad.tsv"), "a\t1\nno tab\n");
-    assertThatThrownBy(() -> steps.run(StepOrder.load(bad.toString())))
+    assertThatThrownBy(() -> steps.load(bad))
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("line 2");
   }

@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -29,6 +30,44 @@ class OpenLoopTest {
   private final VirtualTime time = new VirtualTime();
   private final Oracle oracle = new Oracle(new KeyFormat.Scattered(), new Values(1, 1), 4);
   private final OpenLoop loop = new OpenLoop(time, time, LoadLimits.DEFAULT);
+
+  @Test
+  void aLoadThatIsOverEndsWithItsSecondAndMissesNothing() throws Exception {
+    CountDownLatch heardTwice = new CountDownLatch(2);
+    Pacer waitsInTheThirdSecond =
+        nanos -> {
+          if (nanos > 2_500_000_000L) {
+            heardTwice.await();
+          }
+          time.awaitTime(nanos);
+        };
+    Progress.Listener listener =
+        new Progress.Listener() {
+          @Override
+          public void progress(Progress progress) {}
+
+          @Override
+          public boolean isOver(double elapsedSeconds) {
+            if (elapsedSeconds > 2.35) {
+              heardTwice.countDown();
+            }
+            return elapsedSeconds > 2.35;
+          }
+        };
+
+    LoadResult result =
+        new OpenLoop(time, waitsInTheThirdSecond, LoadLimits.DEFAULT)
+            .run(
+                Schedule.constant(100, 10),
+                n -> Operation.put(n, 20),
+                Driver.blocking(new MapTarget(), 1),
+                oracle,
+                listener);
+
+    assertThat(result.count()).isEqualTo(30);
+    assertThat(result.failed()).isZero();
+    assertThat(result.operations().get(0).offeredPerSecond()).isEqualTo(10);
+  }
 
   @Test
   void anOperationThatWaitsForASlotCountsFromItsTime() throws Exception {

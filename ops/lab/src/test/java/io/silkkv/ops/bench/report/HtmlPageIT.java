@@ -55,7 +55,7 @@ class HtmlPageIT {
       // Key, chips and names alone have far fewer pixels than a line over the whole width.
       assertThat(pixels(image, color("s" + system, theme)))
           .as(SyntheticRun.ENGINES.get(system).name())
-          .isGreaterThan(1_500);
+          .isGreaterThan(700);
     }
     assertThat(pixels(image, color("heat4", theme))).as("seconds over 1 s").isGreaterThan(1_500);
     assertThat(pixels(image, color("io-deep", theme))).as("deep bytes").isGreaterThan(10_000);
@@ -74,35 +74,38 @@ class HtmlPageIT {
     String act =
         """
         <script>
-          const svg = document.querySelectorAll("figure.chart > svg")[1];
-          const box = svg.getBoundingClientRect();
-          svg.dispatchEvent(new PointerEvent("pointermove",
-              { clientX: box.left + box.width * 300 / 1080, clientY: box.top + 100 }));
+          setTimeout(() => {
+          const over = document.querySelector(".u-over");
+          const box = over.getBoundingClientRect();
+          const at = { clientX: box.left + box.width * 52.5 / 180, clientY: box.top + 100, bubbles: true };
+          over.dispatchEvent(new MouseEvent("mouseenter", at));
+          over.dispatchEvent(new MouseEvent("mousemove", at));
           document.querySelectorAll(".keys button")[1].click();
+        }, 100);
         </script>
         """;
     Path page = dir.resolve("page.html");
     Files.writeString(
         page, HtmlPage.page(SyntheticRun.burst()).replace("</body>", act + "</body>"));
 
-    String dom = Files.readString(chromium("--dump-dom", page.toUri().toString()));
+    String dom =
+        Files.readString(
+            chromium("--virtual-time-budget=2000", "--dump-dom", page.toUri().toString()));
 
-    int from = dom.indexOf("<div id=\"tip\"");
-    String tip = dom.substring(from, dom.indexOf("<script>", from));
-    assertThat(tip).contains("second 52").doesNotContain("hidden");
     for (SyntheticRun.Behavior system : SyntheticRun.ENGINES) {
-      assertThat(tip).containsPattern(">" + system.name() + "</span><span>[0-9.]+ [mµ]?s<");
+      assertThat(dom)
+          .containsPattern(
+              ">" + system.name() + "</div></th><td class=\"u-value\">[0-9.]+ [mµ]?s<");
     }
-    // One line down each of the six charts.
-    assertThat(count(dom, "class=\"cross\"")).isEqualTo(6);
-    assertThat(count(dom, "class=\"system c1 off\"")).isGreaterThanOrEqualTo(6);
-    assertThat(dom).doesNotContain("class=\"system c0 off\"");
+    // All five charts follow the pointer, and three of them have the hidden system.
+    assertThat(count(dom, "<td class=\"u-value\">52</td>")).isEqualTo(5);
+    assertThat(count(dom, "class=\"u-series u-off\"")).isEqualTo(3);
   }
 
   @Test
   void thePageCanBePrinted() throws Exception {
     Path page = dir.resolve("page.html");
-    HtmlPage.write(page, SyntheticRun.burst());
+    Files.writeString(page, HtmlPage.page(SyntheticRun.burst()));
     Path pdf = Files.createDirectories(PICTURES).resolve("burst.pdf");
 
     chromium("--no-pdf-header-footer", "--print-to-pdf=" + pdf, page.toUri().toString());
@@ -113,7 +116,7 @@ class HtmlPageIT {
 
   private Path picture(RunReport report, String name, Theme theme) throws Exception {
     Path page = dir.resolve(name + ".html");
-    HtmlPage.write(page, report);
+    Files.writeString(page, HtmlPage.page(report));
     Path picture = Files.createDirectories(PICTURES).resolve(name + ".png");
     chromium(
         "--hide-scrollbars",

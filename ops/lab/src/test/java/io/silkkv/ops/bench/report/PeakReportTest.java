@@ -5,25 +5,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.ops.page.Figure;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class PeakReportTest {
   private static final double MIB = 1 << 20;
 
   /** Of a peak of two seconds and a valley of one. */
-  private static PeakRound round(int number, long p99, double debt) {
-    return new PeakRound(
-        RoundsTest.measurement("a", "open", number, p99, 0, List.of()),
+  private static Measurement round(int number, long p99, double debt) {
+    Backlog backlog =
         new Backlog(
             2,
             Map.of("n1", List.of(0.0, MIB, 2 * MIB), "n2", List.of(0.0, debt, Double.NaN)),
-            Map.of("n1", List.of(0.0, 9 * MIB, 8 * MIB))),
-        1,
-        Double.NaN);
+            Map.of("n1", List.of(0.0, 9 * MIB, 8 * MIB)));
+    return RoundsTest.measurement("a", "open", number, p99, 0, List.of())
+        .with(new Measurement.Watched(new TreeMap<>(), List.of(), backlog))
+        .with(backlog.figures())
+        .with(Map.of(Metric.LEADER_CHANGES, 1.0));
   }
 
   private final RunReport report =
-      PeakReport.of(
+      Rounds.report(
           "silkkv",
           "now",
           new MachineFacts(2, 1, "", "", "", null),

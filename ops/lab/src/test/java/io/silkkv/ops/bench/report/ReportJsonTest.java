@@ -6,9 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.bench.load.data.OpKind;
-import io.silkkv.ops.bench.load.figures.Measurement;
-import io.silkkv.ops.bench.load.figures.SecondFigures;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,7 +76,7 @@ class ReportJsonTest {
   void whatIsReadIsWhatWasWritten() throws IOException {
     for (RunReport report : new RunReport[] {SyntheticRun.burst(), SyntheticRun.cluster()}) {
       Path file = dir.resolve("a.json");
-      ReportJson.write(file, report);
+      Files.writeString(file, ReportJson.encode(report));
       RunReport read = ReportJson.read(file);
 
       // Figures are rounded to thousandths once; after that nothing changes any more.
@@ -134,29 +131,6 @@ class ReportJsonTest {
           .as(text.substring(0, Math.min(40, text.length())))
           .isInstanceOf(OpsException.class)
           .hasMessageContaining("broken.json");
-    }
-  }
-
-  @Test
-  void measurementsCrossProcessesUnchanged() {
-    Measurement one =
-        new SyntheticRun(3)
-            .measure(SyntheticRun.ENGINES.get(4), "burst", 1, SyntheticRun.bursts(20));
-
-    String line = FiguresJson.line(one);
-
-    assertThat(line).doesNotContain("\n").contains("\"op\":\"put\"").contains("\"p9999\"");
-    assertThat(FiguresJson.parse(line, Measurement.class)).isEqualTo(one);
-    SecondFigures second = new SecondFigures(1, OpKind.RMW, 2, 3, 4, 5, 6, 7);
-    assertThat(FiguresJson.parse(FiguresJson.line(second), SecondFigures.class)).isEqualTo(second);
-  }
-
-  @Test
-  void aLineThatIsNoMeasurementIsShownInTheError() {
-    for (String line : new String[] {"", "Exception in thread", "{\"op\":\"fly\"}", "[]"}) {
-      assertThatThrownBy(() -> FiguresJson.parse(line, SecondFigures.class))
-          .isInstanceOf(OpsException.class)
-          .hasMessageContaining("'" + line + "'");
     }
   }
 }

@@ -8,11 +8,9 @@ import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.data.OracleFigures;
 import io.silkkv.ops.bench.load.figures.GeneratorFigures;
 import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.Measurement;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.load.figures.ProcessFigures;
 import io.silkkv.ops.bench.load.figures.SecondFigures;
-import io.silkkv.ops.bench.load.figures.StorageFigures;
 import io.silkkv.ops.page.Figure;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,16 +102,9 @@ class RoundsTest {
   void whatClientsReadHasOneNameWhateverTheSystemCallsIt() {
     Measurement one = measurement("a", "open", 1, 1_000, 0, List.of());
     Measurement tells =
-        new Measurement(
-            one.system(),
-            one.workload(),
-            one.round(),
-            one.load(),
-            one.process(),
-            one.storage(),
-            one.effectiveOptions(),
-            new TreeMap<>(Map.of("client-read", List.of(5.0), "flush", List.of(6.0))),
-            one.standstills());
+        one.with(
+            Measurement.Watched.of(
+                new TreeMap<>(Map.of("client-read", List.of(5.0), "flush", List.of(6.0)))));
 
     assertThat(report(tells).series().get(0).io())
         .containsOnly(entry("client", List.of(5.0)), entry("flush", List.of(6.0)));
@@ -139,8 +130,7 @@ class RoundsTest {
 
   private static Measurement with(Measurement one, double length, List<SecondFigures> seconds) {
     LoadResult load = one.load();
-    return SyntheticRun.with(
-        one,
+    return one.with(
         new LoadResult(
             load.mode(),
             length,
@@ -195,9 +185,8 @@ class RoundsTest {
             invalid,
             List.of()),
         new ProcessFigures(12.5, -1, -1, 2_500_000, Double.NaN),
-        StorageFigures.UNKNOWN,
+        Map.of(),
         new TreeMap<>(),
-        new TreeMap<>(),
-        List.of());
+        Measurement.Watched.of(new TreeMap<>()));
   }
 }

@@ -5,17 +5,16 @@ import io.silkkv.ops.bench.load.data.OracleFigures;
 import io.silkkv.ops.bench.load.figures.BadSeconds;
 import io.silkkv.ops.bench.load.figures.GeneratorFigures;
 import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.Measurement;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.load.figures.ProcessFigures;
 import io.silkkv.ops.bench.load.figures.SecondFigures;
-import io.silkkv.ops.bench.load.figures.StorageFigures;
 import io.silkkv.ops.bench.report.MachineFacts.DeviceFacts;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Palette;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
@@ -124,8 +123,7 @@ final class SyntheticRun {
 
   static Measurement spoiled(Measurement one, String why) {
     LoadResult load = one.load();
-    return with(
-        one,
+    return one.with(
         new LoadResult(
             load.mode(),
             load.seconds(),
@@ -135,20 +133,6 @@ final class SyntheticRun {
             load.oracle(),
             List.of(why),
             List.of("put failed: <timed out> after 30 s")));
-  }
-
-  /** The same with another load. */
-  static Measurement with(Measurement one, LoadResult load) {
-    return new Measurement(
-        one.system(),
-        one.workload(),
-        one.round(),
-        load,
-        one.process(),
-        one.storage(),
-        one.effectiveOptions(),
-        one.ioBytesPerSecond(),
-        one.standstills());
   }
 
   /** One system under one schedule, half puts and half gets. */
@@ -211,13 +195,23 @@ final class SyntheticRun {
             List.of()),
         process(offered.length),
         system.tells()
-            ? new StorageFigures(1L << 30, 11.4, 9.8 + random.nextDouble(), 1.9, 1.21)
-            : StorageFigures.UNKNOWN,
+            ? Map.of(
+                Metric.DEBT_BYTES_END,
+                0x1p30,
+                Metric.DRAIN_S,
+                11.4,
+                Metric.WRITE_AMP,
+                9.8 + random.nextDouble(),
+                Metric.READ_AMP,
+                1.9,
+                Metric.SPACE_AMP,
+                1.21)
+            : Map.of(),
         options(system),
-        system.tells()
-            ? io(offered, finished, system.stallEvery() > 0, system.name().equals("silkkv"))
-            : new TreeMap<>(),
-        List.of());
+        Measurement.Watched.of(
+            system.tells()
+                ? io(offered, finished, system.stallEvery() > 0, system.name().equals("silkkv"))
+                : new TreeMap<>()));
   }
 
   private ProcessFigures process(int seconds) {

@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.load.figures;
 
 import io.silkkv.ops.bench.load.data.OracleFigures;
 import java.util.List;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +32,26 @@ public record LoadResult(
     List<String> all = Stream.concat(invalidBecause.stream(), reasons.stream()).toList();
     return new LoadResult(
         mode, seconds, operations, perSecond, generator, oracle, all, firstErrors);
+  }
+
+  /** Calls that failed or had no answer. */
+  public long failed() {
+    return operations.stream().mapToLong(op -> op.errors() + op.unanswered()).sum();
+  }
+
+  /** Calls that were due. */
+  public long count() {
+    return operations.stream().mapToLong(OpFigures::count).sum();
+  }
+
+  /** Calls per second that succeeded. */
+  public double rate() {
+    return operations.stream().mapToDouble(OpFigures::opsPerSecond).sum();
+  }
+
+  /** The highest of a latency over all kinds of operations, in milliseconds. */
+  public double worstMillis(ToLongFunction<OpFigures> latency) {
+    return operations.stream().mapToLong(latency).max().orElse(0) / 1e6;
   }
 
   public boolean valid() {

@@ -1,0 +1,120 @@
+package io.silkkv.ops.bench.cluster;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.frame.Worker;
+import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.Metric;
+import java.io.IOException;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** A running system with its load generator. For one thread. */
+public final class Contestant {
+  private final Bench bench;
+  private final ClusterSystem system;
+  private final ClusterLoad load;
+  private final Worker worker;
+  private final LoadGenerator.Calls generator;
+
+  /** Starts the servers and the generator; they end with the site. */
+  public Contestant(Site site, ClusterSystem system, ClusterLoad load)
+      throws IOException, InterruptedException {
+    this.bench = site.bench();
+    this.system = system;
+    this.load = load;
+    site.atEnd("the servers of " + system.name(), system::close);
+    bench.note("starting %s in %s", system.name(), site.directory());
+    system.start();
+    Worker.Launch launch =
+        new Worker.Launch(
+            system instanceof SilkSystem ? "silkkv" : system.name(),
+            system.clientEnvironment(),
+            site.directory().resolve(system.name() + "-load.log"),
+            bench.progress());
+    this.worker = site.worker(launch, LoadGenerator.class, system.name(), system.endpoints(), load);
+    this.generator = worker.as(LoadGenerator.Calls.class);
+  }
+
+  ClusterSystem system() {
+    return system;
+  }
+
+  long generatorPid() {
+    return worker.pid();
+  }
+
+  /** Puts every key once. */
+  public void fill() throws IOException, InterruptedException {
+    bench.note("putting %d keys into %s", load.allKeys(), system.name());
+    generator.fill();
+  }
+
+  /** The member that leads the lowest keys; waits for one. */
+  int leader() throws IOException, InterruptedException {
+    return system.endpoints().indexOf(generator.leader());
+  }
+
+  /** Under a load with an action beside it: measures the time without a success from now on. */
+  public void noteFault() throws IOException, InterruptedException {
+    generator.noteFault();
+  }
+
+  /**
+   * Runs a load.
+   *
+   * @throws OpsException when no call succeeded
+   */
+  @CanIgnoreReturnValue
+  public Measurement drive(String workload, int round, Drive drive)
+      throws IOException, InterruptedException {
+    return drive(workload, round, drive, null);
+  }
+
+  /** The same, and the load goes on until an action that begins with it has ended. */
+  @CanIgnoreReturnValue
+  public Measurement drive(String workload, int round, Drive drive, Bench.@Nullable Action beside)
+      throws IOException, InterruptedException {
+    String what = system.name() + " " + workload + " " + round;
+    ServerFigures before = ServerFigures.read(system.pids());
+    bench.progress().begin(what, drive.seconds(), drive.isOpen());
+    LoadGenerator.Answer answer;
+    generator.begin(drive, beside != null);
+    try {
+      if (beside != null) {
+        beside.run();
+      }
+    } finally {
+      answer = generator.end();
+      bench.progress().end();
+    }
+    ServerFigures used = ServerFigures.read(system.pids()).since(before);
+    LoadResult result = answer.load();
+    if (result.rate() == 0) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE,
+          "no call of " + what + " succeeded: " + String.join("; ", result.firstErrors()));
+    }
+    SortedMap<String, String> options = new TreeMap<>(system.facts());
+    options.putAll(answer.facts());
+    options.put("keys", String.valueOf(load.allKeys()));
+    double writeAmp =
+        load.large().keys() > 0 ? Double.NaN : used.writeAmplification(result, load.valueBytes());
+    return new Measurement(
+            system.name(),
+            workload,
+            round,
+            result,
+            used.process(),
+            answer.fault(),
+            options,
+            Measurement.Watched.of(new TreeMap<>()))
+        .with(Map.of(Metric.WRITE_AMP, writeAmp));
+  }
+}

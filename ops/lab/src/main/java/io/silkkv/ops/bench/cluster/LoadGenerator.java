@@ -1,0 +1,204 @@
+package io.silkkv.ops.bench.cluster;
+
+import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.frame.WorkerLoop;
+import io.silkkv.ops.bench.load.ClosedLoop;
+import io.silkkv.ops.bench.load.Driver;
+import io.silkkv.ops.bench.load.LoadLimits;
+import io.silkkv.ops.bench.load.OpenLoop;
+import io.silkkv.ops.bench.load.ParkingPacer;
+import io.silkkv.ops.bench.load.Progress;
+import io.silkkv.ops.bench.load.Schedule;
+import io.silkkv.ops.bench.load.data.OperationSource;
+import io.silkkv.ops.bench.load.data.Oracle;
+import io.silkkv.ops.bench.load.data.Values;
+import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.report.Metric;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The worker with a system's client; it stays warm between rounds. Its oracle lives as long as it
+ * does, so that a read is checked against the writes of all rounds.
+ */
+public final class LoadGenerator {
+  /** The same for every system: that of SilkKV's and RheaKV's clients by default. */
+  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
+
+  /** Of the largest values, as many as every client takes. */
+  private static final int FILL_IN_FLIGHT = 32;
+
+  private static final long VALUE_SEED = 7;
+  private static final double INCOMPRESSIBLE = 1;
+
+  /** The oracle keeps a few hundred bytes for each key that it samples. */
+  private static final int MOST_SAMPLED_KEYS = 100_000;
+
+  private static final double MOST_EXTRA_SECONDS = 3600;
+
+  /** The worker as its parent calls it. */
+  interface Calls {
+    /** Puts every key once, so that each get finds a value. */
+    void fill() throws IOException, InterruptedException;
+
+    /** Waits for a leader of the lowest keys, and returns its end point. */
+    String leader() throws IOException, InterruptedException;
+
+    /**
+     * @param extended whether the load goes on until {@link #end} is called, for an hour at most
+     */
+    void begin(Drive drive, boolean extended) throws IOException, InterruptedException;
+
+    /** From now on, the time without a success is measured. */
+    void noteFault() throws IOException, InterruptedException;
+
+    /** Waits for the end of the load. */
+    Answer end() throws IOException, InterruptedException;
+  }
+
+  /**
+   * @param fault what it did; empty without one
+   * @param facts of the client
+   */
+  record Answer(LoadResult load, Map<Metric, Double> fault, SortedMap<String, String> facts) {}
+
+  private final WorkerLoop.Parent parent;
+  private final ClusterTarget target;
+  private final ClusterLoad load;
+  private final Oracle oracle;
+  private long nextOperation;
+  private @Nullable Running running;
+
+  /**
+   * @param system one of {@link ClusterSystem#PEERS}, or SilkKV by any name of {@link SilkVariants}
+   */
+  public LoadGenerator(
+      WorkerLoop.Parent parent, String system, List<String> endpoints, ClusterLoad load)
+      throws InterruptedException {
+    this.parent = parent;
+    this.load = load;
+    this.oracle = oracle(load.allKeys());
+    if (system.equals("etcd")) {
+      target = new EtcdTarget(endpoints, CALL_LIMIT, parent.nanoClock());
+    } else if (system.equals("rheakv")) {
+      target = new RheaTarget(endpoints, load.splitAt(), CALL_LIMIT, load.inFlight());
+    } else {
+      Credentials credentials = Credentials.filesOf(parent.console().environment());
+      target =
+          new SilkTarget(
+              endpoints, credentials, SilkVariants.use(system), CALL_LIMIT, load.inFlight());
+    }
+  }
+
+  private static Oracle oracle(int keys) {
+    return new Oracle(
+        ClusterLoad.keyFormat(),
+        new Values(VALUE_SEED, INCOMPRESSIBLE),
+        1 + keys / MOST_SAMPLED_KEYS);
+  }
+
+  public String leader() throws InterruptedException {
+    return ClusterTarget.awaitLeader(target::leader, parent.nanoClock());
+  }
+
+  public void fill() throws InterruptedException {
+    String unused = leader();
+    LoadResult filled =
+        new ClosedLoop(parent.nanoClock(), LoadLimits.DEFAULT)
+            .run(
+                Double.POSITIVE_INFINITY,
+                load.allKeys(),
+                load.fill(),
+                Driver.async(target, Math.min(load.inFlight(), FILL_IN_FLIGHT)),
+                oracle,
+                Progress.Listener.none());
+    if (!filled.firstErrors().isEmpty()) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE, "not every key could be put: " + filled.firstErrors().get(0));
+    }
+    oracle.alwaysPresent(load.allKeys());
+  }
+
+  public void begin(Drive drive, boolean extended) {
+    running = new Running(drive, extended);
+    new Thread(running.result, "load").start();
+  }
+
+  public void noteFault() {
+    Objects.requireNonNull(running).availability.fault(parent.nanoClock().getAsLong());
+  }
+
+  public Answer end() throws InterruptedException, ExecutionException {
+    Running ending = Objects.requireNonNull(running);
+    ending.mayEnd = true;
+    LoadResult result = ending.result.get();
+    nextOperation += result.count();
+    return new Answer(result, ending.availability.figures(), target.facts());
+  }
+
+  /** A load on its own thread. */
+  private final class Running implements Progress.Listener {
+    private final Drive drive;
+    private final boolean extended;
+    private final Availability availability;
+    private final FutureTask<LoadResult> result = new FutureTask<>(this::run);
+    private volatile boolean mayEnd;
+
+    Running(Drive drive, boolean extended) {
+      this.drive = drive;
+      this.extended = extended;
+      this.availability =
+          new Availability(parent.nanoClock().getAsLong(), extended ? mostSeconds() : 0);
+    }
+
+    private double mostSeconds() {
+      return drive.seconds() + (extended ? MOST_EXTRA_SECONDS : 0);
+    }
+
+    private LoadResult run() throws InterruptedException {
+      LongSupplier clock = parent.nanoClock();
+      OperationSource source = load.operations(drive.op()).startingAt(nextOperation);
+      Driver driver = Driver.async(target, drive.inFlight());
+      if (!drive.isOpen()) {
+        return new ClosedLoop(clock, LoadLimits.DEFAULT)
+            .run(mostSeconds(), Long.MAX_VALUE, source, driver, oracle, this);
+      }
+      Schedule schedule =
+          Schedule.of(drive.phases(), mostSeconds(), Long.MAX_VALUE, Schedule.Arrivals.EVEN, 0);
+      return new OpenLoop(clock, new ParkingPacer(clock), LoadLimits.DEFAULT)
+          .run(schedule, source, driver, oracle, this);
+    }
+
+    @Override
+    public void progress(Progress progress) {
+      parent.progress(progress);
+    }
+
+    @Override
+    public boolean isOver(double elapsedSeconds) {
+      boolean over =
+          extended && mayEnd && elapsedSeconds > drive.seconds() - (drive.isOpen() ? 1 : 0);
+      if (over) {
+        availability.end(parent.nanoClock().getAsLong());
+      }
+      return over;
+    }
+
+    @Override
+    public void succeeded(long nanos) {
+      if (extended) {
+        availability.success(nanos);
+      }
+    }
+  }
+}

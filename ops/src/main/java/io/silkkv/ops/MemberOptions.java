@@ -3,6 +3,7 @@ package io.silkkv.ops;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -46,7 +47,7 @@ final class MemberOptions {
         return change.get();
       } catch (OpsException e) {
         if (!(e.getCause() instanceof StatusRuntimeException refusal)
-            || !AdminClient.asksForRetry(KvErrors.fromStatus(refusal))) {
+            || !FailedCalls.asksForRetry(KvErrors.fromStatus(refusal))) {
           throw e;
         }
         String obstacle = String.valueOf(e.getMessage());

@@ -2,7 +2,7 @@ package io.silkkv.ops;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.client.KvException;
-import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.CommandSet;
 import io.silkkv.ops.base.Console;
@@ -128,7 +128,7 @@ public final class OpsMain {
       return Cluster.explain(call, command);
     }
     if (failure instanceof StatusRuntimeException call) {
-      return AdminClient.explain(call);
+      return FailedCalls.explain(call);
     }
     return failure instanceof CredentialFileException
         ? new OpsException(ExitCode.BAD_INPUT, String.valueOf(failure.getMessage()), failure)

@@ -200,14 +200,15 @@ class LauncherTest {
   void onlyTheProcessesOfAPeerSeeItsLibraries() throws Exception {
     String jdk = fakeJdk("jdk17", "17").toString();
     assertThat(classPath(jdk, "bench", "cluster", "--systems=etcd,rheakv")).doesNotContain("peers");
-    assertThat(classPath(jdk, "bench-cluster-worker", "--system=silkkv")).doesNotContain("peers");
-    assertThat(classPath(jdk, "bench-cluster-worker", "--system=etcd"))
-        .endsWith("/lib/../peers/etcd/*");
+    assertThat(classPath(jdk, "bench-worker", "silkkv")).doesNotContain("peers");
+    assertThat(classPath(jdk, "bench-worker", "etcd")).endsWith("/lib/../peers/etcd/*");
     // RheaKV's own versions of what we use too must win.
-    assertThat(classPath(jdk, "bench-cluster-worker", "--system=rheakv"))
+    assertThat(classPath(jdk, "bench-worker", "rheakv"))
         .contains("/peers/rheakv/*:")
         .endsWith("/lib/*");
-    assertThat(classPath(jdk, "rheakv-node")).contains("/peers/rheakv/*:").endsWith("/lib/*");
+    assertThat(classPath(jdk, "bench-worker", "rheakv-node"))
+        .contains("/peers/rheakv/*:")
+        .endsWith("/lib/*");
   }
 
   private String classPath(String jdk, String... arguments) throws Exception {
@@ -244,7 +245,7 @@ class LauncherTest {
   @Test
   void onlyTheWorkerOfTheEngineBenchmarkSeesRocksDb() throws Exception {
     Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString());
-    assertThat(run(script, jdk, "bench-engine-worker").out()).contains("peers/rocksdb/*");
+    assertThat(run(script, jdk, "bench-worker", "engine").out()).contains("peers/rocksdb/*");
     assertThat(run(script, jdk, "bench", "engine").out()).doesNotContain("peers/");
   }
 

@@ -16,12 +16,8 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,15 +49,12 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements MeasuredDirectory {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   static final String LOCK_FILE = "LOCK";
-  private static final String IDENTITY_FILE = "IDENTITY";
-  private static final String SHARD_MAP_FILE = "SHARD_MAP";
+  static final String IDENTITY_FILE = "IDENTITY";
+  static final String SHARD_MAP_FILE = "SHARD_MAP";
   static final String VOLUME_FILE = "VOLUME";
   private static final String MOVES_FILE = "MOVES";
-  private static final String RECOVERY_FILE = "RECOVERY";
-  private static final String FENCED_FILE = "FENCED";
-
-  private static final Set<String> REPLICA_DIRECTORIES =
-      Set.of("raft", "raft-removed", "shards", "witness");
+  static final String RECOVERY_FILE = "RECOVERY";
+  static final String FENCED_FILE = "FENCED";
 
   /** What file systems, storage appliances and desktops put on a fresh volume. */
   static final Pattern OF_THE_VOLUME =
@@ -118,7 +111,7 @@ public final class DataDirectory implements MeasuredDirectory {
         lock("data", root, "stop that node, or give this one its own node.data-dir");
     boolean opened = false;
     try {
-      Identity identity = checkOwner(fileSystem, root, owner, claim);
+      Identity identity = Ownership.check(fileSystem, root, owner, claim);
       DataDirectory directory = new DataDirectory(fileSystem, root, lockChannel, identity);
       opened = true;
       return directory;
@@ -145,7 +138,7 @@ public final class DataDirectory implements MeasuredDirectory {
     boolean opened = false;
     try {
       DataDirectory directory =
-          new DataDirectory(fileSystem, root, lockChannel, stored(fileSystem, root));
+          new DataDirectory(fileSystem, root, lockChannel, Ownership.stored(fileSystem, root));
       opened = true;
       return directory;
     } finally {
@@ -183,130 +176,6 @@ public final class DataDirectory implements MeasuredDirectory {
     return channel;
   }
 
-  private static Identity stored(FileSystem fileSystem, Path root) throws IOException {
-    Path file = root.resolve(IDENTITY_FILE);
-    return Identity.parse(file, new String(read(fileSystem, file), StandardCharsets.UTF_8));
-  }
-
-  private static Identity checkOwner(FileSystem fileSystem, Path root, Owner owner, Claim claim)
-      throws IOException {
-    if (fileSystem.exists(root.resolve(IDENTITY_FILE))) {
-      Identity found = stored(fileSystem, root);
-      if (!found.sameNode(owner.clusterId(), owner.nodeId())) {
-        throw new DataDirectoryException(
-            DataDirectoryException.Kind.FOREIGN,
-            "data directory "
-                + root
-                + " belongs to "
-                + found
-                + ", but this is node "
-                + owner.nodeId()
-                + " of cluster "
-                + owner.clusterId()
-                + "; point node.data-dir at this node's own directory");
-      }
-      checkRecovery(fileSystem, root);
-      if (hasServed(fileSystem, root)) {
-        checkServed(fileSystem, root, claim);
-      }
-      return found;
-    }
-    List<String> contents = contents(fileSystem, root);
-    if (!Set.of(LOCK_FILE, IDENTITY_FILE + ".new").containsAll(contents)) {
-      throw new DataDirectoryException(
-          DataDirectoryException.Kind.FOREIGN,
-          "data directory "
-              + root
-              + " holds other files ("
-              + contents.stream().filter(name -> !name.equals(LOCK_FILE)).toList()
-              + ") and no "
-              + IDENTITY_FILE
-              + "; point node.data-dir at an empty directory or at this node's own"
-              + ". If the file is lost, put it back, or move the directory away and start this"
-              + " node as a new peer (cluster.join=true)");
-    }
-    if (claim == Claim.REFUSE) {
-      throw new DataDirectoryException(
-          DataDirectoryException.Kind.WIPED,
-          "data directory "
-              + root
-              + " is empty and cluster.bootstrap is false. A node that lost its disk must not"
-              + " rejoin under its old name, because it may have promised votes and writes that it"
-              + " no longer knows. Restore the directory, or set cluster.join=true to make it a new"
-              + " member that gets its data from the others, or cluster.bootstrap=true if this is"
-              + " the first start of a new cluster");
-    }
-    String peerId =
-        claim == Claim.FOUND
-            ? owner.nodeId()
-            : owner.nodeId() + "-" + UUID.randomUUID().toString().substring(0, 8);
-    Identity claimed = new Identity(owner.clusterId(), owner.nodeId(), peerId);
-    replace(
-        fileSystem, root, IDENTITY_FILE, claimed.format(false).getBytes(StandardCharsets.UTF_8));
-    return claimed;
-  }
-
-  private static void checkRecovery(FileSystem fileSystem, Path root) throws IOException {
-    if (fileSystem.exists(root.resolve(RECOVERY_FILE))) {
-      throw new DataDirectoryException(
-          DataDirectoryException.Kind.FOREIGN,
-          "the recovery of " + root + " was interrupted; run the same 'silkkv recover' again");
-    }
-    if (fileSystem.exists(root.resolve(FENCED_FILE))) {
-      throw fenced(root);
-    }
-  }
-
-  private static DataDirectoryException fenced(Path root) {
-    return new DataDirectoryException(
-        DataDirectoryException.Kind.FOREIGN,
-        "the cluster was recovered, and "
-            + root
-            + " is from before that. Keep it if writes are missing, and start this node with"
-            + " an empty data directory and cluster.join=true. If it is one of the survivors,"
-            + " run 'silkkv recover' on it first. See docs/runbooks.md#old-members");
-  }
-
-  /** Names in the directory, without the volume's own and without empty mount points. */
-  private static List<String> contents(FileSystem fileSystem, Path root) throws IOException {
-    Predicate<String> ofTheVolume = OF_THE_VOLUME.asMatchPredicate();
-    List<String> names = new ArrayList<>();
-    for (String name : fileSystem.list(root)) {
-      boolean empty =
-          REPLICA_DIRECTORIES.contains(name)
-              && fileSystem.list(root.resolve(name)).stream().allMatch(ofTheVolume);
-      if (!empty && !ofTheVolume.test(name)) {
-        names.add(name);
-      }
-    }
-    return names;
-  }
-
-  private static boolean hasServed(FileSystem fileSystem, Path root) throws IOException {
-    return new String(read(fileSystem, root.resolve(IDENTITY_FILE)), StandardCharsets.UTF_8)
-        .endsWith(Identity.SERVED);
-  }
-
-  /** With a shard map or a trace of its replicas, a node finds out by itself what it has lost. */
-  private static void checkServed(FileSystem fileSystem, Path root, Claim claim)
-      throws IOException {
-    List<String> contents = contents(fileSystem, root);
-    if (!contents.contains(SHARD_MAP_FILE) && Collections.disjoint(contents, REPLICA_DIRECTORIES)) {
-      throw new DataDirectoryException(
-          DataDirectoryException.Kind.WIPED,
-          "data directory "
-              + root
-              + " has lost its shard map and all its replicas. Restore it, or move it away and"
-              + " start this node as a new peer (cluster.join=true)");
-    }
-    if (claim == Claim.FOUND) {
-      LOG.warn(
-          "cluster.bootstrap is still true. Turn it off: if {} is ever lost, this node could"
-              + " vote as if it had never promised anything",
-          root);
-    }
-  }
-
   /** Who owns it. */
   public Identity identity() {
     return identity;
@@ -321,7 +190,8 @@ public final class DataDirectory implements MeasuredDirectory {
   /** Durably. */
   synchronized void setSpread(boolean spread) throws IOException {
     if (spread != isSpread()) {
-      String text = identity.format(spread) + (hasServed(fileSystem, root) ? Identity.SERVED : "");
+      String text =
+          identity.format(spread) + (Ownership.hasServed(fileSystem, root) ? Identity.SERVED : "");
       replace(fileSystem, root, IDENTITY_FILE, text.getBytes(StandardCharsets.UTF_8));
     }
   }
@@ -374,7 +244,7 @@ public final class DataDirectory implements MeasuredDirectory {
   /** Durably replaces the stored shard map. */
   public synchronized void writeShardMap(byte[] map) throws IOException {
     replace(fileSystem, root, SHARD_MAP_FILE, map);
-    if (!hasServed(fileSystem, root)) {
+    if (!Ownership.hasServed(fileSystem, root)) {
       String text = identity.format(isSpread()) + Identity.SERVED;
       replace(fileSystem, root, IDENTITY_FILE, text.getBytes(StandardCharsets.UTF_8));
     }
@@ -416,7 +286,7 @@ public final class DataDirectory implements MeasuredDirectory {
 
   /** From now on no node starts here. Returns what to tell the operator. */
   public synchronized DataDirectoryException fence() {
-    DataDirectoryException refusal = fenced(root);
+    DataDirectoryException refusal = Ownership.fenced(root);
     try {
       replace(fileSystem, root, FENCED_FILE, new byte[0]);
     } catch (IOException e) {

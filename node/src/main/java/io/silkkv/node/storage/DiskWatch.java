@@ -16,12 +16,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at the volume of a directory: ten times a second how much is free, more often when that is
- * little, because a fast disk fills in a second, and every second how long a small write takes. A
- * disk that takes no write any more ends the node, also when nobody else writes: it would stand for
- * election, lead, and find out with the first write of a client. A thread of its own does it, so
- * that a disk that hangs holds up nobody who asks. Thread-safe; the lock is a leaf and not held
- * during I/O.
+ * Looks at the volume of a directory: how much is free, from once a second to far more often when
+ * that is little, because a fast disk fills in a second, and every second how long a small write
+ * takes. A disk that takes no write any more ends the node, also when nobody else writes: it would
+ * stand for election, lead, and find out with the first write of a client. A thread of its own does
+ * it, so that a disk that hangs holds up nobody who asks. Thread-safe; the lock is a leaf and not
+ * held during I/O.
  */
 public final class DiskWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -35,6 +35,9 @@ public final class DiskWatch implements AutoCloseable {
   private static final long BYTES_PER_MILLI = 1 << 20;
 
   private static final long PROBE_MILLIS = 1_000;
+
+  /** A volume that cannot fill sooner is only looked at when it is probed. */
+  private static final long AMPLE_MILLIS = 10 * PROBE_MILLIS;
 
   /** Entries of that size may be deletes, which get the last bytes of a volume. */
   private static final long SMALL_BYTES = 64 << 10;
@@ -148,7 +151,8 @@ public final class DiskWatch implements AutoCloseable {
 
   private void schedule(FileStore store) {
     long untilFull = seen.full() ? PERIOD_MILLIS : room() / BYTES_PER_MILLI;
-    long millis = Math.max(SHORTEST_PERIOD_MILLIS, Math.min(PERIOD_MILLIS, untilFull));
+    long longest = untilFull > AMPLE_MILLIS && failures == 0 ? PROBE_MILLIS : PERIOD_MILLIS;
+    long millis = Math.max(SHORTEST_PERIOD_MILLIS, Math.min(longest, untilFull));
     waitedMillis += millis;
     var unused = thread.schedule(() -> round(store), millis, TimeUnit.MILLISECONDS);
   }

@@ -38,6 +38,10 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   private static final long TICK_MILLIS = 10;
 
   private static final long WRITE_MILLIS = 100;
+
+  /** The first records of a watch wait so long for their file; the Raft log has them meanwhile. */
+  private static final long IDLE_MILLIS = 1_000;
+
   private static final Duration LONGEST_RENEWAL = Duration.ofSeconds(10);
 
   /** A read may wait for each watch, and for each of another node. */
@@ -90,7 +94,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
   public static WatchService start(Node node, int maxWatches, Platform platform) {
     WatchService service = new WatchService(node, maxWatches, platform);
     new PeriodicTask("writing the history", service.history::tick)
-        .repeat(service.writer, 0, WRITE_MILLIS);
+        .repeat(service.writer, () -> service.history.isEmpty() ? IDLE_MILLIS : WRITE_MILLIS);
     return service;
   }
 

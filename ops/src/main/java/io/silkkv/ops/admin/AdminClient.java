@@ -22,9 +22,7 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SoloGroups;
-import io.silkkv.router.tls.ClientTls;
 import io.silkkv.v1.AdminGrpc;
-import io.silkkv.v1.Applied;
 import io.silkkv.v1.CancelChangeRequest;
 import io.silkkv.v1.CancelChangeResponse;
 import io.silkkv.v1.ChangeEngineOptionsRequest;
@@ -39,8 +37,6 @@ import io.silkkv.v1.ForgetNodeRequest;
 import io.silkkv.v1.ForgetNodeResponse;
 import io.silkkv.v1.GetEventsRequest;
 import io.silkkv.v1.GetNodeStatusRequest;
-import io.silkkv.v1.GetShardMapRequest;
-import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.HandOverShardRequest;
 import io.silkkv.v1.HandOverShardResponse;
@@ -59,26 +55,17 @@ import io.silkkv.v1.SplitShardResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
 import java.net.ConnectException;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,8 +80,6 @@ public final class AdminClient implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(AdminClient.class);
 
-  private static final GetShardMapRequest MAP_REQUEST =
-      GetShardMapRequest.newBuilder().setLeadersByGroup(true).build();
   private static final GetNodeStatusRequest GROUPS_ONLY =
       GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
 
@@ -103,12 +88,6 @@ public final class AdminClient implements AutoCloseable {
 
   private static final long RETRY_MILLIS = 250;
 
-  /** How long {@link #map} waits for further nodes once one has answered. */
-  private static final long OTHERS_MILLIS = 2_000;
-
-  /** So long an endpoint may be silent before the next is asked too. */
-  private static final long HEDGE_MILLIS = 1_000;
-
   /** For questions that any node answers at once. Bulk commands have far longer deadlines. */
   private static final long QUICK_MILLIS = 10_000;
 
@@ -116,15 +95,13 @@ public final class AdminClient implements AutoCloseable {
   private final Duration deadline;
   private final ChannelCredentials credentials;
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final MapLookup maps;
 
   /** Endpoints that have let a call run out, and until when they are not asked who they are. */
   private final Map<String, Deadline> silent = new ConcurrentHashMap<>();
 
   /** Version of the map with the last change that this client asked for. */
   private final AtomicLong decided = new AtomicLong();
-
-  /** The endpoint that answered last. Written by any thread. */
-  private volatile String quickest = "";
 
   /** Without TLS. */
   public AdminClient(List<String> endpoints, Duration deadline) {
@@ -139,6 +116,7 @@ public final class AdminClient implements AutoCloseable {
     this.credentials = credentials.forChannels();
     this.endpoints = List.copyOf(endpoints);
     this.deadline = deadline;
+    this.maps = new MapLookup(this.endpoints, deadline, this::channel);
   }
 
   /**
@@ -148,104 +126,7 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException when no node answers, or none that knows of that change
    */
   public ClusterMap map() {
-    List<String> failures = new ArrayList<>();
-    List<StatusRuntimeException> causes = new ArrayList<>();
-    // Holds one answer per endpoint at most.
-    BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
-    Deque<String> unasked = new ArrayDeque<>(endpoints);
-    if (unasked.remove(quickest)) {
-      unasked.addFirst(quickest);
-    }
-    while (causes.size() < endpoints.size()) {
-      if (!unasked.isEmpty()) {
-        askForMap(unasked.removeFirst(), deadline, answers);
-      }
-      Asked asked = next(answers, HEDGE_MILLIS);
-      if (asked == null) {
-        continue;
-      }
-      try {
-        GetShardMapResponse answer = asked.answer();
-        quickest = asked.address();
-        return survey(asked.address(), answer);
-      } catch (StatusRuntimeException e) {
-        causes.add(e);
-        String why = text(e);
-        failures.add(asked.address() + (why.equals("not reachable") ? "" : " (" + why + ")"));
-      }
-    }
-    // Only now: one node with bad files must not hide the others.
-    causes.forEach(Refusals::check);
-    throw new OpsException(
-        ExitCode.UNAVAILABLE,
-        "no node answers at "
-            + String.join(", ", failures)
-            + "; start a cluster with 'silkkv up', or name a running node with --endpoint");
-  }
-
-  /** A call that has ended. */
-  private record Asked(String address, Future<GetShardMapResponse> call) {
-    GetShardMapResponse answer() {
-      try {
-        return call.get();
-      } catch (ExecutionException | InterruptedException e) {
-        throw e.getCause() instanceof StatusRuntimeException failure
-            ? failure
-            : Status.fromThrowable(e).asRuntimeException();
-      }
-    }
-  }
-
-  private static @Nullable Asked next(BlockingQueue<Asked> answers, long millis) {
-    try {
-      return answers.poll(millis, TimeUnit.MILLISECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new OpsException(ExitCode.UNAVAILABLE, "interrupted", e);
-    }
-  }
-
-  /** One node's map may be behind, so the others are asked too, all at once. */
-  private ClusterMap survey(String endpoint, GetShardMapResponse first) {
-    long least = decided.get();
-    MapSurvey survey = new MapSurvey(first);
-    Set<String> asked = new HashSet<>(Set.of(endpoint));
-    // Holds one answer per address at most.
-    BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
-    for (int taken = 1; !survey.complete() || survey.newest().version() < least; taken++) {
-      List<String> addresses = new ArrayList<>(endpoints);
-      survey.newest().nodes().stream()
-          .filter(node -> !node.nodeId().equals(first.getNodeId()))
-          .forEach(node -> addresses.add(node.address()));
-      for (String address : addresses) {
-        if (asked.add(address)) {
-          askForMap(address, briefly(OTHERS_MILLIS), answers);
-        }
-      }
-      if (taken == asked.size()) {
-        break;
-      }
-      try {
-        survey.add(answers.take().answer());
-      } catch (StatusRuntimeException e) {
-        LOG.debug("a node does not say what it knows", e);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        break;
-      }
-    }
-    if (survey.newest().version() < least) {
-      throw new OpsException(ExitCode.UNAVAILABLE, "no node that answers knows of the change yet");
-    }
-    return survey.result();
-  }
-
-  private void askForMap(String address, Duration limit, BlockingQueue<Asked> answers) {
-    var answer =
-        AdminGrpc.newFutureStub(channel(address))
-            .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
-            .getShardMap(MAP_REQUEST);
-    answer.addListener(() -> answers.add(new Asked(address, answer)), Runnable::run);
+    return maps.newest(decided.get());
   }
 
   private Duration briefly(long millis) {
@@ -263,7 +144,7 @@ public final class AdminClient implements AutoCloseable {
       try {
         statuses.put(node, new StatusOrFailure(status(address(node)), ""));
       } catch (StatusRuntimeException e) {
-        statuses.put(node, new StatusOrFailure(null, text(e)));
+        statuses.put(node, new StatusOrFailure(null, FailedCalls.text(e)));
         causes.add(e);
       }
     }
@@ -302,7 +183,7 @@ public final class AdminClient implements AutoCloseable {
             endpoint, Deadline.after(6 * briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS));
       }
       if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
-        throw explain(e);
+        throw FailedCalls.explain(e);
       }
       return "";
     }
@@ -354,7 +235,7 @@ public final class AdminClient implements AutoCloseable {
       boolean bad = detail.getReason() == Reason.INVALID_ARGUMENT;
       throw new OpsException(
           bad ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE,
-          bad ? detail.getMessage() : address + ": " + text(e),
+          bad ? detail.getMessage() : address + ": " + FailedCalls.text(e),
           e);
     }
   }
@@ -543,10 +424,10 @@ public final class AdminClient implements AutoCloseable {
             reason == Reason.NOT_LEADER
                 || reason == Reason.NO_LEADER
                 || reason == Reason.SHARD_NOT_FOUND
-                || asksForRetry(detail)
+                || FailedCalls.asksForRetry(detail)
                 || e.getCause() instanceof ConnectException;
         if (!passing || last) {
-          throw explain(e);
+          throw FailedCalls.explain(e);
         }
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
@@ -555,32 +436,6 @@ public final class AdminClient implements AutoCloseable {
         ExitCode.UNAVAILABLE,
         (shardId == ShardMap.META_SHARD_ID ? "the meta shard" : "shard " + shardId)
             + " has no leader now, so nothing is changed; see 'silkkv status'");
-  }
-
-  /** Whether a node did nothing, and expects that to be different soon. */
-  public static boolean asksForRetry(ErrorDetail detail) {
-    return detail.getApplied() == Applied.NEVER && detail.getRetryAfterMillis() > 0;
-  }
-
-  /** How a command ends after a failed call. */
-  public static OpsException explain(StatusRuntimeException e) {
-    Optional<OpsException> refusal = Refusals.of(e);
-    if (refusal.isPresent()) {
-      return refusal.get();
-    }
-    if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-      return new OpsException(
-          ExitCode.BAD_INPUT, "a node runs an older release; upgrade all nodes first", e);
-    }
-    ErrorDetail detail = KvErrors.fromStatus(e);
-    String outcome =
-        detail.getApplied() == Applied.MAYBE
-            ? "; the change may have been made, see 'silkkv shard list'"
-            : "";
-    return new OpsException(
-        detail.getReason() == Reason.INVALID_ARGUMENT ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE,
-        detail.getMessage() + outcome,
-        e);
   }
 
   /** Flushes the memtables of all replicas of a node; returns when they are durable. */
@@ -632,28 +487,6 @@ public final class AdminClient implements AutoCloseable {
                 // The JVM's https.proxyHost is for the web, not for a cluster.
                 .proxyDetector(unused -> null)
                 .build());
-  }
-
-  /** Short words for the usual cases, because a table or a list has little room. */
-  private static String text(StatusRuntimeException e) {
-    String refusal = ClientTls.refusal(e);
-    if (refusal != null) {
-      return refusal;
-    }
-    Status status = e.getStatus();
-    Throwable cause = status.getCause();
-    if (cause != null
-        && (cause instanceof SSLException || cause.getCause() instanceof SSLException)) {
-      return "TLS failed; a Raft port takes nodes only";
-    }
-    return switch (status.getCode()) {
-      case DEADLINE_EXCEEDED -> "no answer in time";
-      case UNAVAILABLE ->
-          cause == null || cause instanceof ConnectException
-              ? "not reachable"
-              : "not reachable (" + cause.getClass().getSimpleName() + ")";
-      default -> status.getCode() + " " + status.getDescription();
-    };
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -92,7 +93,7 @@ final class IngestClient implements IngestCalls {
         failure = e;
       }
     }
-    throw AdminClient.explain(failure);
+    throw FailedCalls.explain(failure);
   }
 
   /** The newest map so far, without a call. */

@@ -92,6 +92,11 @@ public final class NodeHistory {
         });
   }
 
+  /** Whether no shard has a record, in memory or in a file. */
+  public boolean isEmpty() {
+    return files.memoryBytes().get() == 0 && files.diskBytes() == 0;
+  }
+
   public HistoryOptions options() {
     return files.options();
   }

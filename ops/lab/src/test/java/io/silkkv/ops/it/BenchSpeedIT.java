@@ -53,7 +53,7 @@ class BenchSpeedIT {
             "scan-16k")) {
       assertThat(out).contains(step);
     }
-    assertThat(out).contains("of 6 targets met");
+    assertThat(out).contains("of 9 targets met");
     assertThat(Files.readString(json)).contains("\"verdicts\"", "\"FILL_1K\"", "\"wal\":\"off\"");
   }
 

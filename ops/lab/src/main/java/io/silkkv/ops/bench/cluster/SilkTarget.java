@@ -10,6 +10,7 @@ import io.silkkv.client.ScanOptions;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.time.Duration;
 import java.util.List;
@@ -100,7 +101,13 @@ final class SilkTarget implements ClusterTarget {
 
   @Override
   public Optional<String> leader() {
-    ClusterMap map = admin.map();
+    ClusterMap map;
+    try {
+      map = admin.map();
+    } catch (OpsException noAnswerYet) {
+      return Optional.empty();
+    }
+
     return Optional.ofNullable(map.leaders().get(map.shards().shards().get(0).shardId()))
         .map(leader -> map.shards().node(leader).address());
   }

@@ -1,0 +1,158 @@
+package io.silkkv.ops.admin;
+
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.GetShardMapRequest;
+import io.silkkv.v1.GetShardMapResponse;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the newest shard map that the nodes know, though some may be silent. Thread-safe. */
+final class MapLookup {
+  private static final Logger LOG = LoggerFactory.getLogger(MapLookup.class);
+
+  private static final GetShardMapRequest MAP_REQUEST =
+      GetShardMapRequest.newBuilder().setLeadersByGroup(true).build();
+
+  /** How long {@link #newest} waits for further nodes once one has answered. */
+  private static final long OTHERS_MILLIS = 2_000;
+
+  /** So long an endpoint may be silent before the next is asked too. */
+  private static final long HEDGE_MILLIS = 1_000;
+
+  private final List<String> endpoints;
+  private final Duration deadline;
+  private final Function<String, Channel> channels;
+
+  /** The endpoint that answered last. Written by any thread. */
+  private volatile String quickest = "";
+
+  MapLookup(List<String> endpoints, Duration deadline, Function<String, Channel> channels) {
+    this.endpoints = endpoints;
+    this.deadline = deadline;
+    this.channels = channels;
+  }
+
+  /**
+   * @param least version of the map
+   * @throws OpsException when no node answers, or none with that version
+   */
+  ClusterMap newest(long least) {
+    List<String> failures = new ArrayList<>();
+    List<StatusRuntimeException> causes = new ArrayList<>();
+    // Holds one answer per endpoint at most.
+    BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
+    Deque<String> unasked = new ArrayDeque<>(endpoints);
+    if (unasked.remove(quickest)) {
+      unasked.addFirst(quickest);
+    }
+    while (causes.size() < endpoints.size()) {
+      if (!unasked.isEmpty()) {
+        askForMap(unasked.removeFirst(), deadline, answers);
+      }
+      Asked asked = next(answers, HEDGE_MILLIS);
+      if (asked == null) {
+        continue;
+      }
+      try {
+        GetShardMapResponse answer = asked.answer();
+        quickest = asked.address();
+        return survey(asked.address(), answer, least);
+      } catch (StatusRuntimeException e) {
+        causes.add(e);
+        String why = FailedCalls.text(e);
+        failures.add(asked.address() + (why.equals("not reachable") ? "" : " (" + why + ")"));
+      }
+    }
+    // Only now: one node with bad files must not hide the others.
+    causes.forEach(Refusals::check);
+    throw new OpsException(
+        ExitCode.UNAVAILABLE,
+        "no node answers at "
+            + String.join(", ", failures)
+            + "; start a cluster with 'silkkv up', or name a running node with --endpoint");
+  }
+
+  /** A call that has ended. */
+  private record Asked(String address, Future<GetShardMapResponse> call) {
+    GetShardMapResponse answer() {
+      try {
+        return call.get();
+      } catch (ExecutionException | InterruptedException e) {
+        throw e.getCause() instanceof StatusRuntimeException failure
+            ? failure
+            : Status.fromThrowable(e).asRuntimeException();
+      }
+    }
+  }
+
+  private static @Nullable Asked next(BlockingQueue<Asked> answers, long millis) {
+    try {
+      return answers.poll(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new OpsException(ExitCode.UNAVAILABLE, "interrupted", e);
+    }
+  }
+
+  /** One node's map may be behind, so the others are asked too, all at once. */
+  private ClusterMap survey(String endpoint, GetShardMapResponse first, long least) {
+    MapSurvey survey = new MapSurvey(first);
+    Set<String> asked = new HashSet<>(Set.of(endpoint));
+    // Holds one answer per address at most.
+    BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
+    for (int taken = 1; !survey.complete() || survey.newest().version() < least; taken++) {
+      List<String> addresses = new ArrayList<>(endpoints);
+      survey.newest().nodes().stream()
+          .filter(node -> !node.nodeId().equals(first.getNodeId()))
+          .forEach(node -> addresses.add(node.address()));
+      for (String address : addresses) {
+        if (asked.add(address)) {
+          askForMap(
+              address, Duration.ofMillis(Math.min(OTHERS_MILLIS, deadline.toMillis())), answers);
+        }
+      }
+      if (taken == asked.size()) {
+        break;
+      }
+      try {
+        survey.add(answers.take().answer());
+      } catch (StatusRuntimeException e) {
+        LOG.debug("a node does not say what it knows", e);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        break;
+      }
+    }
+    if (survey.newest().version() < least) {
+      throw new OpsException(ExitCode.UNAVAILABLE, "no node that answers knows of the change yet");
+    }
+    return survey.result();
+  }
+
+  private void askForMap(String address, Duration limit, BlockingQueue<Asked> answers) {
+    var answer =
+        AdminGrpc.newFutureStub(channels.apply(address))
+            .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
+            .getShardMap(MAP_REQUEST);
+    answer.addListener(() -> answers.add(new Asked(address, answer)), Runnable::run);
+  }
+}

@@ -21,17 +21,26 @@ record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
   @Override
   public @Nullable Replica replica(long shardId) {
     ShardReplica found = server.replica(shardId);
-    return found != null && maps.map().keeps(peerId, shardId) ? found : null;
+    return found != null && isShown(found, peerId, maps.map()) ? found : null;
   }
 
   @Override
   public Collection<Replica> replicas() {
     ShardMap map = maps.map();
     return server.replicas().stream()
-        .filter(replica -> map.keeps(peerId, replica.shardId()))
+        .filter(replica -> isShown(replica, peerId, map))
         .sorted(Comparator.comparingLong(ShardReplica::shardId))
         .map(Replica.class::cast)
         .toList();
+  }
+
+  /**
+   * Raft may elect a peer that the map has dropped, as when its disk comes back. If that hid the
+   * meta shard, nobody could read or change the map again.
+   */
+  static boolean isShown(Replica replica, String peerId, ShardMap map) {
+    return map.keeps(peerId, replica.shardId())
+        || (replica.shardId() == ShardMap.META_SHARD_ID && replica.leads());
   }
 
   @Override

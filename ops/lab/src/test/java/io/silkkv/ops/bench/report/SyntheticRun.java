@@ -194,24 +194,21 @@ final class SyntheticRun {
             List.of(),
             List.of()),
         process(offered.length),
-        system.tells()
-            ? Map.of(
-                Metric.DEBT_BYTES_END,
-                0x1p30,
-                Metric.DRAIN_S,
-                11.4,
-                Metric.WRITE_AMP,
-                9.8 + random.nextDouble(),
-                Metric.READ_AMP,
-                1.9,
-                Metric.SPACE_AMP,
-                1.21)
-            : Map.of(),
+        system.tells() ? storage() : Map.of(),
         options(system),
         Measurement.Watched.of(
             system.tells()
                 ? io(offered, finished, system.stallEvery() > 0, system.name().equals("silkkv"))
                 : new TreeMap<>()));
+  }
+
+  private Map<Metric, Double> storage() {
+    return Map.of(
+        Metric.DEBT_BYTES_END, 0x1p30,
+        Metric.DRAIN_S, 11.4,
+        Metric.WRITE_AMP, 9.8 + random.nextDouble(),
+        Metric.READ_AMP, 1.9,
+        Metric.SPACE_AMP, 1.21);
   }
 
   private ProcessFigures process(int seconds) {

@@ -24,7 +24,8 @@ worker_settings() { # ROLE
       ;;
     silkkv)
       # Another build brings its own client.
-      for jar in ${_SILKKV_CLIENT_LIB:+"$_SILKKV_CLIENT_LIB"/silkkv-{client,router}-*.jar}; do
+      [[ -n "${_SILKKV_CLIENT_LIB:-}" ]] || return 0
+      for jar in "$_SILKKV_CLIENT_LIB"/silkkv-{client,router}-*.jar; do
         classpath="$jar:$classpath"
       done
       ;;

@@ -65,7 +65,8 @@ public final class SilkVariants {
     all.put(SNAPSHOT, List.of());
     all.put(TLS, List.of());
     all.put(PREFIX + "none", List.of("io.policy=none"));
-    all.put(FLOOR, List.of(PeakSettings.NO_COMPACTION));
+    // Garbage in blob files would start compactions.
+    all.put(FLOOR, List.of(PeakSettings.NO_COMPACTION + ",blob-min-bytes=0"));
     all.put(PREFIX + "weight0", List.of("io.policy=silk:replication-weight=0"));
     for (String text : texts) {
       int colon = text.indexOf(':');

@@ -38,7 +38,7 @@ class PeakSettingsTest {
   @Test
   void engineOptionsAddUp() {
     assertThat(PeakSettings.measured(plan("floor:engine.options=block-bytes=64"), "silkkv-floor"))
-        .contains(PeakSettings.NO_COMPACTION + ",block-bytes=64");
+        .contains(PeakSettings.NO_COMPACTION + ",blob-min-bytes=0,block-bytes=64");
   }
 
   @Test

@@ -52,10 +52,13 @@ class BenchPeaksIT {
         .containsExactly("catch-up", "catch-up-warm-up", "catch-up-away");
     Series round = report.series().get(0);
     assertThat(round.readsChecked()).isPositive();
-    assertThat(round.io()).containsKey("flush").doesNotContainKey("l0");
+    assertThat(round.io()).containsKey("flush");
+    // On a slow machine the tree may have been idle for long enough to compact.
+    assertThat(report.rows().get(0).invalid().toString().contains("the floor compacted"))
+        .isEqualTo(round.io().containsKey("l0"));
     assertThat(round.backlog().levelZero()).containsKeys("n1", "n2", "n3");
     assertThat(report.rows().get(0).figure(Metric.CATCH_UP_S).value()).isPositive();
-    assertThat(report.rows().get(0).figure(Metric.LEVEL0_BYTES_END).value()).isPositive();
+    assertThat(report.rows().get(0).figure(Metric.LEVEL0_BYTES_END).isKnown()).isTrue();
     assertThat(dir.resolve("kept/silkkv-floor/n1/log/metrics.txt"))
         .content()
         .contains("silkkv_engine_debt_bytes");

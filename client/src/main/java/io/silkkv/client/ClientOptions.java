@@ -14,6 +14,7 @@ import java.util.concurrent.Executor;
  * @param maxInFlightBytes keys and values of those calls, and pages that scans wait for
  * @param bulk how scans and large calls travel
  * @param hedgePercent most hedges per hundred reads
+ * @param background whether calls give way to those of other clients
  * @param hooks the application's code
  * @param credentials plaintext, or TLS with any certificate and token
  */
@@ -25,6 +26,7 @@ record ClientOptions(
     int maxInFlightBytes,
     Bulk bulk,
     int hedgePercent,
+    boolean background,
     Hooks hooks,
     ChannelCredentials credentials) {
 

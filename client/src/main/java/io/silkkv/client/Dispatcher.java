@@ -273,7 +273,9 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
 
   private Attempt attempt(Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode) {
     RequestHeader.Builder header =
-        RequestHeader.newBuilder().setTimeoutMillis(timeoutMillis(operation));
+        RequestHeader.newBuilder()
+            .setTimeoutMillis(timeoutMillis(operation))
+            .setBackground(options.background());
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
     }

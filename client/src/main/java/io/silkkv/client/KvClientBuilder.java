@@ -18,9 +18,16 @@ public final class KvClientBuilder {
   private static final int MIN_IN_FLIGHT_BYTES = 8 << 20;
   private static final Duration LONGEST = Duration.ofDays(1);
 
+  private static final Duration DEADLINE = Duration.ofSeconds(5);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+
+  /** The longer a node may hold background calls, the less they disturb. */
+  private static final int BACKGROUND_PATIENCE = 10;
+
   private final List<Endpoint> endpoints = new ArrayList<>();
-  private Duration deadline = Duration.ofSeconds(5);
-  private Duration attemptTimeout = Duration.ofSeconds(2);
+  private @Nullable Duration deadline;
+  private @Nullable Duration attemptTimeout;
+  private boolean background;
   private int maxInFlightCalls = 2048;
   private int maxInFlightBytes = 64 << 20;
   private int largeWindowBytes = 1 << 20;
@@ -181,6 +188,16 @@ public final class KvClientBuilder {
     return this;
   }
 
+  /**
+   * Whether its calls give way to those of other clients; default false. They run at full speed
+   * while the nodes have nothing else to do, and slowly otherwise. The defaults of {@link
+   * #deadline} and {@link #attemptTimeout} are then ten times as long, and reads are not hedged.
+   */
+  public KvClientBuilder background(boolean givesWay) {
+    background = givesWay;
+    return this;
+  }
+
   /** Adds a listener that learns of each call, for metrics or traces. */
   public KvClientBuilder listener(CallListener added) {
     listener = listener.and(Objects.requireNonNull(added, "listener"));
@@ -203,14 +220,21 @@ public final class KvClientBuilder {
     }
     return new ClientOptions(
         List.copyOf(endpoints),
-        deadline.toNanos(),
-        attemptTimeout.toNanos(),
+        nanos(deadline, DEADLINE),
+        nanos(attemptTimeout, ATTEMPT_TIMEOUT),
         maxInFlightCalls,
         maxInFlightBytes,
         new ClientOptions.Bulk(largeWindowBytes, bulkApart),
-        hedgePercent,
+        background ? 0 : hedgePercent,
+        background,
         new ClientOptions.Hooks(callbackExecutor, listener),
         credentials());
+  }
+
+  private long nanos(@Nullable Duration given, Duration usual) {
+    return given != null
+        ? given.toNanos()
+        : usual.toNanos() * (background ? BACKGROUND_PATIENCE : 1);
   }
 
   private ChannelCredentials credentials() {

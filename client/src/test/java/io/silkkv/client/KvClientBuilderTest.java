@@ -45,4 +45,14 @@ class KvClientBuilderTest {
     assertThatThrownBy(() -> builder.hedgePercent(101)).hasMessageContaining("is 101");
     assertThatThrownBy(() -> builder.largeWindowBytes(0)).hasMessageContaining("is 0");
   }
+
+  @Test
+  void aBackgroundClientIsPatientUnlessToldOtherwise() {
+    KvClientBuilder builder = KvClient.builder().endpoint("localhost:7400").background(true);
+    assertThat(builder.options().deadlineNanos()).isEqualTo(Duration.ofSeconds(50).toNanos());
+    assertThat(builder.options().attemptNanos()).isEqualTo(Duration.ofSeconds(20).toNanos());
+    assertThat(builder.options().hedgePercent()).isZero();
+    assertThat(builder.deadline(Duration.ofSeconds(3)).options().deadlineNanos())
+        .isEqualTo(Duration.ofSeconds(3).toNanos());
+  }
 }

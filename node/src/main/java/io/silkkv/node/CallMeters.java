@@ -1,9 +1,13 @@
 package io.silkkv.node;
 
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.Gauge;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.admin.NodeMetrics.Distribution;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.latency.Stage;
+import io.silkkv.node.request.Foreground;
+import io.silkkv.node.rpc.BackgroundCalls;
 import io.silkkv.node.rpc.CallCounters;
 import io.silkkv.node.rpc.CallKind;
 import io.silkkv.node.rpc.CallWaits;
@@ -35,6 +39,23 @@ final class CallMeters {
         "silkkv.calls.slow", "Calls that took requests.slow-millis or longer", slowLog::calls);
     metrics.counter(
         "silkkv.calls.slow.dropped", "Slow calls without a line in the slow log", slowLog::dropped);
+  }
+
+  static void add(NodeMetrics metrics, BackgroundCalls background) {
+    Foreground foreground = background.foreground();
+    metrics.counter(
+        "silkkv.background.calls", "Background calls that came", foreground::backgroundCalls);
+    metrics.gauge(
+        "silkkv.background.held",
+        "Background calls that wait for their turn",
+        background::heldCalls);
+    FunctionCounter.builder(
+            "silkkv.background.wait.seconds", background, BackgroundCalls::heldSeconds)
+        .description("Time that background calls waited for their turns")
+        .register(metrics.registry());
+    Gauge.builder("silkkv.background.pressure", foreground::pressure)
+        .description("How far background calls give way, from 0 to 1")
+        .register(metrics.registry());
   }
 
   /** Most pairs of kind and stage never occur, and each would be 34 series. */

@@ -339,6 +339,7 @@ final class Meters {
 
   static void add(NodeMetrics metrics, NodeServices services) {
     CallMeters.add(metrics, services.counters());
+    CallMeters.add(metrics, services.background());
     metrics.counter(
         "silkkv.calls.served", "Calls that were answered", () -> services.counters().served());
     metrics.counter(

@@ -11,6 +11,7 @@ import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.figures.LoadSampler;
 import io.silkkv.node.member.Coordinator;
+import io.silkkv.node.member.ForegroundPolls;
 import io.silkkv.node.member.GroupChanger;
 import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.ReplicaKeeper;
@@ -204,6 +205,10 @@ public final class ControlPlane implements AutoCloseable {
     // For what has changed since their first steps.
     tasks.wake();
     readiness.start(loop);
+    var polls =
+        new ForegroundPolls(
+            settings.self().nodeId(), maps, peers::recent, services.background().foreground());
+    loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
   }
 
   private MemberTasks.Parts parts() {

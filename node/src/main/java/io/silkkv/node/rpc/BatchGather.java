@@ -46,6 +46,7 @@ final class BatchGather {
             .setHeader(
                 RequestHeader.newBuilder()
                     .setHops(whole.header().getHops())
+                    .setBackground(whole.header().getBackground())
                     .setReadValue(whole.header().getReadValue())
                     .setMaxAgeMillis(whole.header().getMaxAgeMillis()));
     for (int position : group.positions()) {

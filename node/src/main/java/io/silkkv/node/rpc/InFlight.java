@@ -52,13 +52,18 @@ final class InFlight {
     int calls = held.incrementAndGet();
     long total = bytes.addAndGet(size);
     boolean modest = call.account().waitingCalls().incrementAndGet() <= maxCalls / MODEST_PART;
-    if (!modest && (calls > maxCalls || total > maxBytes)) {
+    // Background calls are refused first: half of the room is kept from them.
+    int parts = call.header().getBackground() ? 2 : 1;
+    boolean tooMany = calls > maxCalls / parts;
+    if (!modest && (tooMany || total > maxBytes / parts)) {
       forget(call);
       call.fail(
           Failures.overloaded(
               "this node has "
-                  + (calls > maxCalls ? maxCalls + " calls" : maxBytes + " request bytes")
-                  + " in flight, its limit; send less at a time"));
+                  + (tooMany ? maxCalls / parts + " calls" : maxBytes / parts + " request bytes")
+                  + " in flight, its limit"
+                  + (parts > 1 ? " for background calls" : "")
+                  + "; send less at a time"));
       return false;
     }
     if (!call.reserveRequest()) {

@@ -12,9 +12,11 @@ import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.GcPauses;
 import io.silkkv.node.latency.SlowLog;
+import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestQueues;
 import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
@@ -75,6 +77,7 @@ public final class NodeServices implements AutoCloseable {
   private final ReplicaDirectory replicas;
   private final Forwarder forwarder;
   private final RequestPath path;
+  private final BackgroundCalls background;
   private final MapBootstrap bootstrap;
   private final StatusReport status;
   private final ReadSites reads;
@@ -167,17 +170,28 @@ public final class NodeServices implements AutoCloseable {
     this.readTotals = new ReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
+    this.background = background(channels.threads());
     this.path =
         new RequestPath(
             nodeId,
             maps,
             nanoTime,
             counters.waits(),
-            new GetPath(limits, locator, reads, work),
-            new WritePath(limits, locator, replicas, forwarder, work, loads, health),
-            new ScanPath(
-                limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder));
-    this.status = new StatusReport(identity, replicas, maps, health, this::requests, nanoTime);
+            new RequestPath.Branches(
+                new GetPath(limits, locator, reads, work),
+                new WritePath(limits, locator, replicas, forwarder, work, loads, health),
+                new ScanPath(
+                    limits,
+                    locator,
+                    reads,
+                    work,
+                    new ScanPages(options, nanoTime),
+                    views,
+                    forwarder)),
+            background);
+    this.status =
+        new StatusReport(
+            identity, replicas, maps, health, this::requests, background.foreground(), nanoTime);
     this.mapWriter = new MapWriter(meta, maps, loop.lane());
     this.services =
         List.of(
@@ -192,6 +206,15 @@ public final class NodeServices implements AutoCloseable {
                 loop),
             healthService.getHealthService(),
             ProtoReflectionServiceV1.newInstance());
+    tellHealth();
+  }
+
+  private BackgroundCalls background(EventLoops threads) {
+    Foreground foreground = new Foreground(nanoTime.getAsLong());
+    return new BackgroundCalls(foreground, inFlight, threads.loops(), nanoTime, this::begin);
+  }
+
+  private void tellHealth() {
     maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
     healthService.setStatus(
         "", maps.confirmed() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
@@ -216,6 +239,10 @@ public final class NodeServices implements AutoCloseable {
 
   private void dispatch(PendingCall call) {
     path.dispatch(call);
+  }
+
+  private void begin(PendingCall call) {
+    path.start(call);
   }
 
   /** Kv, Admin, health and reflection. */
@@ -251,6 +278,7 @@ public final class NodeServices implements AutoCloseable {
         () -> {
           inFlight.expire(nanoTime.getAsLong());
           views.tick();
+          background.foreground().tick(nanoTime.getAsLong());
         };
     new PeriodicTask("expiring calls and views", sweep)
         .repeat(timer, () -> inFlight.count() > FEW_CALLS ? SWEEP_MILLIS : QUIET_SWEEP_MILLIS);
@@ -294,6 +322,11 @@ public final class NodeServices implements AutoCloseable {
   /** The calls that each shard has served here. */
   public ShardLoads loads() {
     return loads;
+  }
+
+  /** The calls that give way to others. */
+  public BackgroundCalls background() {
+    return background;
   }
 
   /** Views that are pinned for scans. */

@@ -35,8 +35,10 @@ abstract class PendingCall {
   /** The call that this one is a part of, and whose reservation it shares. */
   private final @Nullable PendingCall whole;
 
-  private final long arrivalNanos;
   private final long deadlineNanos;
+
+  /** Written by the one thread that works on the call. */
+  private volatile long arrivalNanos;
 
   /** 0 until answered. Written only through {@link #ANSWERED}. */
   @SuppressWarnings("UnusedVariable")
@@ -153,6 +155,11 @@ abstract class PendingCall {
 
   final long arrivalNanos() {
     return arrivalNanos;
+  }
+
+  /** Its turn has come. The wait for that was asked for, so it is no part of its latency. */
+  final void arrivesAgain(long nowNanos) {
+    arrivalNanos = nowNanos;
   }
 
   final Timeline timeline() {
@@ -291,9 +298,19 @@ abstract class PendingCall {
     }
   }
 
-  /** Runs {@code cleanup} when the call is answered, or now if it already is. May run twice. */
+  /**
+   * Runs {@code cleanup} when the call is answered, or now if it already is. May run twice. For the
+   * one thread that works on the call.
+   */
   final void onAnswered(Runnable cleanup) {
-    onAnswered = cleanup;
+    Runnable earlier = onAnswered;
+    onAnswered =
+        earlier == null
+            ? cleanup
+            : () -> {
+              earlier.run();
+              cleanup.run();
+            };
     if (isAnswered()) {
       cleanup.run();
     }

@@ -15,30 +15,37 @@ final class RequestPath {
   private final ShardMapHolder maps;
   private final LongSupplier nanoTime;
   private final CallWaits waits;
-  private final GetPath gets;
-  private final WritePath writes;
-  private final ScanPath scans;
+  private final Branches branches;
+  private final BackgroundCalls background;
   private volatile boolean shuttingDown;
+
+  /** Where the kinds of calls go. */
+  record Branches(GetPath gets, WritePath writes, ScanPath scans) {}
 
   RequestPath(
       String nodeId,
       ShardMapHolder maps,
       LongSupplier nanoTime,
       CallWaits waits,
-      GetPath gets,
-      WritePath writes,
-      ScanPath scans) {
+      Branches branches,
+      BackgroundCalls background) {
     this.nodeId = nodeId;
     this.maps = maps;
     this.nanoTime = nanoTime;
     this.waits = waits;
-    this.gets = gets;
-    this.writes = writes;
-    this.scans = scans;
+    this.branches = branches;
+    this.background = background;
   }
 
   /** Answers the call now or later, exactly once. Does not block. */
   void handle(PendingCall call) {
+    if (shuttingDown || !background.holds(call)) {
+      start(call);
+    }
+  }
+
+  /** The same for a call that has its turn. */
+  void start(PendingCall call) {
     long now = nanoTime.getAsLong();
     waits.arrived(call, now);
     if (shuttingDown) {
@@ -67,6 +74,7 @@ final class RequestPath {
   /** From now on every new call is refused. */
   void beginShutdown() {
     shuttingDown = true;
+    background.releaseAll();
   }
 
   /** Like {@link #handle} without its checks: for a retry, and this node's own read of the map. */
@@ -82,12 +90,12 @@ final class RequestPath {
 
   private void serve(PendingCall call) {
     switch (call.call().getCallCase()) {
-      case GET -> gets.get(call);
-      case BATCH_GET -> gets.batchGet(call);
-      case WRITE -> writes.write(call);
-      case SCAN -> scans.page(call);
-      case RELEASE_VIEW -> scans.release(call);
-      case READ_INDEX -> gets.readIndex(call);
+      case GET -> branches.gets().get(call);
+      case BATCH_GET -> branches.gets().batchGet(call);
+      case WRITE -> branches.writes().write(call);
+      case SCAN -> branches.scans().page(call);
+      case RELEASE_VIEW -> branches.scans().release(call);
+      case READ_INDEX -> branches.gets().readIndex(call);
       case CALL_NOT_SET ->
           call.fail(
               Failures.badField(

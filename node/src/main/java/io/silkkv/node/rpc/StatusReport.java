@@ -6,6 +6,7 @@ import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.volume.VolumeFigures;
+import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -54,6 +55,7 @@ final class StatusReport {
   private final ShardMapHolder maps;
   private final NodeHealth health;
   private final Supplier<List<RequestFigures>> requests;
+  private final Foreground foreground;
   private final LongSupplier nanoTime;
   private final long startNanos;
 
@@ -63,12 +65,14 @@ final class StatusReport {
       ShardMapHolder maps,
       NodeHealth health,
       Supplier<List<RequestFigures>> requests,
+      Foreground foreground,
       LongSupplier nanoTime) {
     this.identity = identity;
     this.replicas = replicas;
     this.maps = maps;
     this.health = health;
     this.requests = requests;
+    this.foreground = foreground;
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
   }
@@ -88,6 +92,7 @@ final class StatusReport {
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)
             .setFault(health.fault())
             .setTurn(identity.turn().get())
+            .setForegroundCallsPerSecond((int) foreground.rateHere())
             .setDisk(diskStatus(health.disk()));
     replicas.groups().forEach(group -> status.addGroups(groupStatus(map, group)));
     return status.build();

@@ -1,0 +1,259 @@
+package io.silkkv.node.rpc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.node.admission.Account;
+import io.silkkv.node.request.Foreground;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Gives background calls what foreground calls leave. Without foreground they pass at once.
+ * Otherwise they start in small rounds, and each round is followed by a rest that is many times as
+ * long as the round took. Time measures processors, disk and log alike, on any hardware and for any
+ * kind of call. The busier the {@link Foreground}, the smaller the rounds and the longer the rests.
+ *
+ * <p>Connections take turns in a round. One with many calls gets as many more as it takes to start
+ * each in time for its deadline. {@link InFlight} bounds the calls that are held.
+ *
+ * <p>Thread-safe. The lock is a leaf.
+ */
+public final class BackgroundCalls {
+  /** Of a round under full pressure. Its last call may go beyond it. */
+  private static final long ROUND_BYTES = 64 << 10;
+
+  /** A call costs as much as this many bytes, beside those that it moves. */
+  private static final long CALL_BYTES = 4 << 10;
+
+  /** What a key of a batch get or a scan is taken to bring. */
+  private static final long ENTRY_BYTES = 1 << 10;
+
+  /** So many of those fill a page. */
+  private static final long PAGE_ENTRIES = 256;
+
+  /** Rests under full pressure, in lengths of the round before. */
+  private static final double REST = 9;
+
+  /** The part of a round that this node does not see: its replies, and the next requests. */
+  private static final long UNSEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+  /** From one round's start to the next: the floor, also while a call hangs. */
+  private static final long LONGEST_PERIOD_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  /** Half of the default lease of a pinned view. */
+  private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+  private final Foreground foreground;
+  private final InFlight inFlight;
+  private final ScheduledExecutorService loops;
+  private final LongSupplier nanoTime;
+  private final Consumer<PendingCall> start;
+  private final LongAdder heldNanos = new LongAdder();
+
+  /** By connection, in the order of their turns. No queue is empty. */
+  @GuardedBy("this")
+  private final Map<Account, Deque<PendingCall>> held = new LinkedHashMap<>();
+
+  /** Whether a call of {@link #nextRound} is to come. */
+  @GuardedBy("this")
+  private boolean running;
+
+  @GuardedBy("this")
+  private long roundNanos;
+
+  /**
+   * @param start serves a call whose turn has come, on an event loop
+   */
+  BackgroundCalls(
+      Foreground foreground,
+      InFlight inFlight,
+      ScheduledExecutorService loops,
+      LongSupplier nanoTime,
+      Consumer<PendingCall> start) {
+    this.foreground = foreground;
+    this.inFlight = inFlight;
+    this.loops = loops;
+    this.nanoTime = nanoTime;
+    this.start = start;
+  }
+
+  /** Sees each call that arrives. False when it is to be served now; else it is taken care of. */
+  boolean holds(PendingCall call) {
+    RequestHeader header = call.header();
+    if (!isWork(call.call(), header)) {
+      return false;
+    }
+    foreground.count(header.getBackground());
+    // A forwarded call has had its turn where it arrived.
+    if (!header.getBackground() || header.getHops() != 0 || foreground.pressure() == 0) {
+      return false;
+    }
+    if (inFlight.admit(call) && call.hold() && add(call)) {
+      after(0, this::nextRound);
+    }
+    return true;
+  }
+
+  /** Not what nodes ask for themselves, and not what frees something. */
+  private static boolean isWork(StreamCall call, RequestHeader header) {
+    return header.getShardId() != ShardMap.META_SHARD_ID
+        && !call.hasReadIndex()
+        && !call.hasReleaseView()
+        && !call.getWrite().hasCloseSession();
+  }
+
+  /** Whether rounds are to begin. */
+  private synchronized boolean add(PendingCall call) {
+    held.computeIfAbsent(call.account(), connection -> new ArrayDeque<>()).add(call);
+    if (running) {
+      return false;
+    }
+    running = true;
+    roundNanos = call.arrivalNanos();
+    return true;
+  }
+
+  private void nextRound() {
+    long now = nanoTime.getAsLong();
+    List<PendingCall> calls = take(now);
+    if (!calls.isEmpty()) {
+      new Round(now).begin(calls);
+    }
+  }
+
+  private synchronized List<PendingCall> take(long now) {
+    List<PendingCall> calls = new ArrayList<>();
+    for (Deque<PendingCall> queue : held.values()) {
+      for (long left = urgent(queue, now - roundNanos, now); left > 0; left--) {
+        calls.add(queue.remove());
+      }
+    }
+    held.values().removeIf(Deque::isEmpty);
+    // Infinite without pressure.
+    double room = ROUND_BYTES / foreground.pressure();
+    while (room > 0 && !held.isEmpty()) {
+      Account connection = held.keySet().iterator().next();
+      Deque<PendingCall> queue = Objects.requireNonNull(held.remove(connection));
+      PendingCall next = queue.remove();
+      calls.add(next);
+      room -= cost(next.call());
+      if (!queue.isEmpty()) {
+        held.put(connection, queue);
+      }
+    }
+    running = !calls.isEmpty();
+    roundNanos = now;
+    return calls;
+  }
+
+  /**
+   * How many calls must start in each period, for all to be gone when the time of the first is up.
+   * To start each only at its last moment would let a burst through whole.
+   */
+  private static long urgent(Deque<PendingCall> queue, long periodNanos, long now) {
+    PendingCall first = queue.element();
+    long timeout = first.deadlineNanos() - first.arrivalNanos();
+    long left = Math.min(timeout - timeout / 4, LONGEST_HOLD_NANOS) - (now - first.arrivalNanos());
+    return left <= Math.max(0, periodNanos) ? queue.size() : queue.size() * periodNanos / left;
+  }
+
+  private static long cost(StreamCall call) {
+    long entries = call.getBatchGet().getKeysCount();
+    if (call.hasScan()) {
+      long limit = call.getScan().getLimit();
+      entries = limit > 0 ? Math.min(limit, PAGE_ENTRIES) : PAGE_ENTRIES;
+    }
+    return CALL_BYTES + call.getSerializedSize() + entries * ENTRY_BYTES;
+  }
+
+  private void release(PendingCall call, long now) {
+    heldNanos.add(now - call.arrivalNanos());
+    call.arrivesAgain(now);
+    if (!call.isAnswered()) {
+      start.accept(call);
+    }
+    call.letGo();
+  }
+
+  /** Starts all that are held; for the node's stop, which refuses them. */
+  void releaseAll() {
+    List<PendingCall> calls;
+    synchronized (this) {
+      calls = held.values().stream().flatMap(Deque::stream).toList();
+      held.clear();
+    }
+    calls.forEach(call -> release(call, nanoTime.getAsLong()));
+  }
+
+  private void after(long nanos, Runnable task) {
+    try {
+      var unused = loops.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException stopping) {
+      releaseAll();
+    }
+  }
+
+  /** What they give way to. */
+  public Foreground foreground() {
+    return foreground;
+  }
+
+  /** Calls that wait for their turn. */
+  public synchronized int heldCalls() {
+    return held.values().stream().mapToInt(Deque::size).sum();
+  }
+
+  /** The sum of all calls' waits for their turns. */
+  public double heldSeconds() {
+    return heldNanos.sum() / 1e9;
+  }
+
+  /** Calls that start together. */
+  private final class Round {
+    private final long beganNanos;
+    private final Set<PendingCall> open = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean over = new AtomicBoolean();
+
+    Round(long beganNanos) {
+      this.beganNanos = beganNanos;
+    }
+
+    void begin(List<PendingCall> calls) {
+      open.addAll(calls);
+      after(LONGEST_PERIOD_NANOS, this::end);
+      for (PendingCall call : calls) {
+        call.onAnswered(() -> answered(call));
+        release(call, beganNanos);
+      }
+    }
+
+    private void answered(PendingCall call) {
+      if (open.remove(call) && open.isEmpty()) {
+        long took = nanoTime.getAsLong() - beganNanos + UNSEEN_NANOS;
+        after((long) (took * REST * foreground.pressure()), this::end);
+      }
+    }
+
+    private void end() {
+      if (over.compareAndSet(false, true)) {
+        nextRound();
+      }
+    }
+  }
+}

@@ -224,8 +224,8 @@ public final class GroupReplica implements Group {
     return result;
   }
 
-  CompletableFuture<CommandResult> propose(long shardId, Command command) {
-    return batcher.propose(shardId, command);
+  CompletableFuture<CommandResult> propose(long shardId, Command command, @Nullable Object sender) {
+    return batcher.propose(shardId, command, sender);
   }
 
   /**

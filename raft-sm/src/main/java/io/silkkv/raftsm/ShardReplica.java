@@ -80,7 +80,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
    *     A {@link TimedOutcome}, unless it is refused at once
    */
   @Override
-  public CompletableFuture<CommandResult> propose(Command command) {
+  public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
     GroupReplica now = group;
     ProposalException refusal = notLeading(now);
     if (refusal == null && command.comparesVersions() && !engine().keepsVersions()) {
@@ -92,7 +92,8 @@ public final class ShardReplica implements Replica, AutoCloseable {
       return CompletableFuture.failedFuture(refusal);
     }
     CompletableFuture<CommandResult> result =
-        now.propose(shardId(), command.needsTime() ? command.at(store.clock().stamp()) : command);
+        now.propose(
+            shardId(), command.needsTime() ? command.at(store.clock().stamp()) : command, sender);
     if (!result.isCompletedExceptionally()) {
       proposedCommands.increment();
     }

@@ -1,5 +1,6 @@
 package io.silkkv.node.request;
 
+import io.silkkv.raftsm.FairQueue;
 import io.silkkv.raftsm.WaitMeter;
 import io.silkkv.raftsm.Waits;
 import java.util.ArrayList;
@@ -13,9 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The queues of all workers, and who is busy: everything about {@link RequestQueues} that needs no
- * thread. A queue is first come, first served by the time since which a request waits: a read that
- * was queued again as another class does not lose its place to those that came after it, while the
- * next page of a scan waits behind all that is there.
+ * thread. In a queue, connections take turns. The requests of one are first come, first served by
+ * the time since which a request waits: a read that was queued again as another class does not lose
+ * its place to those that came after it, while the next page of a scan waits behind all that is
+ * there.
  *
  * <p>Not thread-safe: guarded by the lock of its owner. Times are given, so that tests have their
  * own.
@@ -85,7 +87,7 @@ final class QueueBoard {
     request.kind = kind;
     request.sinceNanos = sinceNanos;
     request.number = ++lastNumber;
-    queue.waiting.add(request);
+    queue.waiting.add(request.connection(), request);
     queue.bytes += bytes;
     tally.waiting++;
     tally.waitingBytes += bytes;
@@ -95,10 +97,10 @@ final class QueueBoard {
   /** The worker's next request, which it then has; null when nothing waits for it. */
   @Nullable QueuedRequest take(int worker, long nowNanos) {
     WorkerQueue queue = queues.get(worker);
-    QueuedRequest next = queue.waiting.poll();
-    if (next == null) {
+    if (queue.waiting.isEmpty()) {
       return null;
     }
+    QueuedRequest next = queue.waiting.remove();
     queue.bytes -= next.bytes();
     queue.running = next;
     Tally tally = tallyOf(next);
@@ -125,8 +127,7 @@ final class QueueBoard {
   List<QueuedRequest> clear() {
     List<QueuedRequest> all = new ArrayList<>();
     for (WorkerQueue queue : queues) {
-      all.addAll(queue.waiting);
-      queue.waiting.clear();
+      all.addAll(queue.waiting.drain());
       queue.bytes = 0;
     }
     for (Tally tally : tallies.values()) {
@@ -172,7 +173,8 @@ final class QueueBoard {
   /** One worker's. */
   private static final class WorkerQueue {
     private final RequestClass affinity;
-    private final PriorityQueue<QueuedRequest> waiting = new PriorityQueue<>(ORDER);
+    private final FairQueue<QueuedRequest> waiting =
+        new FairQueue<>(() -> new PriorityQueue<>(ORDER), request -> 1);
     private @Nullable QueuedRequest running;
     private long bytes;
 

@@ -21,6 +21,11 @@ public abstract class QueuedRequest {
   /** Bytes that it holds while it waits: of the request, or of the value that was found for it. */
   protected abstract long bytes();
 
+  /** Connections share a worker evenly. */
+  protected @Nullable Object connection() {
+    return null;
+  }
+
   /** How many calls its connection has waiting, this one included. */
   protected int callsOfItsConnection() {
     return Integer.MAX_VALUE;

@@ -165,6 +165,11 @@ final class ReadWork {
     }
 
     @Override
+    protected Object connection() {
+      return call.account();
+    }
+
+    @Override
     protected int callsOfItsConnection() {
       return call.account().waitingCalls().get();
     }

@@ -212,7 +212,7 @@ final class WritePath {
 
   private static CompletableFuture<CommandResult> outcome(PendingCall call, Replica replica) {
     try {
-      return replica.propose(Commands.of(call.call().getWrite()));
+      return replica.propose(Commands.of(call.call().getWrite()), call.account());
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }

@@ -53,6 +53,19 @@ class QueueBoardTest {
   }
 
   @Test
+  void connectionsTakeTurns() {
+    for (int i = 1; i <= 4; i++) {
+      add("greedy" + i, DISK_READ, i);
+    }
+    TestRequest light = TestRequest.of("light", 5);
+    light.connection = "another";
+    board.add(light, DISK_READ, 5);
+
+    assertThat(takeAll(FIRST_DISK_READER))
+        .containsExactly("greedy1", "light", "greedy2", "greedy3", "greedy4");
+  }
+
+  @Test
   void aWorkerThatIsBusyHasAQueueThatIsNotEmpty() {
     add("running", LONG_READ, 1);
     board.take(LONG_READER, 1);

@@ -10,6 +10,7 @@ final class TestRequest extends QueuedRequest {
   private final Supplier<Next> work;
   volatile @Nullable String refusal;
   volatile boolean stopped;
+  @Nullable String connection;
 
   TestRequest(String name, long arrivalNanos, long bytes, Supplier<Next> work) {
     super(arrivalNanos);
@@ -25,6 +26,11 @@ final class TestRequest extends QueuedRequest {
   @Override
   protected long bytes() {
     return bytes;
+  }
+
+  @Override
+  protected @Nullable Object connection() {
+    return connection;
   }
 
   @Override

@@ -270,7 +270,7 @@ public final class FakeShard {
     }
 
     @Override
-    public CompletableFuture<CommandResult> propose(Command command) {
+    public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
       return proposals.apply(command);
     }
 

@@ -68,18 +68,28 @@ public final class ProposalBatcher implements AutoCloseable {
     this.large = new ProposalLane(group, LaneOptions.large(options), sink, clock, threads);
   }
 
-  /** Completes when the command is applied on this replica, or with a {@link ProposalException}. */
+  /** Like {@link #propose(long, Command, Object)}, for a command of the node itself. */
   public CompletableFuture<CommandResult> propose(long shardId, Command command) {
+    return propose(shardId, command, null);
+  }
+
+  /**
+   * Completes when the command is applied on this replica, or with a {@link ProposalException}.
+   *
+   * @param sender senders share the log evenly
+   */
+  public CompletableFuture<CommandResult> propose(
+      long shardId, Command command, @Nullable Object sender) {
     SessionStamp session = command.session();
     if (session == null) {
-      return enqueue(shardId, command);
+      return enqueue(shardId, command, sender);
     }
     Numbered numbered = new Numbered(shardId, session.clientId(), session.sequence());
     CompletableFuture<CommandResult> earlier = underWay.get(numbered);
     if (earlier != null) {
       return earlier;
     }
-    CompletableFuture<CommandResult> outcome = enqueue(shardId, command);
+    CompletableFuture<CommandResult> outcome = enqueue(shardId, command, sender);
     if (!outcome.isDone()) {
       underWay.put(numbered, outcome);
       var unused = outcome.whenComplete((result, failure) -> underWay.remove(numbered, outcome));
@@ -87,7 +97,8 @@ public final class ProposalBatcher implements AutoCloseable {
     return outcome;
   }
 
-  private CompletableFuture<CommandResult> enqueue(long shardId, Command command) {
+  private CompletableFuture<CommandResult> enqueue(
+      long shardId, Command command, @Nullable Object sender) {
     byte[] encoded = EntryCodec.encode(command);
     if (encoded.length > commandBytes) {
       return CompletableFuture.failedFuture(
@@ -104,7 +115,7 @@ public final class ProposalBatcher implements AutoCloseable {
       return CompletableFuture.failedFuture(refusal);
     }
     ProposalLane lane = encoded.length < largeBytes ? small : large;
-    return lane.propose(new ShardCommand(shardId, command), encoded);
+    return lane.propose(new ShardCommand(shardId, command), encoded, sender);
   }
 
   public Counts counts() {

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.propose;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.FairQueue;
 import io.silkkv.raftsm.LaneFigures;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
@@ -35,6 +36,9 @@ import org.slf4j.LoggerFactory;
  * <p>Under a light load there is nobody to share an entry with, so nobody waits: up to {@value
  * #FEW} commands travel in entries of their own.
  *
+ * <p>When more waits than an entry takes, senders get equal shares of its bytes ({@link
+ * FairQueue}).
+ *
  * <p>Entries are closed and handed over by one task at a time, not by the callers: until that task
  * runs, other callers join the batch. It runs on a shared executor. Under a light load that wakeup
  * would gather nobody, so it runs on the caller's event loop, after what that has read.
@@ -55,6 +59,9 @@ final class ProposalLane implements AutoCloseable {
   /** More is not copied on an event loop, where gets would wait for it. */
   private static final int MOST_LOOP_BYTES = 128 << 10;
 
+  /** For a sender with less than this part of the queue, the queue is twice as long. */
+  private static final int MODEST_PART = 64;
+
   private final long group;
   private final LaneOptions options;
   private final ProposalSink sink;
@@ -67,7 +74,8 @@ final class ProposalLane implements AutoCloseable {
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+  private final FairQueue<Waiting> queue =
+      new FairQueue<>(ArrayDeque::new, waiting -> waiting.encoded.length);
 
   @GuardedBy("lock")
   private long queuedBytes;
@@ -146,7 +154,8 @@ final class ProposalLane implements AutoCloseable {
   }
 
   /** Completes when the command is applied on this replica, or with a {@link ProposalException}. */
-  CompletableFuture<CommandResult> propose(ShardCommand command, byte[] encoded) {
+  CompletableFuture<CommandResult> propose(
+      ShardCommand command, byte[] encoded, @Nullable Object sender) {
     Waiting caller = new Waiting(command, encoded, threads.now());
     boolean wake;
     boolean onLoop;
@@ -155,8 +164,7 @@ final class ProposalLane implements AutoCloseable {
         return refused(
             ProposalException.of(Reason.CLOSED, "group " + group + " is closed on this node"));
       }
-      if (queue.size() >= options.queuedCommands()
-          || queuedBytes + encoded.length > options.queuedBytes()) {
+      if (!hasRoom(encoded.length, 1) && !(isModest(sender) && hasRoom(encoded.length, 2))) {
         refusedCommands++;
         return refused(
             ProposalException.retryAfter(
@@ -170,7 +178,7 @@ final class ProposalLane implements AutoCloseable {
                     + queuedBytes
                     + " bytes waiting; retry later"));
       }
-      queue.add(caller);
+      queue.add(sender, caller);
       queuedBytes += encoded.length;
       wake = !draining && mayLeave();
       draining |= wake;
@@ -181,6 +189,19 @@ final class ProposalLane implements AutoCloseable {
       schedule(loop == null ? threads.executor() : loop);
     }
     return caller.future;
+  }
+
+  @GuardedBy("lock")
+  private boolean hasRoom(int bytes, long times) {
+    return queue.size() < times * options.queuedCommands()
+        && queuedBytes + bytes <= times * options.queuedBytes();
+  }
+
+  /** A sender that fills the queue must not lock out those that ask for little. */
+  @GuardedBy("lock")
+  private boolean isModest(@Nullable Object sender) {
+    return queue.sizeOf(sender) * MODEST_PART < options.queuedCommands()
+        && queue.costOf(sender) * MODEST_PART < options.queuedBytes();
   }
 
   ProposalBatcher.Counts counts() {
@@ -208,8 +229,7 @@ final class ProposalLane implements AutoCloseable {
     List<Waiting> dropped;
     synchronized (lock) {
       closed = true;
-      dropped = new ArrayList<>(queue);
-      queue.clear();
+      dropped = queue.drain();
       queuedBytes = 0;
     }
     ProposalException why =
@@ -293,7 +313,7 @@ final class ProposalLane implements AutoCloseable {
         batch.add(next);
         bytes += next.encoded.length;
         waits.add(now - next.sinceNanos, now);
-      } while (!queue.isEmpty() && bytes + queue.peek().encoded.length <= options.entryBytes());
+      } while (!queue.isEmpty() && bytes + queue.element().encoded.length <= options.entryBytes());
       queuedBytes -= bytes;
       wait.end();
       inFlight++;

@@ -57,8 +57,16 @@ public interface Replica {
   /**
    * Puts a command into the group's log and completes with its result once it is applied; fails
    * with {@link io.silkkv.raftsm.ProposalException}.
+   *
+   * @param sender such as a client's connection. When commands queue up, senders share the log
+   *     evenly
    */
-  CompletableFuture<CommandResult> propose(Command command);
+  CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender);
+
+  /** The same for a command of the node itself. */
+  default CompletableFuture<CommandResult> propose(Command command) {
+    return propose(command, null);
+  }
 
   StorageEngine engine();
 

@@ -101,6 +101,22 @@ class ProposalBatcherTest extends BatcherFixture {
   }
 
   @Test
+  void aLightSenderIsNeitherRefusedNorPutBehindTheQueueOfAGreedyOne() {
+    fillSlots();
+    int queued = 0;
+    while (!batcher.propose(7, command("greedy", 400), "greedy").isDone()) {
+      queued++;
+    }
+    assertThat(queued).isGreaterThan(4);
+
+    CompletableFuture<CommandResult> light = batcher.propose(7, command("light", 400), "light");
+    drainLog();
+
+    assertThat(light).isCompleted().isNotCompletedExceptionally();
+    assertThat(drained.get(2)).containsExactlyInAnyOrder("greedy", "light");
+  }
+
+  @Test
   void aCommandThatNoEntryCanHoldIsRefusedBeforeItReachesTheLog() {
     CompletableFuture<CommandResult> result = batcher.propose(7, command("a", 3_000));
 

@@ -150,6 +150,9 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
       failed(attempt, misfit(attempt, reply));
       return;
     }
+    if (!reply.getLeaderNodeId().isEmpty()) {
+      routes.forwarded(attempt.shard(), reply.getLeaderNodeId());
+    }
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.known(write.ticket());
       if (write.advance(now())) {
@@ -163,7 +166,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     }
     ErrorDetail last = operation.lastFailure();
     if (last != null && last.getReason() == Reason.NO_LEADER) {
-      // There is a leader again. If it is another, the old one forwards and no error would say so.
+      // There is a leader again. A node of an older release forwards to it without a word.
       routes.refresh();
     }
     finish(operation, operation.completion(reply));
@@ -218,6 +221,10 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
         retry(operation, failure);
       }
       case LATER -> {
+        if (failure.getReason() == Reason.NO_LEADER) {
+          // The node may be cut off from those that know one.
+          routes.refresh();
+        }
         operation.avoid(null);
         retry(operation, failure);
       }

@@ -154,8 +154,22 @@ final class RouteCache {
       use(healed);
       return true;
     }
-    String leader = failure.getLeaderNodeId();
-    if (leader.isEmpty() || known.findNode(leader) == null) {
+    return follow(shard, failure.getLeaderNodeId());
+  }
+
+  /** A node has passed a call on to the leader: the next ones go there. */
+  void forwarded(Shard shard, String leader) {
+    Leader believed = leaders.get(shard.groupNumber());
+    if (believed == null || !believed.nodeId().equals(leader)) {
+      boolean unused = follow(shard, leader);
+      // Other groups may have followed, or the shard may be in another group by now.
+      refresh();
+    }
+  }
+
+  /** Takes a node's word on who leads; false when the map has no such node. */
+  private boolean follow(Shard shard, String leader) {
+    if (map == null || map.findNode(leader) == null) {
       return false;
     }
     Leader believed = leaders.get(shard.groupNumber());

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.router.KvErrors;
+import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -240,6 +242,28 @@ class KvClientRoutingTest {
 
   private static byte[] bytes(String text) {
     return text.getBytes(UTF_8);
+  }
+
+  @Test
+  void theCallAfterAForwardedOneGoesToTheLeaderThatItsReplyNames() {
+    try (KvClient stopped = cluster.client(() -> 0)) {
+      stopped.put("a", "1");
+      FakeNode old = cluster.leaderOf("a");
+      FakeNode next = cluster.node(old.id().equals("n1") ? "n2" : "n1");
+      cluster.forwarding(true);
+      cluster.lead("a", next.id());
+      cluster.script(
+          (node, call) ->
+              StreamReply.newBuilder()
+                  .setGet(GetResponse.getDefaultInstance())
+                  .setLeaderNodeId(node.equals(old) ? next.id() : ""));
+      assertThat(stopped.get("a")).isEmpty();
+      long atOld = old.calls();
+
+      assertThat(stopped.get("a")).isEmpty();
+
+      assertThat(old.calls()).isEqualTo(atOld);
+    }
   }
 
   @Test

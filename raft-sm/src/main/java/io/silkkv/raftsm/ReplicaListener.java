@@ -26,6 +26,11 @@ public interface ReplicaListener {
   default void event(ReplicaEvent event) {}
 
   /**
+   * A replica takes calls that it refused as not ready. Called from any thread; must return fast.
+   */
+  default void serves() {}
+
+  /**
    * A Raft log, a leader's or a follower's, has written and synced entries. Called on that log's
    * thread before they are acknowledged; must not block.
    *

@@ -201,7 +201,13 @@ public final class ControlPlane implements AutoCloseable {
     MemberTasks tasks = new MemberTasks(parts(), loop);
     members = tasks;
     maps.onUpdate(map -> tasks.wake());
-    storage.listener().tellChanges(tasks::wake);
+    storage
+        .listener()
+        .tellChanges(
+            () -> {
+              services.wakeCalls();
+              tasks.wake();
+            });
     // For what has changed since their first steps.
     tasks.wake();
     readiness.start(loop);
@@ -271,11 +277,10 @@ public final class ControlPlane implements AutoCloseable {
     // Nobody may move a leadership here any more.
     state.stopping();
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
-    services.beginShutdown();
     storage.resources().freeFlushes();
     try {
       new GracefulShutdown(settings.self().nodeId(), replicas, maps, loop.nanoTime())
-          .run(limitMillis);
+          .run(limitMillis, services::beginShutdown);
     } catch (RuntimeException e) {
       // After a fault, groups close by themselves meanwhile.
       LOG.info("handing over failed; the stop goes on: {}", e.toString());

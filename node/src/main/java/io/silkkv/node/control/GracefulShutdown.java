@@ -29,6 +29,9 @@ final class GracefulShutdown {
   /** Part of the time that moving leaders may take: with no other node up, it is all in vain. */
   private static final int TRANSFER_SHARE = 3;
 
+  /** A transfer that takes longer does not hold up the next. */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
   private final String nodeId;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
@@ -42,11 +45,16 @@ final class GracefulShutdown {
     this.nanoTime = nanoTime;
   }
 
-  /** Takes at most {@code limitMillis}. */
-  void run(long limitMillis) {
+  /**
+   * Takes at most {@code limitMillis}.
+   *
+   * @param refuseCalls runs once the leaders have moved: before, no other node could serve them
+   */
+  void run(long limitMillis, Runnable refuseCalls) {
     long start = nanoTime.getAsLong();
     long limitNanos = TimeUnit.MILLISECONDS.toNanos(limitMillis);
-    await("moving leaders away", transfers(), limitNanos / TRANSFER_SHARE);
+    moveLeaders(limitNanos / TRANSFER_SHARE);
+    refuseCalls.run();
     List<CompletableFuture<?>> flushes = new ArrayList<>();
     replicas.replicas().stream()
         .collect(Collectors.groupingBy(replica -> replica.group().number()))
@@ -64,16 +72,25 @@ final class GracefulShutdown {
         task -> Threads.thread("silkkv-last-flush-" + group, task).start());
   }
 
-  private List<CompletableFuture<?>> transfers() {
+  /** One after the other while time allows: elections that share processors all take longer. */
+  private void moveLeaders(long limitNanos) {
+    long end = nanoTime.getAsLong() + limitNanos;
+    List<Group> led = replicas.groups().stream().filter(Group::leads).toList();
     List<CompletableFuture<?>> transfers = new ArrayList<>();
-    for (Group group : replicas.groups()) {
+    for (Group group : led) {
       var planned = maps.map().group(group.number());
       if (group.leads() && planned != null) {
-        transfers.add(
-            group.successors().isEmpty() ? toAny(planned.replicas(), group) : toBest(group));
+        CompletableFuture<Void> transfer =
+            group.successors().isEmpty() ? toAny(planned.replicas(), group) : toBest(group);
+        transfers.add(transfer);
+        long turn = Math.min(TURN_NANOS, limitNanos / 2 / led.size());
+        transfer
+            .exceptionally(failure -> null)
+            .completeOnTimeout(null, turn, TimeUnit.NANOSECONDS)
+            .join();
       }
     }
-    return transfers;
+    await("moving leaders away", transfers, end - nanoTime.getAsLong());
   }
 
   /** To one that answers and has most of the log; to the next when that one fails. */

@@ -50,10 +50,15 @@ public final class NodeListener implements ReplicaListener {
   }
 
   @Override
+  public void serves() {
+    whenChanged.run();
+  }
+
+  @Override
   public void event(ReplicaEvent event) {
     events.add(event);
     switch (event.kind()) {
-      case SPLIT, ROSTER_CHANGED, LEADER_CHANGED -> whenChanged.run();
+      case SPLIT, ROSTER_CHANGED, LEADER_CHANGED, TRANSFER_ENDED -> whenChanged.run();
       default -> {}
     }
   }

@@ -64,20 +64,20 @@ final class Forwarder implements AutoCloseable {
       locator.moved(call, shard.shardId());
       return;
     }
+    if (leader == null) {
+      locator.awaitLeader(call, Failures.noLeader(shard.shardId()));
+      return;
+    }
     int hops = call.header().getHops();
     if (hops < 0 || hops >= MAX_HOPS) {
       // This node may be about to apply what the sender has applied.
       locator.notServed(call, shard.shardId(), Failures.tooManyHops(shard.shardId(), nodeId, hops));
       return;
     }
-    if (leader == null) {
-      call.fail(Failures.noLeader(shard.shardId()));
-      return;
-    }
     NodeInfo node = locator.map().findNode(leader);
     if (node == null) {
       locator.refreshSoon();
-      call.fail(Failures.noLeader(shard.shardId()));
+      locator.awaitLeader(call, Failures.noLeader(shard.shardId()));
       return;
     }
     call.became(CallKind.FORWARDED);
@@ -139,6 +139,7 @@ final class Forwarder implements AutoCloseable {
                 node.nodeId(),
                 () -> channels.channel(route.nodeId(), route.link()),
                 leaders,
+                locator,
                 channels.threads(),
                 nanoTime);
         streams.put(route, known);

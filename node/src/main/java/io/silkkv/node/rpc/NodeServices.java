@@ -56,7 +56,8 @@ import java.util.function.Supplier;
  * node builds to get its request path. Thread-safe.
  *
  * <p>Life: construct, bind {@link #services} to a {@link GrpcEndpoint}, {@link #start}; at the end
- * {@link #beginShutdown} while leaders move away, then {@link #close} before the endpoint closes.
+ * {@link #beginShutdown} once leaders have moved away, then {@link #close} before the endpoint
+ * closes.
  */
 public final class NodeServices implements AutoCloseable {
   /** How exactly deadlines are kept for calls that wait. */
@@ -75,6 +76,7 @@ public final class NodeServices implements AutoCloseable {
   private final InFlight inFlight;
   private final RequestQueues queues;
   private final ReplicaDirectory replicas;
+  private final Retries retries;
   private final Forwarder forwarder;
   private final RequestPath path;
   private final BackgroundCalls background;
@@ -155,7 +157,7 @@ public final class NodeServices implements AutoCloseable {
     this.inFlight = new InFlight(options.callsPerNode(), options.bytesPerNode());
     this.replicas = replicas;
     this.queues = new RequestQueues(options.requests(), platform);
-    Retries retries = new Retries(inFlight, channels.threads().loops(), nanoTime, this::dispatch);
+    this.retries = new Retries(inFlight, channels.threads().loops(), nanoTime, this::dispatch);
     ShardLocator locator =
         new ShardLocator(new ServingMap(maps, replicas), retries, bootstrap::refreshSoon);
     ReadWork work = new ReadWork(queues, inFlight, locator, health, nanoTime);
@@ -163,6 +165,7 @@ public final class NodeServices implements AutoCloseable {
     LeaderHints leaders = new LeaderHints(nodeId, replicas);
     maps.onUpdate(leaders::retain);
     maps.onUpdate(loads::retain);
+    maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
     Limits limits = options.limits();
     this.reads =
@@ -268,6 +271,11 @@ public final class NodeServices implements AutoCloseable {
   /** Reads the shard map again soon. */
   public void refreshMap() {
     bootstrap.refreshSoon();
+  }
+
+  /** A leader or a roster has changed: calls that wait for one go on. Returns at once. */
+  public void wakeCalls() {
+    retries.wake();
   }
 
   /** Begins to read the shard map and to end calls whose deadline passes. */

@@ -10,6 +10,7 @@ import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Shard;
+import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Reason;
@@ -37,6 +38,7 @@ final class PeerStream implements AutoCloseable {
   private final String peerNode;
   private final Supplier<Channel> channel;
   private final LeaderHints leaders;
+  private final ShardLocator locator;
   private final EventLoops threads;
   private final LongSupplier nanoTime;
   private final AtomicLong lastCallId = new AtomicLong();
@@ -51,11 +53,13 @@ final class PeerStream implements AutoCloseable {
       String peerNode,
       Supplier<Channel> channel,
       LeaderHints leaders,
+      ShardLocator locator,
       EventLoops threads,
       LongSupplier nanoTime) {
     this.peerNode = peerNode;
     this.channel = channel;
     this.leaders = leaders;
+    this.locator = locator;
     this.threads = threads;
     this.nanoTime = nanoTime;
   }
@@ -154,18 +158,23 @@ final class PeerStream implements AutoCloseable {
     }
 
     void answer(StreamReply reply) {
-      if (reply.hasError() && shard != null) {
-        learn(shard, reply.getError());
+      StreamReply.Builder answer = reply.toBuilder();
+      if (shard != null) {
+        ErrorDetail error = reply.getError();
+        String named = reply.hasError() ? error.getLeaderNodeId() : reply.getLeaderNodeId();
+        if (!named.isEmpty()) {
+          leaders.learn(shard.groupNumber(), named);
+        } else if (!reply.hasError()) {
+          answer.setLeaderNodeId(peerNode);
+        } else if (error.getReason() == Reason.SHUTTING_DOWN) {
+          leaders.disappointed(shard, peerNode);
+          if (error.getApplied() == Applied.NEVER) {
+            locator.awaitLeader(call, error);
+            return;
+          }
+        }
       }
-      call.answer(reply.toBuilder());
-    }
-
-    private void learn(Shard shard, ErrorDetail error) {
-      if (!error.getLeaderNodeId().isEmpty()) {
-        leaders.learn(shard.groupNumber(), error.getLeaderNodeId());
-      } else if (error.getReason() == Reason.SHUTTING_DOWN) {
-        leaders.disappointed(shard, peerNode);
-      }
+      call.answer(answer);
     }
 
     void lost(String why) {
@@ -175,7 +184,7 @@ final class PeerStream implements AutoCloseable {
       if (sent || shard == null) {
         call.fail(Failures.peerGone(peerNode, call.unknownOutcome(), why));
       } else {
-        call.fail(Failures.peerNotReached(shard.shardId(), peerNode, why));
+        locator.awaitLeader(call, Failures.peerNotReached(shard.shardId(), peerNode, why));
       }
     }
   }

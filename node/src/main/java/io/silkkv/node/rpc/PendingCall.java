@@ -58,6 +58,9 @@ abstract class PendingCall {
   /** Written by the one thread that works on the call. */
   private volatile int retries;
 
+  /** When it last started over. Written by the one thread that works on the call. */
+  private long routedNanos;
+
   /** Undone when the call is answered, by whoever answers it. */
   private volatile @Nullable Runnable onAnswered;
 
@@ -139,8 +142,9 @@ abstract class PendingCall {
     return valueBytes;
   }
 
-  /** The call is to be routed again: what was read for it is dropped. */
-  final void startOver() {
+  /** The call is routed again: what was read for it is dropped. */
+  final void startOver(long nowNanos) {
+    routedNanos = nowNanos;
     int before = retries;
     retries = before + 1;
     memory.remove(valueBytes);
@@ -151,6 +155,16 @@ abstract class PendingCall {
   /** How often it has started over. */
   final int retries() {
     return retries;
+  }
+
+  /** When its present way through this node began. */
+  final long routedNanos() {
+    return retries == 0 ? arrivalNanos : routedNanos;
+  }
+
+  /** Whether this node makes it for itself. */
+  final boolean isOwn() {
+    return account.equals(OWN);
   }
 
   final long arrivalNanos() {

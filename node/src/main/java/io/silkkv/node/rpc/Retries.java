@@ -1,7 +1,10 @@
 package io.silkkv.node.rpc;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.v1.ErrorDetail;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -9,9 +12,9 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Routes calls again whose shard is between two owners. That lasts milliseconds: less than a
- * client's backoff, and no reason to fail a caller without retries. {@link InFlight} bounds the
- * calls that wait. Thread-safe.
+ * Parks calls whose shard is between two leaders or owners, and routes them again, in order, when
+ * one has changed. That lasts less than a client's backoff, and is no reason to fail a caller
+ * without retries. {@link InFlight} bounds the calls that wait. Thread-safe; the lock is a leaf.
  */
 final class Retries {
   /** From a call's arrival. After that, its caller may be better off at another node. */
@@ -20,13 +23,35 @@ final class Retries {
   /** A refusal must beat the deadline, which would leave the outcome of a write unknown. */
   private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
-  /** Each pause is so much longer than the one before. */
-  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  /** Between looks, for what no event tells: the end of patience, or a node that is back. */
+  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** More for each call of the last look, so that thousands do not keep an event loop busy. */
+  private static final long LOOK_NANOS_PER_CALL = TimeUnit.MICROSECONDS.toNanos(20);
+
+  private record Parked(PendingCall call, ErrorDetail refusal) {}
 
   private final InFlight inFlight;
   private final ScheduledExecutorService loops;
   private final LongSupplier nanoTime;
   private final Consumer<PendingCall> route;
+
+  @GuardedBy("this")
+  private List<Parked> parked = new ArrayList<>();
+
+  /** Whether the parked calls are about to be routed. */
+  @GuardedBy("this")
+  private boolean woken;
+
+  /** Whether a look is to come. One timer serves all calls. */
+  @GuardedBy("this")
+  private boolean looking;
+
+  @GuardedBy("this")
+  private long changedNanos;
+
+  @GuardedBy("this")
+  private long lookNanos = LOOK_NANOS;
 
   Retries(
       InFlight inFlight,
@@ -37,6 +62,7 @@ final class Retries {
     this.loops = loops;
     this.nanoTime = nanoTime;
     this.route = route;
+    this.changedNanos = nanoTime.getAsLong();
   }
 
   /**
@@ -45,27 +71,82 @@ final class Retries {
    * @param refusal its answer when it has waited long enough
    */
   void retry(PendingCall call, ErrorDetail refusal) {
-    long pause = call.retries() * STEP_NANOS;
-    long due = nanoTime.getAsLong() + pause;
-    if ((call.retries() > 0 && due - call.arrivalNanos() > PATIENCE_NANOS)
-        || call.deadlineNanos() - due < MARGIN_NANOS) {
+    long now = nanoTime.getAsLong();
+    if ((call.retries() > 0 && now - call.arrivalNanos() > PATIENCE_NANOS)
+        || call.deadlineNanos() - now < MARGIN_NANOS + LOOK_NANOS) {
       call.fail(refusal);
     } else if (inFlight.admit(call) && call.hold()) {
-      call.startOver();
-      call.timeline().enter(Stage.OTHER, due - pause);
-      try {
-        var unused = loops.schedule(() -> resume(call), pause, TimeUnit.NANOSECONDS);
-      } catch (RejectedExecutionException stopping) {
-        call.letGo();
-        call.fail(refusal);
+      call.timeline().enter(Stage.OTHER, now);
+      park(new Parked(call, refusal));
+    }
+  }
+
+  /** A leader, a roster or the map has changed. Returns at once. */
+  void wake() {
+    synchronized (this) {
+      changedNanos = nanoTime.getAsLong();
+      if (woken || parked.isEmpty()) {
+        return;
+      }
+      woken = true;
+    }
+    schedule(this::resume, 0);
+  }
+
+  private void park(Parked next) {
+    boolean atOnce;
+    boolean look;
+    long pause;
+    synchronized (this) {
+      parked.add(next);
+      // What it waits for may have happened while it was being refused.
+      atOnce = !woken && changedNanos - next.call().routedNanos() > 0;
+      woken |= atOnce;
+      look = !woken && !looking;
+      looking |= look;
+      pause = lookNanos;
+    }
+    if (atOnce) {
+      schedule(this::resume, 0);
+    } else if (look) {
+      schedule(this::look, pause);
+    }
+  }
+
+  private void look() {
+    synchronized (this) {
+      looking = false;
+    }
+    resume();
+  }
+
+  private void schedule(Runnable task, long nanos) {
+    try {
+      var unused = loops.schedule(task, nanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException stopping) {
+      for (Parked each : take()) {
+        each.call().letGo();
+        each.call().fail(each.refusal());
       }
     }
   }
 
-  private void resume(PendingCall call) {
-    if (!call.isAnswered()) {
-      route.accept(call);
+  private void resume() {
+    for (Parked each : take()) {
+      PendingCall call = each.call();
+      if (!call.isAnswered()) {
+        call.startOver(nanoTime.getAsLong());
+        route.accept(call);
+      }
+      call.letGo();
     }
-    call.letGo();
+  }
+
+  private synchronized List<Parked> take() {
+    List<Parked> taken = parked;
+    parked = new ArrayList<>();
+    woken = false;
+    lookNanos = LOOK_NANOS + taken.size() * LOOK_NANOS_PER_CALL;
+    return taken;
   }
 }

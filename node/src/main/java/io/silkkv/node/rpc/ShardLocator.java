@@ -122,16 +122,26 @@ final class ShardLocator {
     }
   }
 
+  /**
+   * Retries a call that changed nothing, until a leader takes it. The node's own calls have other
+   * ways: a read of the map asks another node, and a follower read is better off at another
+   * replica.
+   */
+  void awaitLeader(PendingCall call, ErrorDetail refusal) {
+    if (call.isOwn()) {
+      call.fail(refusal);
+    } else {
+      retries.retry(call, refusal);
+    }
+  }
+
   /** Fails or retries a call that its replica refused. */
   void refused(PendingCall call, long shardId, ProposalException refusal) {
     ErrorDetail error = Failures.of(refusal, call, shardId);
-    boolean passing =
-        refusal.reason() == ProposalException.Reason.NOT_READY
-            || refusal.reason() == ProposalException.Reason.CLOSED;
-    if (passing && !refusal.maybeApplied()) {
-      notServed(call, shardId, error);
-    } else {
-      call.fail(error);
+    switch (refusal.reason()) {
+      case NOT_READY, NO_LEADER -> awaitLeader(call, error);
+      case CLOSED -> notServed(call, shardId, error);
+      default -> call.fail(error);
     }
   }
 

@@ -9,6 +9,7 @@ import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.lang.reflect.Proxy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -29,7 +30,10 @@ class GracefulShutdownTest {
   void whatIsAppliedIsFlushed() {
     FakeShard shard = new FakeShard(7);
     FakeShard other = new FakeShard(8, shard);
-    shutdown(new FakeReplicas().add(shard.on("n1")).add(other.on("n1"))).run(50_000);
+    List<String> leadersAtRefusal = new ArrayList<>();
+    shutdown(new FakeReplicas().add(shard.on("n1")).add(other.on("n1")))
+        .run(50_000, () -> leadersAtRefusal.add(shard.leader));
+    assertThat(leadersAtRefusal).hasSize(1).doesNotContain("n1");
     assertThat(other.flushes).hasValue(1);
     assertThat(shard.flushes).hasValue(1);
   }
@@ -55,7 +59,7 @@ class GracefulShutdownTest {
                     });
     FakeShard shard = new FakeShard(7);
 
-    shutdown(new FakeReplicas().add(stuck).add(shard.on("n1"))).run(1);
+    shutdown(new FakeReplicas().add(stuck).add(shard.on("n1"))).run(1, () -> {});
 
     never.countDown();
   }

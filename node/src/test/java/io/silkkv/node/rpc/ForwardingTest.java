@@ -17,6 +17,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.MapBootstrap;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.Refusals;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.Link;
@@ -158,6 +159,31 @@ class ForwardingTest {
 
     assertThat(reply.getWrite().getVersion()).isEqualTo(9);
     assertThat(attempts).hasSize(2);
+  }
+
+  @Test
+  void onlyAForwardedReplyNamesTheLeader() throws Exception {
+    TestStream stream = cluster.node(1).stream();
+
+    assertThat(stream.call(getCall(1, "a")).getLeaderNodeId()).isEmpty();
+    assertThat(stream.call(getCall(2, "z")).getLeaderNodeId()).isEqualTo("n3");
+  }
+
+  @Test
+  void aWriteThatItsLeaderRefusesInAHandOverReachesTheNextOne() throws Exception {
+    FakeShard shard = cluster.shard(3);
+    shard.proposals =
+        command -> {
+          shard.leader = "n2";
+          shard.proposals =
+              again -> CompletableFuture.completedFuture(new CommandResult.Applied(9));
+          return CompletableFuture.failedFuture(Refusals.of(ProposalException.Reason.NOT_READY));
+        };
+
+    StreamReply reply = cluster.node(1).stream().call(writeCall(1, "z", "1"));
+
+    assertThat(reply.getWrite().getVersion()).isEqualTo(9);
+    assertThat(reply.getLeaderNodeId()).isEqualTo("n2");
   }
 
   @Test

@@ -156,6 +156,11 @@ public final class HostedGroup {
     download.leaderIs(peerId);
   }
 
+  /** This replica leads, and has applied the first entry of its term. */
+  public void leaderReady() {
+    environment.listener().serves();
+  }
+
   /** A configuration is applied. */
   public void votersAre(long index, Stream<String> peerIds) {
     news.votersAre(index, peerIds);

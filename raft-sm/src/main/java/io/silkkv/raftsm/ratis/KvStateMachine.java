@@ -310,6 +310,11 @@ public final class KvStateMachine extends BaseStateMachine {
   }
 
   @Override
+  public void notifyLeaderReady() {
+    group().leaderReady();
+  }
+
+  @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
     own.members().changed(term, index, configuration);

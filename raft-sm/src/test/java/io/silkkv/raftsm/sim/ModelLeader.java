@@ -142,6 +142,9 @@ final class ModelLeader {
   }
 
   void applied(long index, List<@Nullable CommandResult> results) {
+    if (index == firstIndex) {
+      group.hosted().leaderReady();
+    }
     Proposal proposal = proposals.remove(index);
     if (proposal != null) {
       long now = group.now();
@@ -368,6 +371,7 @@ final class ModelLeader {
 
   void end() {
     ended = true;
+    group.gate().tick();
     endChange(group.notReady("its leader has stepped down"));
     proposals
         .values()

@@ -98,6 +98,8 @@ final class CandidateServices implements GrpcServices {
   @Override
   public void notifyNotLeader(RaftGroupId groupId) {
     grpc.notifyNotLeader(groupId);
+    // Reads that wait for a majority belong to the next leader.
+    transport.gate(groupId).tick();
   }
 
   @Override

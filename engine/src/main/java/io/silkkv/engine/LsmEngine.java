@@ -423,6 +423,11 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public CompletableFuture<Void> trim(Slice start, Slice end) {
+    return compactions.trim(start, end);
+  }
+
+  @Override
   public LogPosition checkpoint(Path target) {
     if (closed.get()) {
       throw new EngineClosedException(name);

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Deletes give back space and scan speed when nothing else is written. Time is virtual. */
@@ -149,6 +150,24 @@ class EngineIdleDeleteTest {
     delete(Tombstone.RANGE, 0, 200);
     passUnderLoad(12);
     assertThat(tableBytes()).isLessThan(50L * LARGE);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aTrimFreesWhatLiesOutsideAtOnceUnlessAViewNeedsIt(Place place) {
+    open(place);
+    put(0, 100, LARGE);
+    try (ReadView view = fixture.engine.view()) {
+      delete(Tombstone.RANGE, 0, 10);
+      put(10, 100, LARGE);
+      fixture.rotate("").join();
+      assertThat(fixture.engine.trim(key(10), key(100))).isDone();
+      assertThat(view.get(key(0))).isNotNull();
+    }
+    assertThat(fixture.engine.trim(key(10), key(100))).isDone();
+    assertThat(fixture.engine.bytesIn(key(0), key(9))).isLessThan(LARGE);
+    assertThat(fixture.engine.get(key(9))).isNull();
+    assertThat(fixture.engine.get(key(10))).isNotNull();
   }
 
   private void open(Place place) {

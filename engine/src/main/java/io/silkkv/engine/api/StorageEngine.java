@@ -153,6 +153,17 @@ public interface StorageEngine extends AutoCloseable {
   LogPosition checkpoint(Path target);
 
   /**
+   * Compacts away the tables that reach beyond {@code [start, end)}, where all keys must be deleted
+   * and flushed. A merge then only links files.
+   *
+   * @return completes when that is done, cannot be done now, or has taken a minute; never
+   *     exceptionally
+   */
+  default CompletableFuture<Void> trim(Slice start, Slice end) {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /**
    * About how many bytes tables hold of {@code [start, end)}, plus all that is in memtables.
    * Deleted and overwritten keys count until they are compacted. Reads index blocks, and no data.
    */

@@ -24,8 +24,10 @@ import io.silkkv.engine.volume.TableRoom;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -60,6 +62,9 @@ public final class CompactionScheduler {
 
   /** Writes between two heartbeats, a second apart, that are many. */
   private static final long MANY_BYTES = 64 << 10;
+
+  /** A peak may pause the jobs of a trim for any time. */
+  private static final long TRIM_SECONDS = 60;
 
   /** Deeper jobs that one run considers while none fits. */
   private static final int MOST_TRIES = 8;
@@ -107,6 +112,9 @@ public final class CompactionScheduler {
 
   /** Replaced as a whole by {@link #reclaim}. */
   private volatile Set<Long> reclaimable = Set.of();
+
+  @GuardedBy("lock")
+  private @Nullable Trim trim;
 
   /** What had been written at the last heartbeat. Used by its thread only. */
   private long notedBytes;
@@ -238,6 +246,7 @@ public final class CompactionScheduler {
     boolean wasPeak = peak.lasts();
     peak.follow(total - notedBytes, options.get().levelBaseBytes());
     notedBytes = total;
+    endTrim();
     if (wasPeak && !peak.lasts()) {
       requestIfDue();
     }
@@ -253,6 +262,41 @@ public final class CompactionScheduler {
     reclaimable = Set.copyOf(tables);
     if (!tables.isEmpty()) {
       request();
+    }
+  }
+
+  /** See {@link io.silkkv.engine.api.StorageEngine#trim}. The caller holds no lock. */
+  public CompletableFuture<Void> trim(Slice start, Slice end) {
+    CompletableFuture<Void> over;
+    synchronized (lock) {
+      over = trim == null ? new CompletableFuture<>() : trim.over();
+      trim =
+          new Trim(start.copy(), end.copy(), clock.instant().getEpochSecond() + TRIM_SECONDS, over);
+    }
+    request();
+    endTrim();
+    return over.copy();
+  }
+
+  /**
+   * Once it is done, or out of time, or no job can do more for it: a view or damage is in the way.
+   */
+  private void endTrim() {
+    Trim ending;
+    synchronized (lock) {
+      ending = trim;
+      if (ending == null) {
+        return;
+      }
+    }
+    if (callbacks.stopped().getAsBoolean()
+        || clock.instant().getEpochSecond() >= ending.untilSeconds()
+        || ending.tables(versions.durable().version().levels()).isEmpty()
+        || isAtRest()) {
+      synchronized (lock) {
+        trim = ending.equals(trim) ? null : trim;
+      }
+      ending.over().complete(null);
     }
   }
 
@@ -318,6 +362,7 @@ public final class CompactionScheduler {
   /** No job starts after this, and those under way have ended. */
   public void close() {
     slots.forEach(BackgroundJobs.Slot::close);
+    endTrim();
   }
 
   private void runNext(Supplier<@Nullable RunningJob> pick) {
@@ -343,6 +388,7 @@ public final class CompactionScheduler {
     mergeParts(work);
     if (work.leave()) {
       end(work);
+      endTrim();
     }
   }
 
@@ -612,6 +658,10 @@ public final class CompactionScheduler {
   @GuardedBy("lock")
   private Situation situation(Levels levels, LiveSequences live) {
     long now = clock.instant().getEpochSecond();
+    Set<Long> toMove = new HashSet<>(reclaimable);
+    if (trim != null) {
+      toMove.addAll(trim.tables(levels));
+    }
     return new Situation(
         levels,
         running.stream().map(RunningJob::compaction).toList(),
@@ -621,7 +671,7 @@ public final class CompactionScheduler {
         List.of(passedOver),
         now - Math.max(busySeconds, flushedSeconds) >= QUIET_SECONDS,
         peak.lasts(),
-        reclaimable);
+        toMove);
   }
 
   @GuardedBy("lock")

@@ -15,6 +15,7 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.Merge;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -24,6 +25,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -195,23 +197,43 @@ public final class RosterChanger {
       return false;
     }
     due.add(newShardId);
-    return flushes.computeIfAbsent(newShardId, id -> flush(ids)).isDone();
+    return flushes.computeIfAbsent(newShardId, id -> prepare(sources)).isDone();
   }
 
-  /** A failure counts as done: the flush only saves time, and the engine reports its own faults. */
-  private CompletableFuture<Void> flush(List<Long> shardIds) {
-    CompletableFuture<Void> all =
-        CompletableFuture.allOf(
-            shardIds.stream()
-                .map(replicas::replica)
-                .filter(Objects::nonNull)
-                .map(
-                    replica ->
-                        CompletableFuture.completedFuture(replica)
-                            .thenComposeAsync(Replica::flush, flushing))
-                .toArray(CompletableFuture<?>[]::new));
+  /** A failure counts as done: this only saves time, and the engine reports its own faults. */
+  private CompletableFuture<Void> prepare(List<Shard> sources) {
+    CompletableFuture<Void> all = flush(sources);
+    if (sources.size() > 1) {
+      // A merge would rewrite what a split has left in their tables, while their calls wait.
+      all =
+          all.thenCompose(
+                  flushed ->
+                      onEach(
+                          sources,
+                          (replica, shard) ->
+                              replica.engine().trim(slice(shard.start()), end(shard))))
+              .thenCompose(trimmed -> flush(sources));
+    }
     var unused = all.whenComplete((done, failure) -> tickSoon.run());
     return all;
+  }
+
+  private CompletableFuture<Void> flush(List<Shard> shards) {
+    return onEach(shards, (replica, shard) -> replica.flush());
+  }
+
+  private CompletableFuture<Void> onEach(
+      List<Shard> shards, BiFunction<Replica, Shard, CompletableFuture<?>> step) {
+    List<CompletableFuture<?>> steps = new ArrayList<>();
+    for (Shard shard : shards) {
+      Replica replica = replicas.replica(shard.shardId());
+      if (replica != null) {
+        steps.add(
+            CompletableFuture.completedFuture(replica)
+                .thenComposeAsync(each -> step.apply(each, shard), flushing));
+      }
+    }
+    return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
   }
 
   /** Does nothing at a follower. */

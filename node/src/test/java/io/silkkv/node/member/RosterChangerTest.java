@@ -87,6 +87,17 @@ class RosterChangerTest {
   }
 
   @Test
+  void aMergeWaitsForTheTrimOfItsPartsAndAnotherFlush() {
+    maps.update(Merging.plan(MAP, 2, 3));
+    source.leader = "n1";
+    third.engine.trimmed = new CompletableFuture<>();
+    assertThat(proposedTo(source)).isEmpty();
+    third.engine.trimmed.complete(null);
+    assertThat(proposedTo(source)).hasSize(1);
+    assertThat(third.flushes).hasValue(2);
+  }
+
+  @Test
   void aMergeWaitsForRoom() {
     maps.update(Merging.plan(MAP, 2, 3));
     source.leader = "n1";

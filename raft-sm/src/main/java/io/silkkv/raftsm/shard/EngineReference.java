@@ -127,6 +127,11 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public CompletableFuture<Void> trim(Slice start, Slice end) {
+    return ask(engine -> engine.trim(start, end));
+  }
+
+  @Override
   public long bytesIn(Slice start, Slice end) {
     return ask(engine -> engine.bytesIn(start, end));
   }

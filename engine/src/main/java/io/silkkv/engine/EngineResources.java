@@ -246,6 +246,14 @@ public final class EngineResources implements AutoCloseable {
   }
 
   /**
+   * Tells the I/O scheduler the total of the calls that background work leaves CPU for; they may
+   * need no I/O.
+   */
+  public void countCalls(LongSupplier calls) {
+    io.countCalls(calls);
+  }
+
+  /**
    * Tells the I/O scheduler what the volume can do, as was measured. Holds soon, and takes the
    * place of what the policy says; policies without a budget take no notice.
    */

@@ -164,6 +164,7 @@ public final class KvNode implements AutoCloseable {
         closers.add(
             "control plane",
             new ControlPlane(settings, storage, maps, channels, faults, events, loop));
+    resources.countCalls(plane.services().background().foreground()::calls);
     access = closers.add("access control", accessControl(channels));
     NodeMetrics metrics = metrics(io, tlsWatch);
     List<BindableService> services = new ArrayList<>(plane.grpcServices());

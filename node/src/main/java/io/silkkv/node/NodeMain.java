@@ -1,4 +1,5 @@
 package io.silkkv.node;
+import io.silkkv.engine.BulkThreads;
 
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.ConfigException;
@@ -55,6 +56,7 @@ public final class NodeMain {
       NodeConfig config =
           NodeConfigLoader.load(
               arguments.config(), System.getenv(), arguments.overrides(), Capacity.ofThisProcess());
+      BulkThreads.includeCompilers();
       FaultHandler faults = new FaultHandler(Runtime.getRuntime()::halt);
       KvNode node =
           KvNode.start(config, faults, System::nanoTime, config.get(Setting.NODE_WARM_UP_MILLIS));

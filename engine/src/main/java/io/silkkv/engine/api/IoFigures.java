@@ -20,7 +20,7 @@ import java.util.List;
  * @param paceRate what compactions together may use of I, so that what is due takes some seconds
  * @param deepPaused whether deeper compactions wait, because clients leave nothing for them
  * @param pauses how often they were paused since the start
- * @param deepCores processors that deeper compactions may keep busy now
+ * @param deepCores processors that compactions, transfers and scrubs may keep busy now
  * @param requests per throttled class
  */
 public record IoFigures(

@@ -14,7 +14,7 @@ import io.silkkv.engine.api.Strain;
  * @param l0Floor what of it is kept for compactions of level 0
  * @param pace what compactions together may use of it
  * @param deepPaused whether deeper compactions wait
- * @param deepCores processors that deeper compactions may keep busy
+ * @param cores processors that compactions, transfers and scrubs may keep busy
  * @param strain what is due, for the other replicas
  */
 record Allotment(
@@ -27,7 +27,7 @@ record Allotment(
     long l0Floor,
     long pace,
     boolean deepPaused,
-    double deepCores,
+    double cores,
     Strain strain) {
 
   /**

@@ -25,8 +25,7 @@ import org.jspecify.annotations.Nullable;
  * it delays clients, and {@link Deferral} while another replica has the turn. The floor of level 0
  * follows the latter.
  *
- * <p>The processor is shared by the same rule on its own scale: deeper compactions get what others
- * leave of it.
+ * <p>Where {@link CpuShare} leaves little, level 0 keeps only the part of its floor that it needs.
  *
  * <p>A function of its inputs and of what it saw before; never waits, knows no clock and no thread.
  * Inputs may be any: totals that go back count as no progress, absurd ones are cut, and within
@@ -36,13 +35,8 @@ final class BandwidthController {
   /** Part of T that floors may take together, however much flushes and L0 need. */
   private static final double MAX_FLOORS = 0.9;
 
-  /** Time in which the measured use of processors follows a new one for the most part. */
-  private static final double CPU_FOLLOW_NANOS = 100e6;
-
-  /** Part of the processors that is left free, and part that deeper compactions get at least. */
-  private static final double CPU_RESERVE = 0.1;
-
-  private static final double CPU_FLOOR = 0.05;
+  /** Bytes that a compaction moves in a second of CPU time, at least. */
+  private static final double BYTES_PER_CORE = 50e6;
 
   /**
    * Totals since any start, at one moment.
@@ -51,7 +45,7 @@ final class BandwidthController {
    * @param clients client reads that reached the volume, the log, and all else that never waits
    * @param internal what internal work moved
    * @param replicationBytes sent to followers
-   * @param busyCpuNanos processor time of everything but deeper compactions; 0 when unknown
+   * @param cores that {@link CpuShare} gives now; 0 when unknown
    * @param needs of the engines now
    * @param verdicts whether requests waited in the volume lately
    * @param turn of this node among its replicas
@@ -61,7 +55,7 @@ final class BandwidthController {
       Moved clients,
       Moved internal,
       long replicationBytes,
-      long busyCpuNanos,
+      double cores,
       Needs needs,
       Verdicts verdicts,
       Turn turn) {}
@@ -108,7 +102,7 @@ final class BandwidthController {
   private final Deferral deferral = new Deferral();
 
   private Turn turn = Turn.PLAIN;
-  private double busyCores;
+
   private @Nullable Sample last;
   private Allotment current;
 
@@ -165,7 +159,7 @@ final class BandwidthController {
     turn = now.turn();
     deferral.follow(sane(now.needs().writeRate(), all.most()), (double) elapsed);
     followClients(before, now, (double) elapsed);
-    double cores = followCpu(before, now, (double) elapsed);
+    double cores = now.cores() > 0 ? Math.min(now.cores(), processors) : processors;
     current =
         switch (options.parts()) {
           case ALL -> allotment(now.needs(), cores, true);
@@ -194,14 +188,6 @@ final class BandwidthController {
     if (clients != null && options.learns()) {
       brake.judge(clients, all.most(), turn != Turn.COMPACT);
     }
-  }
-
-  private double followCpu(Sample before, Sample now, double elapsed) {
-    double cores =
-        Math.min(progress(before.busyCpuNanos(), now.busyCpuNanos()) / elapsed, processors);
-    busyCores += (cores - busyCores) * Math.min(1, elapsed / CPU_FOLLOW_NANOS);
-    double left = processors * (1 - CPU_RESERVE) - busyCores;
-    return Math.max(left, processors * CPU_FLOOR);
   }
 
   private static double progress(long before, long now) {
@@ -243,7 +229,7 @@ final class BandwidthController {
         (long) replication.clientRate(),
         settled(rates, new Allotment.Rates((long) floor, (long) readFloor, (long) writeFloor)),
         (long) flush,
-        (long) l0,
+        (long) Math.min(l0, Math.max(sane(needs.l0(), device), cores * BYTES_PER_CORE)),
         (long) Math.min(pace(needs.due(), floor), allowed),
         pauses && leavesNothing && !idle,
         cores,

@@ -61,6 +61,7 @@ final class ClientWaits {
     }
   }
 
+  private final LongAdder total = new LongAdder();
   private final Kind syncs = new Kind();
   private final Kind reads = new Kind();
 
@@ -72,11 +73,18 @@ final class ClientWaits {
   }
 
   void synced(long nanos) {
+    total.increment();
     syncs.ended(nanos);
   }
 
   void read(long nanos) {
+    total.increment();
     reads.ended(nanos);
+  }
+
+  /** Fsyncs and reads since the start. */
+  long total() {
+    return total.sum();
   }
 
   /** The window that ends now; null while it goes on. */

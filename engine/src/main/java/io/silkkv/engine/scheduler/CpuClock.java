@@ -1,5 +1,6 @@
 package io.silkkv.engine.scheduler;
 
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -13,13 +14,18 @@ import java.util.function.LongSupplier;
  * @param process of all threads of this process; below 0 when the system does not tell
  * @param thread of the calling thread
  * @param waited for how long the calling thread could run and got no processor; 0 when unknown
+ * @param idle for how long the machine's processors had nothing to do; below 0 when unknown
  */
-public record CpuClock(LongSupplier process, LongSupplier thread, LongSupplier waited) {
+public record CpuClock(
+    LongSupplier process, LongSupplier thread, LongSupplier waited, LongSupplier idle) {
+  private static final Path MACHINE = Path.of("/proc/stat");
+  private static final long TICK_NANOS = 10_000_000;
+
   private static final Path STATISTICS = Path.of("/proc/thread-self/schedstat");
 
-  /** Clocks that know of no waits. */
+  /** Clocks that know of nothing else. */
   public CpuClock(LongSupplier process, LongSupplier thread) {
-    this(process, thread, () -> 0);
+    this(process, thread, () -> 0, () -> -1);
   }
 
   /** The clocks of the virtual machine. */
@@ -30,7 +36,11 @@ public record CpuClock(LongSupplier process, LongSupplier thread, LongSupplier w
         && ManagementFactory.getOperatingSystemMXBean()
             instanceof com.sun.management.OperatingSystemMXBean system) {
       LongSupplier waited = Files.isReadable(STATISTICS) ? CpuClock::readWaited : () -> 0;
-      return new CpuClock(system::getProcessCpuTime, threads::getCurrentThreadCpuTime, waited);
+      return new CpuClock(
+          system::getProcessCpuTime,
+          threads::getCurrentThreadCpuTime,
+          waited,
+          Files.isReadable(MACHINE) ? CpuClock::readIdle : () -> -1);
     }
     return unknown();
   }
@@ -50,6 +60,29 @@ public record CpuClock(LongSupplier process, LongSupplier thread, LongSupplier w
       return figures.length < 3 ? 0 : Long.parseLong(figures[1]);
     } catch (NumberFormatException e) {
       return 0;
+    }
+  }
+
+  private static long readIdle() {
+    try (BufferedReader lines = Files.newBufferedReader(MACHINE)) {
+      return idleIn(String.valueOf(lines.readLine()));
+    } catch (IOException e) {
+      return -1;
+    }
+  }
+
+  /**
+   * Linux states ticks in user code, in nice user code, in the kernel, idle, and idle with I/O
+   * under way.
+   */
+  static long idleIn(String line) {
+    String[] ticks = line.split(" +", 7);
+    try {
+      return ticks.length < 6
+          ? -1
+          : TICK_NANOS * (Long.parseLong(ticks[4]) + Long.parseLong(ticks[5]));
+    } catch (NumberFormatException e) {
+      return -1;
     }
   }
 

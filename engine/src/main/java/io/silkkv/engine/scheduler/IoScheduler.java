@@ -158,6 +158,13 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
+  /** Tells where the calls of clients are counted. */
+  public void countCalls(LongSupplier calls) {
+    if (control != null) {
+      control.countCalls(calls);
+    }
+  }
+
   /**
    * Tells how much memory all memtables together may still take before writes are refused.
    *
@@ -248,7 +255,7 @@ public final class IoScheduler implements AutoCloseable {
       return;
     }
     IoJob job = JOB.get();
-    long cpuNanos = job == null || control == null ? 0 : control.cpuOf(job, why);
+    long cpuNanos = control == null ? 0 : control.cpuOf(job, why, bytes);
     for (int left = bytes; left > 0; left -= IoRequest.MAX_BYTES) {
       limiter.acquire(why, direction, Math.min(left, IoRequest.MAX_BYTES), cpuNanos, job);
       cpuNanos = 0;

@@ -21,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * a burst of internal work is never long.
  *
  * <p>A class can be paused: nothing is granted to it from the common bucket. That is a state, so
- * pausing twice and resuming once resumes. A class can have a processor share: it waits while it
- * has used more. Compactions can have a pace: nothing is granted to them from the common bucket
- * while they have had more.
+ * pausing twice and resuming once resumes. The classes of {@link CpuShare} can have a processor
+ * share: nothing is granted to them from the common bucket while they have used more. What goes
+ * through a reserve uses none of it. Compactions can have a pace: nothing is granted to them from
+ * the common bucket while they have had more.
  */
 final class PriorityLedger implements TokenLedger {
   /** How long an idle bucket gathers: short beside a client's patience, long beside a timer. */
@@ -120,16 +121,17 @@ final class PriorityLedger implements TokenLedger {
   }
 
   /**
-   * Limits the processor time of a class.
+   * Limits the processor time of the classes of {@link CpuShare} together.
    *
-   * @param cores how many processors it may keep busy
+   * @param cores how many processors they may keep busy
    */
-  void limitCpu(IoClass why, double cores, long now) {
-    Queue queue = queue(why);
-    TokenBucket cpu = queue.cpu;
+  void limitCpu(double cores, long now) {
+    TokenBucket cpu = queue(IoClass.L0).cpu;
     if (cpu == null) {
       cpu = new TokenBucket(BURST_NANOS, BURST_NANOS, now);
-      queue.cpu = cpu;
+      for (IoClass why : CpuShare.CLASSES) {
+        queue(why).cpu = cpu;
+      }
     }
     cpu.setRate(cores * 1e9, now);
   }
@@ -209,6 +211,9 @@ final class PriorityLedger implements TokenLedger {
       }
       if (queue.reserved.level() >= bytes) {
         queue.reserved.take(bytes);
+        if (queue.cpu != null) {
+          queue.cpu.take((double) -first.cpuNanos());
+        }
         return grant(queue, first);
       }
       if (queue.runs()) {

@@ -52,6 +52,7 @@ final class SilkControl implements AutoCloseable {
   private final SilkSettings settings;
   private final IoCounters counters;
   private final CpuClock cpu;
+  private final CpuShare cpuShare;
   private final int processors;
   private final IoLimiter<PriorityLedger> limiter;
   private final LongSupplier nanoTime;
@@ -70,19 +71,18 @@ final class SilkControl implements AutoCloseable {
   /** Internal I/O as of the last look. Confined to the thread. */
   private BandwidthController.Moved moved = BandwidthController.Moved.NOTHING;
 
-  /** Totals that are counted elsewhere: bytes written to logs, bytes sent to followers. */
+  /** Totals that are counted elsewhere: bytes written to logs, bytes sent to followers, calls. */
   private volatile LongSupplier logged = () -> 0;
 
   private volatile LongSupplier replicated = () -> 0;
+
+  private volatile LongSupplier calls = () -> 0;
 
   /** What all memtables together may still take. */
   private volatile LongSupplier memoryRoom = () -> Long.MAX_VALUE;
 
   /** Written by whoever gives turns. */
   private volatile Given given = new Given(Turn.PLAIN, 0);
-
-  /** Processor time that deeper compactions have used. */
-  private final AtomicLong deepCpuNanos = new AtomicLong();
 
   /** Written by the thread only. */
   private volatile Allotment latest;
@@ -116,6 +116,7 @@ final class SilkControl implements AutoCloseable {
     this.settings = settings;
     this.counters = counters;
     this.cpu = cpu;
+    this.cpuShare = new CpuShare(cpu, processors);
     this.processors = processors;
     this.limiter = limiter;
     this.nanoTime = nanoTime;
@@ -191,6 +192,10 @@ final class SilkControl implements AutoCloseable {
     replicated = replicatedBytes;
   }
 
+  void countCalls(LongSupplier total) {
+    calls = total;
+  }
+
   void watchMemory(LongSupplier room) {
     memoryRoom = room;
   }
@@ -199,11 +204,15 @@ final class SilkControl implements AutoCloseable {
     return cpu.thread().getAsLong();
   }
 
-  /** Processor time that the calling thread's job has used since it last asked. */
-  long cpuOf(IoJob job, IoClass why) {
-    long used = job.cpuSince(threadCpu());
-    if (why == IoClass.DEEP) {
-      deepCpuNanos.addAndGet(used);
+  /**
+   * Processor time that a request of the calling thread pays for: what its job has used since it
+   * last asked.
+   */
+  long cpuOf(@Nullable IoJob job, IoClass why, int bytes) {
+    long used = job == null ? (long) bytes * CpuShare.NANOS_PER_BYTE : job.cpuSince(threadCpu());
+    SilkControl first = leader;
+    if (CpuShare.CLASSES.contains(why)) {
+      (first == null ? this : first).cpuShare.charge(used);
     }
     return used;
   }
@@ -257,11 +266,14 @@ final class SilkControl implements AutoCloseable {
 
   private BandwidthController.Sample sample() {
     long now = nanoTime.getAsLong();
-    long process = cpu.process().getAsLong();
+
     SilkControl first = leader;
     Given last = first == null ? given : first.given;
     needs = first == null ? demand.look(now, memoryRoom.getAsLong()) : first.needs;
-    long busy = process < 0 ? 0 : process - deepCpuNanos.get();
+    double cores =
+        first == null
+            ? cpuShare.look(now, waits.total() + calls.getAsLong())
+            : first.latest.cores();
     return new BandwidthController.Sample(
         now,
         moved(false, logged.getAsLong()),
@@ -269,7 +281,7 @@ final class SilkControl implements AutoCloseable {
         bytes(IoClass.REPLICATION, Direction.READ)
             + bytes(IoClass.REPLICATION, Direction.WRITE)
             + replicated.getAsLong(),
-        busy,
+        cores,
         needs,
         new BandwidthController.Verdicts(
             watch.look(Direction.READ, now), watch.look(Direction.WRITE, now), waits.look(now)),
@@ -299,7 +311,7 @@ final class SilkControl implements AutoCloseable {
         || differs((double) next.flushFloor(), (double) applied.flushFloor())
         || differs((double) next.l0Floor(), (double) applied.l0Floor())
         || differs((double) next.pace(), (double) applied.pace())
-        || differs(next.deepCores(), applied.deepCores());
+        || differs(next.cores(), applied.cores());
   }
 
   private static boolean differs(double next, double applied) {
@@ -318,7 +330,7 @@ final class SilkControl implements AutoCloseable {
           }
           if (controlled.parts() == SilkOptions.Parts.ALL) {
             ledger.setPace(next.pace(), now);
-            ledger.limitCpu(IoClass.DEEP, next.deepCores(), now);
+            ledger.limitCpu(next.cores(), now);
           }
         });
   }
@@ -339,7 +351,7 @@ final class SilkControl implements AutoCloseable {
         now.pace(),
         now.deepPaused(),
         pauses.get(),
-        now.deepCores(),
+        now.cores(),
         limiter.figures());
   }
 

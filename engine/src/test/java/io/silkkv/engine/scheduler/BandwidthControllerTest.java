@@ -29,7 +29,7 @@ class BandwidthControllerTest {
   private long ownWritten;
   private Verdicts verdicts = Verdicts.UNKNOWN;
   private long replicationBytes;
-  private long cpuNanos;
+  private double cores;
   private double flushNeed;
   private double l0Need;
   private double due;
@@ -60,7 +60,7 @@ class BandwidthControllerTest {
             new Moved(clientBytes, writtenBytes),
             new Moved(ownRead, ownWritten),
             replicationBytes,
-            cpuNanos,
+            cores,
             new Needs(flushNeed, l0Need, due, writeRate, fill),
             verdicts,
             turn));
@@ -181,18 +181,12 @@ class BandwidthControllerTest {
   }
 
   @Test
-  void deepCompactionsGetTheProcessorsThatOthersLeave() {
-    assertThat(run(1, 0).deepCores()).isEqualTo(1.8, within(0.01));
-    for (int i = 0; i < 100; i++) {
-      cpuNanos += TICK;
-      run(1, 0);
-    }
-    assertThat(controller.current().deepCores()).isEqualTo(0.8, within(0.01));
-    for (int i = 0; i < 100; i++) {
-      cpuNanos += 2 * TICK;
-      run(1, 0);
-    }
-    assertThat(controller.current().deepCores()).isEqualTo(0.1, within(0.01));
+  void withLittleCpuLevelZeroKeepsOnlyWhatItNeeds() {
+    assertThat(run(1, 0).l0Floor()).isEqualTo(10 * MB);
+    cores = 0.1;
+    assertThat(run(1, 0).l0Floor()).isEqualTo(5 * MB);
+    l0Need = 40 * MB;
+    assertThat(run(1, 0).l0Floor()).isEqualTo(40 * MB);
   }
 
   @Test

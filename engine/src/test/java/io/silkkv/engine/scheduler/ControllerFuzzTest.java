@@ -100,7 +100,7 @@ class ControllerFuzzTest {
         anyMoved(random),
         anyMoved(random),
         any(random),
-        any(random),
+        anyDouble(random),
         wild
             ? new Needs(
                 anyDouble(random),
@@ -159,7 +159,7 @@ class ControllerFuzzTest {
     assertThat(now.l0Floor()).isBetween(0L, device);
     assertThat(now.flushFloor() + now.l0Floor()).isLessThanOrEqualTo(device);
     assertThat(now.pace()).isBetween(1L, device);
-    assertThat(now.deepCores()).isBetween(0.0, 2.0);
+    assertThat(now.cores()).isBetween(0.0, 2.0);
   }
 
   /** One second of a calm load after whatever was before. */
@@ -171,12 +171,12 @@ class ControllerFuzzTest {
     long time = random.nextLong() >> 2;
     long read = any(random) / 4;
     long written = any(random) / 4;
-    long cpu = any(random) / 4;
+
     long perTick = options.deviceBytesPerSecond() / 4 / 100;
     for (long end = time + SECOND; time < end; time += TICK) {
       read += perTick / 2;
       written += perTick / 2;
-      cpu += TICK / 2;
+
       demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0, 0), 0, 0, 4, time);
       Needs needs =
           new Needs(
@@ -191,7 +191,7 @@ class ControllerFuzzTest {
               new Moved(read, written),
               Moved.NOTHING,
               0,
-              cpu,
+              1.3,
               needs,
               Verdicts.UNKNOWN,
               Turn.PLAIN));
@@ -206,7 +206,7 @@ class ControllerFuzzTest {
           .isCloseTo(wanted, within(options.thresholdBytesPerSecond() + 400.0));
     }
     if (options.parts() == SilkOptions.Parts.ALL) {
-      assertThat(calm.deepCores()).isCloseTo(1.3, within(0.01));
+      assertThat(calm.cores()).isCloseTo(1.3, within(0.01));
     }
   }
 }

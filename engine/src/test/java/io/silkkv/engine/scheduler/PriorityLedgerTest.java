@@ -274,19 +274,41 @@ class PriorityLedgerTest {
   @Test
   void aClassThatUsedUpItsProcessorShareWaitsAndHoldsUpNobody() {
     ledger.setRates(Rates.both(100 * MB), now);
-    ledger.limitCpu(IoClass.DEEP, 0.5, now);
+    ledger.limitCpu(0.5, now);
     passes(100 * MILLI);
     IoRequest used = new IoRequest(IoClass.DEEP, Direction.WRITE, REQUEST, 100 * MILLI, null, null);
     ledger.add(used, now);
     ledger.advance(now);
     assertThat(used.granted()).isFalse();
-    assertThat(ask(IoClass.TRANSFER).granted()).isTrue();
+    assertThat(ask(IoClass.FLUSH).granted()).isTrue();
+    assertThat(ask(IoClass.DELETE).granted()).isTrue();
     long due = ledger.nanosUntilDue(used, now);
     assertThat(due)
         .as("twice the time less what idleness gave")
         .isBetween(150 * MILLI, 200 * MILLI);
     passes(due);
     assertThat(used.granted()).isTrue();
+  }
+
+  @Test
+  void theProcessorShareGoesRoundWhateverAFloorTakes() {
+    ledger.setRates(Rates.both(1_000 * MB), now);
+    ledger.reserve(IoClass.L0, 100 * MB, now);
+    ledger.limitCpu(0.2, now);
+    Map<IoClass, IoRequest> open = new EnumMap<>(IoClass.class);
+    Map<IoClass, Integer> got = new EnumMap<>(IoClass.class);
+    for (long end = now + 1_000 * MILLI; now < end; passes(MILLI / 2)) {
+      for (IoClass why : List.of(IoClass.L0, IoClass.DEEP, IoClass.TRANSFER)) {
+        if (!open.containsKey(why) || open.get(why).granted()) {
+          got.merge(why, 1, Integer::sum);
+          open.put(why, new IoRequest(why, Direction.WRITE, REQUEST, MILLI, null, null));
+          ledger.add(open.get(why), now);
+        }
+      }
+    }
+    assertThat((long) got.get(IoClass.L0) * REQUEST).isGreaterThan(95 * MB);
+    assertThat(got.get(IoClass.DEEP)).isBetween(50, 105);
+    assertThat(got.get(IoClass.TRANSFER)).isBetween(50, 105);
   }
 
   @Test

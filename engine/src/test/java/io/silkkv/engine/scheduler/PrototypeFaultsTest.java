@@ -226,7 +226,7 @@ class PrototypeFaultsTest {
       processCpu.addAndGet(2 * TICK);
       // Half of that is the deep job's own work, which must not count as the clients'.
       threadCpu.addAndGet(TICK);
-      assertThat(control.cpuOf(job, IoClass.DEEP)).isEqualTo(TICK);
+      assertThat(control.cpuOf(job, IoClass.DEEP, 1)).isEqualTo(TICK);
       control.look();
     }
     assertThat(control.figures("").deepCores()).isCloseTo(0.8, within(0.02));

@@ -84,6 +84,11 @@ public final class Foreground {
     return rate < IDLE_RATE ? 0 : Math.min(1, rate / BUSY_RATE);
   }
 
+  /** Foreground calls so far. */
+  public long calls() {
+    return calls.sum();
+  }
+
   /** Background calls so far. */
   public long backgroundCalls() {
     return backgroundCalls.sum();

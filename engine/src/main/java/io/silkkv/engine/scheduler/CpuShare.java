@@ -1,0 +1,123 @@
+package io.silkkv.engine.scheduler;
+
+import io.silkkv.engine.io.IoClass;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * SILK's rule for the CPU: compactions, transfers and scrubs get what everything else leaves. While
+ * clients call, they get half of that, so that a request which wakes up mostly finds an idle CPU.
+ * What other processes use counts then too: several nodes on one machine settle on equal parts.
+ *
+ * <p>{@link #charge} is called by any thread, {@link #look} by one.
+ */
+final class CpuShare {
+  /** The classes that it holds for. A flush frees memory that writers wait for. */
+  static final Set<IoClass> CLASSES =
+      Collections.unmodifiableSet(EnumSet.range(IoClass.L0, IoClass.SCRUB));
+
+  /** For bytes without a job, whose checksums, copies and network are spread over threads. */
+  static final int NANOS_PER_BYTE = 5;
+
+  /**
+   * Part of the CPUs that is left free without clients, and part that is given whatever they do.
+   */
+  private static final double RESERVE = 0.1;
+
+  private static final double FLOOR = 0.05;
+
+  /**
+   * Times in which an average follows a new figure for the most part. Linux counts idle time in
+   * steps of 10 ms.
+   */
+  private static final double PROCESS_NANOS = 100e6;
+
+  private static final double MACHINE_NANOS = 500e6;
+
+  /** Calls per second above which clients count; the cluster makes fewer by itself. */
+  private static final double SERVING = 20;
+
+  /** Totals at one moment. */
+  private record Totals(long time, long busy, long background, long calls) {}
+
+  private final CpuClock clock;
+  private final int processors;
+  private final AtomicLong background = new AtomicLong();
+
+  // Confined to the thread that looks.
+  private @Nullable Totals last;
+  private double busyCores;
+  private double callRate;
+  private double freeCores;
+
+  /** When idle time was last read; null while it is not. */
+  private @Nullable Totals window;
+
+  private long idle;
+
+  CpuShare(CpuClock clock, int processors) {
+    this.clock = clock;
+    this.processors = processors;
+    this.freeCores = processors;
+  }
+
+  /** Work of {@link #CLASSES} has used so much. */
+  void charge(long nanos) {
+    background.addAndGet(nanos);
+  }
+
+  /**
+   * The CPUs that such work may keep busy from now on.
+   *
+   * @param calls any total that grows with each call of a client
+   */
+  double look(long time, long calls) {
+    long process = clock.process().getAsLong();
+    if (process < 0) {
+      return processors;
+    }
+    long charged = background.get();
+    Totals now = new Totals(time, process - charged, charged, calls);
+    Totals before = last;
+    last = now;
+    if (before != null && time > before.time()) {
+      long elapsed = time - before.time();
+      busyCores =
+          follow(
+              busyCores, (double) (now.busy() - before.busy()) / elapsed, elapsed / PROCESS_NANOS);
+      callRate =
+          follow(callRate, 1e9 * (calls - before.calls()) / elapsed, elapsed / MACHINE_NANOS);
+    }
+    double left = processors * (1 - RESERVE) - Math.max(0, busyCores);
+    if (callRate > SERVING) {
+      followMachine(now);
+      left = Math.min(left, freeCores) / 2;
+    } else {
+      window = null;
+    }
+    return Math.max(left, processors * FLOOR);
+  }
+
+  private void followMachine(Totals now) {
+    Totals before = window;
+    if (before != null && now.time() - before.time() < PROCESS_NANOS) {
+      return;
+    }
+    long idleNow = clock.idle().getAsLong();
+    if (before != null && idleNow >= 0 && idle >= 0) {
+      long elapsed = now.time() - before.time();
+      double free =
+          (double) (Math.max(0, idleNow - idle) + now.background() - before.background()) / elapsed;
+      freeCores = follow(freeCores, Math.min(free, processors), elapsed / MACHINE_NANOS);
+    }
+    window = now;
+    idle = idleNow;
+  }
+
+  private static double follow(double average, double figure, double weight) {
+    return average + (figure - average) * Math.min(1, weight);
+  }
+}

@@ -14,6 +14,7 @@ import io.silkkv.node.storage.MeasuredDirectory;
 import io.silkkv.node.storage.VolumeFacts;
 import io.silkkv.raftsm.ReplicaServer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -31,6 +32,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Volume {
   private static final Logger LOG = LoggerFactory.getLogger(Volume.class);
+
+  private static final int SHARE_MILLIS = 500;
 
   private final MeasuredDirectory directory;
   private final VolumeProbe probe;
@@ -54,10 +57,31 @@ public final class Volume {
       throws IOException {
     FileSystem files = new LocalFileSystem(new IoCounters(), DirectIo.ON);
     try (MeasuredDirectory directory = MeasuredDirectory.openStopped(files, root)) {
-      VolumeProbe probe =
-          new VolumeProbe(files, nanoTime, new SplittableRandom(nanoTime.getAsLong()));
-      return new Volume(directory, probe, InstantSource.system()).measure(millis);
+      return of(directory, files, nanoTime).measure(millis);
     }
+  }
+
+  /**
+   * Bytes per second for each of several nodes on one volume. It is measured once, as a node would.
+   *
+   * @param root on that volume; keeps the measurement
+   */
+  public static long share(Path root, int nodes, LongSupplier nanoTime) throws IOException {
+    FileSystem files = new LocalFileSystem(new IoCounters(), DirectIo.ON);
+    try (MeasuredDirectory directory =
+        MeasuredDirectory.openPlain(files, Files.createDirectories(root))) {
+      Volume volume = of(directory, files, nanoTime);
+      VolumeFacts stored = volume.stored();
+      VolumeFacts facts = stored == null ? volume.measure(SHARE_MILLIS) : stored;
+      return Math.max(DeviceBudget.MIN_RATE, facts.result().budget().totalBytesPerSecond() / nodes);
+    }
+  }
+
+  private static Volume of(MeasuredDirectory directory, FileSystem files, LongSupplier nanoTime) {
+    return new Volume(
+        directory,
+        new VolumeProbe(files, nanoTime, new SplittableRandom(nanoTime.getAsLong())),
+        InstantSource.system());
   }
 
   /**

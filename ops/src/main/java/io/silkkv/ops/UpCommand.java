@@ -114,6 +114,7 @@ final class UpCommand implements Callable<Integer> {
                   cluster.spec().shards(),
                   cluster.spec().shards() == 1 ? "shard" : "shards",
                   cluster.spec().tls() ? ", TLS and access control" : ""));
+      cluster.shareDisk(settings);
       try {
         cluster.start(settings, START_LIMIT, node -> printWait(cluster, node));
       } catch (OpsException e) {
@@ -132,14 +133,14 @@ final class UpCommand implements Callable<Integer> {
   }
 
   private void printWait(LocalCluster cluster, NodeProcess node) {
-    String step = cluster.founded() ? "replay its log" : "measure its disk";
+
     console
         .err()
         .println(
             "  waiting for "
                 + node.id()
-                + " to warm up, "
-                + step
+                + " to warm up"
+                + (cluster.founded() ? ", replay its log" : "")
                 + " and find a leader; log: "
                 + node.logFile());
   }

@@ -33,4 +33,9 @@ public interface MeasuredDirectory extends AutoCloseable {
         ? new TableDirectory(files, root)
         : DataDirectory.openStopped(files, root);
   }
+
+  /** An existing directory that belongs to no node, and keeps only the measurement. */
+  static MeasuredDirectory openPlain(FileSystem files, Path root) throws IOException {
+    return new TableDirectory(files, root);
+  }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.node.Volume;
 import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -19,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
@@ -33,7 +35,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
  *   LOCK               held while a process drives the cluster
  *   cluster.yaml       what the cluster is, and whether it was founded
  *   certs/             with TLS: a {@link CertificateDirectory}
- *   n1/node.yaml       configuration of the node, written anew at every start
+ *   disk/VOLUME        what the disk carries, if the nodes divide that
+ *   n1/node.yaml        configuration of the node, written anew at every start
  *   n1/node.pid        process id of the last start
  *   n1/data/           the node's data directory
  *   n1/log/node.log    standard error of the node; the previous 16 MiB are in node.log.1
@@ -50,6 +53,9 @@ public final class ClusterDirectory implements AutoCloseable {
 
   private final Path root;
   private @Nullable FileChannel lockChannel;
+
+  /** Bytes per second of each node; 0 leaves the measurement to it. */
+  private long deviceRate;
 
   /**
    * What cluster.yaml says.
@@ -180,6 +186,11 @@ public final class ClusterDirectory implements AutoCloseable {
             stored.founded()));
   }
 
+  /** From now on, each configuration has an equal part of the disk's bandwidth. */
+  void shareDisk(int nodes, LongSupplier nanoClock) throws IOException {
+    deviceRate = Volume.share(root.resolve("disk"), nodes, nanoClock);
+  }
+
   /** Writes a node's configuration. */
   public void writeNodeConfig(ClusterSpec spec, String nodeId, boolean bootstrap)
       throws IOException {
@@ -221,6 +232,7 @@ public final class ClusterDirectory implements AutoCloseable {
                 members,
                 nodeId,
                 quote(dataDirectory(nodeId).toString()))
+            + (deviceRate == 0 ? "" : "io:\n  device-rate: " + deviceRate + "/s\n")
             + (spec.tls() ? securitySettings(nodeId) : ""));
   }
 

@@ -145,6 +145,23 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
+  /**
+   * Divides the disk's bandwidth among the nodes, unless the user says how they find theirs. Each
+   * would budget all of it.
+   *
+   * @param settings {@code key=value} for all nodes
+   */
+  public void shareDisk(List<String> settings) throws IOException {
+    if (nodes.size() > 1
+        && settings.stream()
+            .noneMatch(
+                setting ->
+                    setting.matches(
+                        "(io\\.(device-rate|probe-millis|policy)|node\\.data-dirs)=.*"))) {
+      directory.shareDisk(nodes.size(), nanoClock);
+    }
+  }
+
   private synchronized void launch(List<String> settings) throws IOException {
     for (NodeProcess node : nodes.values()) {
       if (!node.isAlive() && !stopping) {

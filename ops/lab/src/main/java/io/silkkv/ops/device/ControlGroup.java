@@ -127,13 +127,22 @@ public final class ControlGroup implements AutoCloseable {
    * @param bytesPerSecond each of them; 0 lifts the limit
    */
   public void limit(long bytesPerSecond) throws IOException {
+    limit("bps", bytesPerSecond);
+  }
+
+  /** The same for the number of requests. */
+  public void limitRequests(long perSecond) throws IOException {
+    limit("iops", perSecond);
+  }
+
+  private void limit(String unit, long perSecond) throws IOException {
     if (version instanceof One) {
-      String line = device + " " + bytesPerSecond;
-      Files.writeString(group.resolve("blkio.throttle.read_bps_device"), line);
-      Files.writeString(group.resolve("blkio.throttle.write_bps_device"), line);
+      String line = device + " " + perSecond;
+      Files.writeString(group.resolve("blkio.throttle.read_" + unit + "_device"), line);
+      Files.writeString(group.resolve("blkio.throttle.write_" + unit + "_device"), line);
     } else {
-      String value = bytesPerSecond == 0 ? "max" : Long.toString(bytesPerSecond);
-      Files.writeString(group.resolve("io.max"), device + " rbps=" + value + " wbps=" + value);
+      String value = unit + "=" + (perSecond == 0 ? "max" : Long.toString(perSecond));
+      Files.writeString(group.resolve("io.max"), device + " r" + value + " w" + value);
     }
   }
 

@@ -14,6 +14,7 @@ import io.silkkv.ops.bench.cluster.Fault;
 import io.silkkv.ops.bench.cluster.PeakBench;
 import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.bench.eventful.EventfulBench;
 import io.silkkv.ops.bench.frame.Benchmark;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -61,6 +62,19 @@ final class BenchClusterCommand extends BenchmarkCommand {
           "--scan-share",
           "--large-burst");
 
+  private static final List<String> NOT_WITH_EVENTS =
+      List.of(
+          "--op",
+          "--mode",
+          "--inflight",
+          "--scan-length",
+          "--shards",
+          "--fault",
+          "--large-keys",
+          "--large-share",
+          "--scan-share",
+          "--large-burst",
+          "--capacity");
   private static final List<String> NOT_WITH_CAPACITY =
       List.of(
           "--workload",
@@ -85,6 +99,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
           "Out of silkkv, silkkv-unseparated (requests.separation=false), silkkv-any-replica (reads"
               + " that any replica answers), silkkv-stale (reads up to a second old, not beside"
               + " puts), silkkv-snapshot (scans of one state), silkkv-tls (mutual TLS and access control),"
+              + " silkkv-background (a background client),"
               + " silkkv-none (no I/O scheduler), silkkv-weight0 (one that ignores replication),"
               + " silkkv-floor (no compaction; with --workload),"
               + " those of --variant and --build, etcd, rheakv (default ${DEFAULT-VALUE}).")
@@ -242,6 +257,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
 
   @Mixin private PeakOptions peaks = new PeakOptions();
 
+  @Mixin private EventOptions events = new EventOptions();
   @Mixin final Json json = new Json();
 
   @Mixin final Html html = new Html();
@@ -262,6 +278,10 @@ final class BenchClusterCommand extends BenchmarkCommand {
   }
 
   private Benchmark choose(ParseResult typed, SilkVariants silk) {
+    if (peaks.isEventful()) {
+      return eventful(typed, silk);
+    }
+    refuse(typed, EventOptions.OWN, " needs --workload eventful");
     if (capacity) {
       refuse(typed, NOT_WITH_CAPACITY, " does not go with --capacity, which decides that itself");
       refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
@@ -307,6 +327,25 @@ final class BenchClusterCommand extends BenchmarkCommand {
     double peakRate = rate == null ? 500 : openRate();
     return peaks.plan(
         systems, silk, peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds), value, fault());
+  }
+
+  private EventfulBench eventful(ParseResult typed, SilkVariants silk) {
+    refuse(typed, NOT_WITH_EVENTS, " does not go with --workload eventful");
+    refuse(typed, PeakOptions.OWN, NEEDS_WORKLOAD);
+    within("--value", valueBytes, 1, MOST_VALUE_BYTES);
+    within("--keys", keys, 1, MOST_KEYS);
+    within("--seconds", seconds, 1, MOST_SECONDS);
+    ClusterLoad load =
+        new ClusterLoad(
+            Drive.OPEN_IN_FLIGHT,
+            valueBytes,
+            typed.hasMatchedOption("--keys") ? keys : 200_000,
+            1,
+            1,
+            rate == null ? 1_000 : openRate(),
+            ClusterLoad.Large.NONE);
+    return events.bench(
+        systems, silk, load, new ClusterBench.Times(seconds, warmUpSeconds, rounds));
   }
 
   private CapacityBench capacity(ParseResult typed, SilkVariants silk) {

@@ -18,7 +18,9 @@ final class PeakOptions {
   static final List<String> OWN =
       List.of(
           "--device-limit",
+          "--device-iops",
           "--device-size",
+          "--volumes",
           "--prefill",
           "--peak-seconds",
           "--valley-seconds",
@@ -26,6 +28,7 @@ final class PeakOptions {
 
   private static final String BURST = "burst";
   private static final int MOST_SECONDS = 3600;
+  private static final int MOST_VOLUMES = 16;
   private static final double PEAK_TO_VALLEY = 20;
 
   @Option(
@@ -35,7 +38,8 @@ final class PeakOptions {
           "burst (a round is a peak of 50 s and a valley of 10 s) or long-peak (rounds of 60 s"
               + " without valleys): half puts, half gets, and a limited device in memory per node."
               + " Systems run one after another. Needs root. Changes the defaults to --rate 500,"
-              + " --value 16384 and --warm-up-seconds 60.")
+              + " --value 16384 and --warm-up-seconds 60. Or eventful, which needs no root: a steady"
+              + " load meets --events in turn, with the defaults --rate 1000 and --keys 200000.")
   private @Nullable String workload;
 
   @Option(
@@ -45,6 +49,19 @@ final class PeakOptions {
       description =
           "What each node may read and may write under a workload (default ${DEFAULT-VALUE}).")
   private String limit = "";
+
+  @Option(
+      names = "--device-iops",
+      paramLabel = "N",
+      description = "Reads per second of each device, and writes (default: no limit).")
+  private long iops;
+
+  @Option(
+      names = "--volumes",
+      paramLabel = "N",
+      defaultValue = "1",
+      description = "Devices of each node of SilkKV (default ${DEFAULT-VALUE}).")
+  private int volumes;
 
   @Option(
       names = "--device-size",
@@ -71,6 +88,10 @@ final class PeakOptions {
       description = "Calls per second of a valley (default: a twentieth of --rate).")
   private @Nullable Double valleyRate;
 
+  boolean isEventful() {
+    return "eventful".equals(workload);
+  }
+
   boolean isChosen() {
     return workload != null;
   }
@@ -81,7 +102,8 @@ final class PeakOptions {
   Peaks peaks(double rate, int warmUpSeconds, int rounds) {
     boolean burst = BURST.equals(workload);
     if (!burst && !"long-peak".equals(workload)) {
-      throw Flags.bad("--workload is '" + workload + "': choose from burst and long-peak");
+      throw Flags.bad(
+          "--workload is '" + workload + "': choose from burst, long-peak and eventful");
     }
     Peaks peaks =
         new Peaks(
@@ -114,6 +136,11 @@ final class PeakOptions {
               + " bytes");
     }
     checkFault(systems, peaks, fault);
+    Flags.atLeast("--device-iops", iops, 0);
+    Flags.within("--volumes", volumes, 1, MOST_VOLUMES);
+    if (volumes > 1 && !systems.stream().allMatch(SilkVariants::isSilkKv)) {
+      throw Flags.bad("--volumes is for SilkKV: leave etcd and rheakv out of --systems");
+    }
     return new PeakPlan(
         systems,
         variants,
@@ -121,6 +148,8 @@ final class PeakOptions {
         valueBytes,
         prefillBytes,
         ControlGroup.rate("--device-limit", limit),
+        iops,
+        volumes,
         size == null ? 0 : ByteSize.parse("--device-size", size),
         fault);
   }

@@ -23,7 +23,7 @@ class PeakOptionsTest {
         "--prefill 1GB | --prefill needs --workload",
         "--fault checkpoint | --fault checkpoint needs --workload",
         "--systems silkkv-floor | silkkv-floor needs --workload",
-        "--workload ycsb-a | choose from burst and long-peak",
+        "--workload ycsb-a | choose from burst",
         "--workload burst --seconds 5 | --seconds does not go with --workload",
         "--workload burst --fault kill-leader | choose catch-up or checkpoint",
         "--workload burst --fault catch-up --systems etcd | leave etcd and rheakv out",

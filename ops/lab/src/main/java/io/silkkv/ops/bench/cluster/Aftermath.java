@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
  * only when a tree has not been written to for some 10 to 20 seconds. Else a round would also
  * measure the debts of the round before, which was another system's.
  */
-final class Aftermath {
+public final class Aftermath {
   /** A system that uses more has work; three idle nodes of SilkKV use a fifth of a processor. */
   private static final double IDLE_CORES = 0.4;
 
@@ -46,7 +46,7 @@ final class Aftermath {
   }
 
   /** Waits until the servers of one system have done what a load left, or for a bounded time. */
-  static void await(ClusterSystem system) throws InterruptedException {
+  public static void await(ClusterSystem system) throws InterruptedException {
     new Aftermath(3).await(List.of(system));
   }
 

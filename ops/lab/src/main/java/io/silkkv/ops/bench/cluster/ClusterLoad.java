@@ -2,7 +2,6 @@ package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.Phase;
 import io.silkkv.ops.bench.load.data.KeyChooser;
-import io.silkkv.ops.bench.load.data.KeyFormat;
 import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.data.OperationMix;
 import io.silkkv.ops.bench.load.data.OperationMix.Share;
@@ -56,7 +55,7 @@ public record ClusterLoad(
   }
 
   private static final long SEED = 20_260_101L;
-  private static final String KEY_PREFIX = "b/";
+  static final String KEY_PREFIX = "b/";
   private static final int HEX_DIGITS = 16;
 
   /** What is asked for. */
@@ -112,11 +111,6 @@ public record ClusterLoad(
 
   boolean isOpen() {
     return rate > 0;
-  }
-
-  /** Keys are spread evenly over all shards, in random order. */
-  static KeyFormat keyFormat() {
-    return new KeyFormat.Text(KEY_PREFIX);
   }
 
   /** The first keys of all shards but the first, so that every shard has as many keys. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A running system with its load generator. For one thread. */
 public final class Contestant {
+  private final Site site;
   private final Bench bench;
   private final ClusterSystem system;
   private final ClusterLoad load;
@@ -26,23 +27,49 @@ public final class Contestant {
   /** Starts the servers and the generator; they end with the site. */
   public Contestant(Site site, ClusterSystem system, ClusterLoad load)
       throws IOException, InterruptedException {
+    this(
+        site,
+        started(site, system),
+        load,
+        new LoadGenerator.Client(system.name(), ClusterLoad.KEY_PREFIX));
+  }
+
+  private static ClusterSystem started(Site site, ClusterSystem system)
+      throws IOException, InterruptedException {
+    site.atEnd("the servers of " + system.name(), system::close);
+    site.bench().note("starting %s in %s", system.name(), site.directory());
+    system.start();
+    return system;
+  }
+
+  private Contestant(Site site, ClusterSystem system, ClusterLoad load, LoadGenerator.Client client)
+      throws IOException, InterruptedException {
+    this.site = site;
     this.bench = site.bench();
     this.system = system;
     this.load = load;
-    site.atEnd("the servers of " + system.name(), system::close);
-    bench.note("starting %s in %s", system.name(), site.directory());
-    system.start();
     Worker.Launch launch =
         new Worker.Launch(
             system instanceof SilkSystem ? "silkkv" : system.name(),
             system.clientEnvironment(),
             site.directory().resolve(system.name() + "-load.log"),
             bench.progress());
-    this.worker = site.worker(launch, LoadGenerator.class, system.name(), system.endpoints(), load);
+    this.worker = site.worker(launch, LoadGenerator.class, client, system.endpoints(), load);
     this.generator = worker.as(LoadGenerator.Calls.class);
   }
 
-  ClusterSystem system() {
+  /** Another generator for the same servers, with values of the same size. */
+  public Contestant neighbour(LoadGenerator.Client client, int keys)
+      throws IOException, InterruptedException {
+    return new Contestant(site, system, ClusterLoad.plain(keys, load.valueBytes()), client);
+  }
+
+  /** Ends the generator. */
+  public void leave() throws InterruptedException {
+    worker.kill();
+  }
+
+  public ClusterSystem system() {
     return system;
   }
 
@@ -57,7 +84,7 @@ public final class Contestant {
   }
 
   /** The member that leads the lowest keys; waits for one. */
-  int leader() throws IOException, InterruptedException {
+  public int leader() throws IOException, InterruptedException {
     return system.endpoints().indexOf(generator.leader());
   }
 

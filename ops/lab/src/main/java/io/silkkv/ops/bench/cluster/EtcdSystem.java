@@ -30,7 +30,7 @@ import java.util.stream.IntStream;
  * etcd with its own defaults, but for the space that it may fill: it keeps every version of every
  * key, and would refuse writes in the middle of a long run.
  */
-final class EtcdSystem implements ClusterSystem {
+public final class EtcdSystem implements ClusterSystem {
   private static final int PORTS_PER_MEMBER = 10;
   private static final long QUOTA_BYTES = 8L << 30;
 
@@ -105,8 +105,8 @@ final class EtcdSystem implements ClusterSystem {
 
   private List<String> command(int index) {
     List<String> all = new ArrayList<>();
-    for (int i = 0; i < MEMBERS; i++) {
-      all.add("e" + i + "=http://" + peer(i));
+    for (int i = 0; i < Math.max(MEMBERS, index + 1); i++) {
+      all.add("e" + i + "=" + peerUrl(i));
     }
     return List.of(
         binary.toString(),
@@ -114,11 +114,11 @@ final class EtcdSystem implements ClusterSystem {
         "--data-dir=" + dataDirectory(index),
         "--listen-client-urls=http://" + client(index),
         "--advertise-client-urls=http://" + client(index),
-        "--listen-peer-urls=http://" + peer(index),
-        "--initial-advertise-peer-urls=http://" + peer(index),
+        "--listen-peer-urls=" + peerUrl(index),
+        "--initial-advertise-peer-urls=" + peerUrl(index),
         "--initial-cluster=" + String.join(",", all),
         // Ignored by a member that has its data already.
-        "--initial-cluster-state=new",
+        "--initial-cluster-state=" + (index < MEMBERS ? "new" : "existing"),
         "--quota-backend-bytes=" + QUOTA_BYTES);
   }
 
@@ -166,6 +166,13 @@ final class EtcdSystem implements ClusterSystem {
     member(member).destroyForcibly().waitFor();
   }
 
+  /** A clean stop. */
+  public void stop(int member) throws InterruptedException {
+    member(member).destroy();
+    member(member).waitFor();
+  }
+
+  /** Also starts a fourth member, once the others expect it. */
   @Override
   public void restart(int member) throws IOException, InterruptedException {
     launch(member);
@@ -199,12 +206,13 @@ final class EtcdSystem implements ClusterSystem {
     return root.resolve("e" + index);
   }
 
-  private String client(int index) {
+  /** host:port. */
+  public String client(int index) {
     return "127.0.0.1:" + (basePort + PORTS_PER_MEMBER * index);
   }
 
-  private String peer(int index) {
-    return "127.0.0.1:" + (basePort + PORTS_PER_MEMBER * index + 1);
+  public String peerUrl(int index) {
+    return "http://127.0.0.1:" + (basePort + PORTS_PER_MEMBER * index + 1);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.silkkv.ops.bench.load.OpenLoop;
 import io.silkkv.ops.bench.load.ParkingPacer;
 import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.bench.load.Schedule;
+import io.silkkv.ops.bench.load.data.KeyFormat;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
 import io.silkkv.ops.bench.load.data.Values;
@@ -80,14 +81,20 @@ public final class LoadGenerator {
   private @Nullable Running running;
 
   /**
+   * Who sends the load.
+   *
    * @param system one of {@link ClusterSystem#PEERS}, or SilkKV by any name of {@link SilkVariants}
+   * @param keyPrefix of its keys, which nobody else writes
    */
+  public record Client(String system, String keyPrefix) {}
+
   public LoadGenerator(
-      WorkerLoop.Parent parent, String system, List<String> endpoints, ClusterLoad load)
+      WorkerLoop.Parent parent, Client client, List<String> endpoints, ClusterLoad load)
       throws InterruptedException {
     this.parent = parent;
     this.load = load;
-    this.oracle = oracle(load.allKeys());
+    this.oracle = oracle(client.keyPrefix(), load.allKeys());
+    String system = client.system();
     if (system.equals("etcd")) {
       target = new EtcdTarget(endpoints, CALL_LIMIT, parent.nanoClock());
     } else if (system.equals("rheakv")) {
@@ -100,9 +107,9 @@ public final class LoadGenerator {
     }
   }
 
-  private static Oracle oracle(int keys) {
+  private static Oracle oracle(String keyPrefix, int keys) {
     return new Oracle(
-        ClusterLoad.keyFormat(),
+        new KeyFormat.Text(keyPrefix),
         new Values(VALUE_SEED, INCOMPRESSIBLE),
         1 + keys / MOST_SAMPLED_KEYS);
   }

@@ -51,6 +51,15 @@ final class NodeIo {
     return sums;
   }
 
+  /** Of all series of one metric. */
+  double sum(String address, String metric) throws InterruptedException {
+    return metrics(address + "/metrics?name%5B%5D=" + metric, LIMIT)
+        .lines()
+        .filter(line -> line.startsWith(metric))
+        .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+        .sum();
+  }
+
   /** All metrics of a node, as it sends them. */
   String all(String address) throws InterruptedException {
     return metrics(address + "/metrics", Duration.ofSeconds(10));

@@ -11,6 +11,7 @@ import io.silkkv.ops.device.Commands;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.page.Unit;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,11 +56,10 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
           ClusterSystem.of(
               site, name, plan.variants(), PeakSettings.filling(plan, name), List.of());
       long bytes = plan.deviceBytes(name);
-      bench.note("%s: three devices of %s in memory", name, ByteSize.rounded(bytes));
-      List<ControlGroup> groups = new ArrayList<>();
+      bench.note("%s: devices of %s in memory", name, ByteSize.rounded(bytes));
+      List<List<ControlGroup>> groups = new ArrayList<>();
       for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
-        groups.add(
-            site.controlGroup("-" + member, site.ramDisk(system.dataDirectory(member), bytes)));
+        groups.add(devices(site, system, member, bytes));
       }
       if (system instanceof SilkSystem silk) {
         // These JVMs end with the pre-fill, before the optimizing compiler has paid for itself.
@@ -69,16 +69,40 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
       Contestant contestant = new Contestant(site, system, plan.load());
       prefill(contestant);
       for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
-        ControlGroup group = groups.get(member);
-        // A process that waits for its device does not die before it is served.
-        site.atEnd("the limit of " + group, () -> group.limit(0));
-        group.add(system.pid(member));
-        group.limit(plan.limit());
+        for (ControlGroup group : groups.get(member)) {
+          // A process that waits for its device does not die before it is served.
+          site.atEnd("the limit of " + group, () -> limit(group, 0, 0));
+          group.add(system.pid(member));
+          limit(group, plan.limit(), plan.iops());
+        }
       }
       try (PeakRun run = new PeakRun(plan, site, contestant, rounds::add)) {
         run.all();
       }
     }
+  }
+
+  /** Makes the devices of a member, and one control group with a limit for each. */
+  private List<ControlGroup> devices(Site site, ClusterSystem system, int member, long bytes)
+      throws IOException, InterruptedException {
+    Path first = system.dataDirectory(member);
+    List<Path> devices = new ArrayList<>(List.of(site.ramDisk(first, bytes)));
+    for (int volume = 1; volume < plan.volumes(); volume++) {
+      devices.add(site.ramDisk(first.resolveSibling("volume" + volume).resolve("data"), bytes / 2));
+    }
+    if (system instanceof SilkSystem silk && devices.size() > 1) {
+      silk.setVolumes(member, devices);
+    }
+    List<ControlGroup> groups = new ArrayList<>();
+    for (Path device : devices) {
+      groups.add(site.controlGroup("-" + member, device));
+    }
+    return groups;
+  }
+
+  private static void limit(ControlGroup group, long bytes, long requests) throws IOException {
+    group.limit(bytes);
+    group.limitRequests(requests);
   }
 
   private void prefill(Contestant contestant) throws IOException, InterruptedException {

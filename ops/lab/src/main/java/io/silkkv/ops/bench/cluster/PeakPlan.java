@@ -9,6 +9,8 @@ import java.util.Locale;
  * @param systems names out of the variants and {@link ClusterSystem#PEERS}
  * @param prefillBytes of values that are there before the load, which overwrites them
  * @param limit bytes per second that each node may read, and may write
+ * @param iops requests per second, likewise; 0 for no limit
+ * @param volumes devices of each node, each with these limits
  * @param deviceBytes size of each node's device; 0 for what the load needs
  * @param fault none, or one that {@link Fault#isReturn}
  */
@@ -19,6 +21,8 @@ public record PeakPlan(
     int valueBytes,
     long prefillBytes,
     long limit,
+    long iops,
+    int volumes,
     long deviceBytes,
     Fault fault) {
   private static final long SPARE_BYTES = 512L << 20;
@@ -34,6 +38,8 @@ public record PeakPlan(
   /** Names the load in a report: figures of different loads must not be compared. */
   public String workload() {
     return String.format(Locale.ROOT, "%s-%.0f/s-%dB", peaks.name(), peaks.rate(), valueBytes)
+        + (iops == 0 ? "" : "-" + iops + "iops")
+        + (volumes == 1 ? "" : "-" + volumes + "volumes")
         + (fault == Fault.NONE ? "" : "-" + fault.optionName());
   }
 

@@ -7,6 +7,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.LocalCluster;
+import io.silkkv.ops.local.NodeProcess;
 import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,11 +17,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** SilkKV with the settings of {@code silkkv up}, but for those that a variant is about. */
@@ -33,6 +36,7 @@ public final class SilkSystem implements ClusterSystem {
   private final String name;
   private final LongSupplier nanoClock;
   private final Map<String, String> clientEnvironment;
+  private final Map<String, String> volumes = new HashMap<>();
   private List<String> settings;
 
   /**
@@ -70,6 +74,7 @@ public final class SilkSystem implements ClusterSystem {
 
   @Override
   public void start() throws IOException, InterruptedException {
+    cluster.shareDisk(settings);
     cluster.start(settings, START_LIMIT);
     if (cluster.spec().shards() > 1) {
       spreadLeaders();
@@ -99,6 +104,20 @@ public final class SilkSystem implements ClusterSystem {
   @Override
   public Map<String, String> clientEnvironment() {
     return clientEnvironment;
+  }
+
+  /** {@code key=value} of all nodes. */
+  public List<String> settings() {
+    return settings;
+  }
+
+  /** Keys that the running nodes have deleted as leaders. */
+  public long expiredKeys() throws InterruptedException {
+    double sum = 0;
+    for (String id : nodeIds) {
+      sum += io.sum(cluster.spec().httpAddress(id), "silkkv_expired_keys_total");
+    }
+    return (long) sum;
   }
 
   public LocalCluster cluster() {
@@ -140,7 +159,19 @@ public final class SilkSystem implements ClusterSystem {
 
   /** Variables of the members that are started from now on, besides this process's own. */
   void setEnvironment(Map<String, String> variables) {
-    cluster.nodes().forEach(node -> node.setEnvironment(variables));
+    for (NodeProcess node : cluster.nodes()) {
+      Map<String, String> own = new HashMap<>(variables);
+      Optional.ofNullable(volumes.get(node.id()))
+          .ifPresent(dirs -> own.put("SILKKV_NODE_DATA_DIRS", dirs));
+      node.setEnvironment(own);
+    }
+  }
+
+  /** Holds from the next {@link #setEnvironment} on. */
+  void setVolumes(int member, List<Path> directories) {
+    volumes.put(
+        nodeIds.get(member),
+        directories.stream().map(Path::toString).collect(Collectors.joining(",")));
   }
 
   /** Kills all members, and starts them with other settings. */

@@ -37,10 +37,11 @@ final class SilkTarget implements ClusterTarget {
    * @param reads how fresh they are
    * @param scans how they read
    * @param separation whether large writes take turns and, with scans, a connection of their own
+   * @param background whether its calls give way to others; they keep their own deadline then
    */
-  record Use(ReadMode reads, ScanOptions scans, boolean separation) {
+  record Use(ReadMode reads, ScanOptions scans, boolean separation, boolean background) {
     /** As an application has it that asks for nothing special. */
-    static final Use DEFAULTS = new Use(ReadMode.LEADER, ScanOptions.all(), true);
+    static final Use DEFAULTS = new Use(ReadMode.LEADER, ScanOptions.all(), true, false);
   }
 
   /**
@@ -52,11 +53,12 @@ final class SilkTarget implements ClusterTarget {
       List<String> endpoints, Credentials credentials, Use use, Duration deadline, int inFlight) {
     this.use = use;
     KvClientBuilder builder =
-        credentials
-            .clientBuilder()
-            .endpoints(endpoints)
-            .deadline(deadline)
-            .maxInFlightCalls(Math.max(2048, inFlight));
+        credentials.clientBuilder().endpoints(endpoints).maxInFlightCalls(Math.max(2048, inFlight));
+    if (use.background()) {
+      builder.background(true);
+    } else {
+      builder.deadline(deadline);
+    }
     if (!use.separation()) {
       builder.bulkApart(false).largeWindowBytes(Integer.MAX_VALUE);
     }
@@ -120,7 +122,9 @@ final class SilkTarget implements ClusterTarget {
         use.separation()
             ? "SilkKV Java client, calls packed, scans and large writes apart"
             : "SilkKV Java client, one stream per node, calls packed");
-    facts.put("client_deadline_ms", String.valueOf(deadline.toMillis()));
+    facts.put(
+        "client_deadline_ms",
+        use.background() ? "that of a background client" : String.valueOf(deadline.toMillis()));
     facts.put("reads", use.reads().toString());
     return facts;
   }

@@ -27,11 +27,17 @@ public final class SilkVariants {
   /** Flushes and never compacts: what no scheduler can beat. For peaks only. */
   public static final String FLOOR = PREFIX + "floor";
 
+  /** With a background client. */
+  public static final String BACKGROUND = PREFIX + "background";
+
   private static final String UNSEPARATED = PREFIX + "unseparated";
   private static final String ANY_REPLICA = PREFIX + "any-replica";
   private static final String STALE = PREFIX + "stale";
   private static final String SNAPSHOT = PREFIX + "snapshot";
-  private static final String TLS = PREFIX + "tls";
+
+  /** With TLS and access control. */
+  public static final String TLS = PREFIX + "tls";
+
   private static final Duration MAX_AGE = Duration.ofSeconds(1);
 
   /** Settings of all nodes by the name of the system. */
@@ -64,6 +70,7 @@ public final class SilkVariants {
     all.put(STALE, List.of());
     all.put(SNAPSHOT, List.of());
     all.put(TLS, List.of());
+    all.put(BACKGROUND, List.of());
     all.put(PREFIX + "none", List.of("io.policy=none"));
     // Garbage in blob files would start compactions.
     all.put(FLOOR, List.of(PeakSettings.NO_COMPACTION + ",blob-min-bytes=0"));
@@ -112,7 +119,7 @@ public final class SilkVariants {
   }
 
   /** What starts the processes of a system. */
-  Launcher launcher(String system) {
+  public Launcher launcher(String system) {
     Launcher own = Launcher.ofThisProcess();
     return new Launcher(builds.getOrDefault(system, own.script()), own.javaHome());
   }
@@ -137,10 +144,11 @@ public final class SilkVariants {
   static SilkTarget.Use use(String system) {
     SilkTarget.Use usual = SilkTarget.Use.DEFAULTS;
     return switch (system) {
-      case UNSEPARATED -> new SilkTarget.Use(usual.reads(), usual.scans(), false);
-      case ANY_REPLICA -> new SilkTarget.Use(ReadMode.ANY_REPLICA, usual.scans(), true);
-      case STALE -> new SilkTarget.Use(ReadMode.stale(MAX_AGE), usual.scans(), true);
-      case SNAPSHOT -> new SilkTarget.Use(usual.reads(), usual.scans().snapshot(), true);
+      case UNSEPARATED -> new SilkTarget.Use(usual.reads(), usual.scans(), false, false);
+      case ANY_REPLICA -> new SilkTarget.Use(ReadMode.ANY_REPLICA, usual.scans(), true, false);
+      case STALE -> new SilkTarget.Use(ReadMode.stale(MAX_AGE), usual.scans(), true, false);
+      case SNAPSHOT -> new SilkTarget.Use(usual.reads(), usual.scans().snapshot(), true, false);
+      case BACKGROUND -> new SilkTarget.Use(usual.reads(), usual.scans(), true, true);
       default -> usual;
     };
   }
@@ -151,7 +159,7 @@ public final class SilkVariants {
   }
 
   /** {@code key=value} for all nodes of a system. */
-  List<String> settings(String system) {
+  public List<String> settings(String system) {
     return List.copyOf(settings.getOrDefault(system, List.of()));
   }
 }

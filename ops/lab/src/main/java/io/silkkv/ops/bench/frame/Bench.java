@@ -122,9 +122,13 @@ public final class Bench {
     write(outputs.json(), () -> Wire.GSON.toJson(result) + "\n");
   }
 
+  public void writePage(Supplier<String> page) throws IOException {
+    write(outputs.html(), page);
+  }
+
   public void writeText(Supplier<String> json, Supplier<String> page) throws IOException {
     write(outputs.json(), json);
-    write(outputs.html(), page);
+    writePage(page);
   }
 
   private static void write(@Nullable Path file, Supplier<String> text) throws IOException {

@@ -19,7 +19,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /** The tables of the page. */
-final class HtmlTables {
+public final class HtmlTables {
   private static final List<Metric> LATENCY =
       Stream.of(Metric.values()).filter(m -> m.scope() == Metric.Scope.OPERATION).toList();
   private static final List<Metric> COST =
@@ -202,7 +202,7 @@ final class HtmlTables {
   }
 
   /** The machine and its device. */
-  static String machine(MachineFacts machine) {
+  public static String machine(MachineFacts machine) {
     Map<String, String> facts = new LinkedHashMap<>();
     facts.put(
         "processors", machine.cores() + (machine.cpu().isEmpty() ? "" : " × " + machine.cpu()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
+import io.silkkv.ops.bench.load.data.KeyFormat;
 import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.data.Operation;
 import io.silkkv.ops.bench.load.data.OperationSource;
@@ -32,7 +33,8 @@ class ClusterLoadTest {
     assertThat(splits).containsExactly("b/5555555555555555", "b/aaaaaaaaaaaaaaaa");
     int[] keys = new int[3];
     for (long i = 0; i < 3000; i++) {
-      String key = new String(ClusterLoad.keyFormat().key(i), StandardCharsets.UTF_8);
+      String key =
+          new String(new KeyFormat.Text(ClusterLoad.KEY_PREFIX).key(i), StandardCharsets.UTF_8);
       int at = Collections.binarySearch(splits, key);
       keys[at >= 0 ? at + 1 : -at - 1]++;
     }

@@ -11,7 +11,7 @@ class PeakSettingsTest {
   private static PeakPlan plan(String... variants) {
     Peaks peaks = new Peaks("burst", 500, 50, 25, 10, 60, 3);
     return new PeakPlan(
-        List.of(), SilkVariants.of(List.of(variants)), peaks, 1, 1, 40, 0, Fault.NONE);
+        List.of(), SilkVariants.of(List.of(variants)), peaks, 1, 1, 40, 0, 1, 0, Fault.NONE);
   }
 
   @Test

@@ -27,6 +27,7 @@ class SilkVariantsTest {
             "silkkv-stale",
             "silkkv-snapshot",
             "silkkv-tls",
+            "silkkv-background",
             "silkkv-none",
             "silkkv-floor",
             "silkkv-weight0",

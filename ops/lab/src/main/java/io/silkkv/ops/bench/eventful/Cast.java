@@ -1,0 +1,134 @@
+package io.silkkv.ops.bench.eventful;
+
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.cluster.Aftermath;
+import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
+import io.silkkv.ops.bench.cluster.Contestant;
+import io.silkkv.ops.bench.cluster.Drive;
+import io.silkkv.ops.bench.cluster.LoadGenerator;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Site;
+import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.ops.device.Commands;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The clients of a system under events, and the events that are the same for every system. For one
+ * thread.
+ */
+final class Cast {
+  /** Begins the keys of the bulk load. */
+  static final String BULK = "n/";
+
+  /** Begins the keys that expire. */
+  static final String EXPIRING = "e/";
+
+  private static final int GREEDY_IN_FLIGHT = 64;
+  private static final int NEIGHBOUR_KEYS = 10_000;
+  private static final double BURST_SECONDS = 3;
+
+  private final EventfulBench plan;
+  private final Site site;
+  private final Contestant live;
+
+  Cast(EventfulBench plan, Site site, Contestant live) {
+    this.plan = plan;
+    this.site = site;
+    this.live = live;
+  }
+
+  EventfulBench plan() {
+    return plan;
+  }
+
+  Site site() {
+    return site;
+  }
+
+  /** The member that leads the lowest keys. */
+  int leader() throws IOException, InterruptedException {
+    return live.leader();
+  }
+
+  /** A JVM gets warm by calls; and code that runs once per batch, by small batches. */
+  void warmUp(double seconds) throws IOException, InterruptedException {
+    if (seconds > 0) {
+      live.drive("warm-up", 1, Drive.closed(ClusterOp.MIXED, GREEDY_IN_FLIGHT, seconds / 2));
+      live.drive("warm-up", 2, Drive.closed(ClusterOp.MIXED, 2, seconds / 2));
+    }
+  }
+
+  /** Freezes a member, and puts until the log no longer has what it lacks. */
+  void outrun(long pid, BooleanSupplier logIsCut) throws IOException, InterruptedException {
+    Commands.run(List.of("kill", "-STOP", Long.toString(pid)));
+    long began = site.bench().nanos();
+    while (!logIsCut.getAsBoolean()) {
+      if (site.bench().secondsSince(began) > Script.LIMIT_SECONDS) {
+        throw new OpsException(ExitCode.UNAVAILABLE, "gave up waiting for the log to be cut");
+      }
+      live.drive("absence", 1, Drive.closed(ClusterOp.PUT, GREEDY_IN_FLIGHT, BURST_SECONDS));
+    }
+    Aftermath.await(live.system());
+  }
+
+  void resume(long pid) throws InterruptedException {
+    Commands.run(List.of("kill", "-CONT", Long.toString(pid)));
+  }
+
+  /** Loads by puts. The event is what the servers do afterwards. */
+  Bench.Action backlog() throws IOException, InterruptedException {
+    Contestant loader =
+        live.neighbour(new LoadGenerator.Client(live.system().name(), BULK), plan.bulkKeys());
+    loader.fill();
+    loader.leave();
+    return () -> Settling.pause(plan.seconds());
+  }
+
+  /**
+   * @param system the name that decides its client's options
+   */
+  Bench.Action neighbour(String system) throws IOException, InterruptedException {
+    Contestant greedy = live.neighbour(new LoadGenerator.Client(system, "g/"), NEIGHBOUR_KEYS);
+    Drive drive = Drive.closed(ClusterOp.MIXED, GREEDY_IN_FLIGHT, plan.seconds());
+    greedy.fill();
+    double alone = greedy.drive("neighbour alone", 1, drive).load().rate();
+    Aftermath.await(live.system());
+    return () -> {
+      double beside = greedy.drive("neighbour", 1, drive).load().rate();
+      greedy.leave();
+      site.bench().note("  the neighbour made %,.0f calls/s, and %,.0f alone", beside, alone);
+    };
+  }
+
+  Bench.Action kill() throws IOException, InterruptedException {
+    int leader = leader();
+    return () -> live.system().kill(leader);
+  }
+
+  /**
+   * @param what completes "gave up waiting for"
+   */
+  void await(String what, BooleanSupplier done) throws InterruptedException {
+    Settling.find(
+        what,
+        () -> Optional.of(what).filter(unused -> done.getAsBoolean()),
+        site.bench()::nanos,
+        Script.LIMIT_SECONDS);
+  }
+
+  /** A moment on the benchmark's clock by which the expiring keys can have been put. */
+  long expiryMoment() {
+    return site.bench().nanos() + TimeUnit.SECONDS.toNanos(5 + plan.expiringKeys() / 10_000);
+  }
+
+  /** Waits until shortly before a moment, so that it falls into the event. */
+  Bench.Action at(long moment, Bench.Action event) throws InterruptedException {
+    Settling.pause(-site.bench().secondsSince(moment) - 2 * EventfulBench.LEAD_SECONDS);
+    return event;
+  }
+}

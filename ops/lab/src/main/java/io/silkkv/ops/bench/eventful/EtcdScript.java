@@ -1,0 +1,192 @@
+package io.silkkv.ops.bench.eventful;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.gson.Gson;
+import com.google.gson.JsonObject;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.cluster.ClusterSystem;
+import io.silkkv.ops.bench.cluster.EtcdSystem;
+import io.silkkv.ops.bench.frame.Bench;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/** The events that etcd has, through the JSON form of its API. */
+final class EtcdScript implements Script {
+  /** Entries between two snapshots, and those kept behind one; its defaults up to 3.5. */
+  private static final long KEPT_ENTRIES = 100_000 + 5_000;
+
+  /** Fewer than a transaction may have. */
+  private static final int BATCH_KEYS = 100;
+
+  private static final Gson GSON = new Gson();
+
+  private final Cast cast;
+  private final EtcdSystem etcd;
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+  EtcdScript(Cast cast, EtcdSystem etcd) {
+    this.cast = cast;
+    this.etcd = etcd;
+  }
+
+  @Override
+  public Optional<Bench.Action> prepare(Event event) throws IOException, InterruptedException {
+    int leader = cast.leader();
+    int follower = (leader + 1) % ClusterSystem.MEMBERS;
+    return Optional.ofNullable(
+        switch (event) {
+          case CALM -> (Bench.Action) () -> {};
+          case TRANSFER ->
+              (Bench.Action)
+                  () ->
+                      call(
+                          leader,
+                          "maintenance/transfer-leadership",
+                          Map.of("targetID", id(follower)));
+          case JOIN -> (Bench.Action) () -> join(leader);
+          case DRAIN -> (Bench.Action) () -> leave(follower);
+          case RESTART -> (Bench.Action) this::restart;
+          case CHECKPOINT -> snapshot(leader, follower);
+          case BACKUP ->
+              (Bench.Action)
+                  () ->
+                      send(
+                          follower,
+                          "maintenance/snapshot",
+                          Map.of(),
+                          HttpResponse.BodyHandlers.discarding());
+          case BACKLOG -> cast.backlog();
+          case EXPIRY -> expiry(leader);
+          case RANGE_DELETE ->
+              (Bench.Action) () -> call(leader, "kv/deleterange", prefix(Cast.BULK));
+          case NEIGHBOUR -> cast.neighbour(etcd.name());
+          case KILL -> cast.kill();
+          case SPLIT, MERGE, HANDOVER, INGEST, BACKGROUND -> null;
+        });
+  }
+
+  private void join(int leader) throws IOException, InterruptedException {
+    call(
+        leader,
+        "cluster/member/add",
+        Map.of("peerURLs", List.of(etcd.peerUrl(ClusterSystem.MEMBERS))));
+    etcd.restart(ClusterSystem.MEMBERS);
+    awaitCaughtUp(ClusterSystem.MEMBERS, leader);
+  }
+
+  private void leave(int asked) throws InterruptedException {
+    call(asked, "cluster/member/remove", Map.of("ID", id(ClusterSystem.MEMBERS)));
+    etcd.kill(ClusterSystem.MEMBERS);
+  }
+
+  private void restart() throws IOException, InterruptedException {
+    for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
+      etcd.stop(member);
+      etcd.restart(member);
+    }
+  }
+
+  private Bench.Action snapshot(int leader, int follower) throws IOException, InterruptedException {
+    long from = applied(leader);
+    cast.outrun(etcd.pid(follower), () -> applied(leader) > from + KEPT_ENTRIES);
+    return () -> {
+      cast.resume(etcd.pid(follower));
+      awaitCaughtUp(follower, leader);
+    };
+  }
+
+  private void awaitCaughtUp(int member, int leader) throws InterruptedException {
+    long wanted = applied(leader);
+    cast.await("a member to catch up", () -> applied(member) >= wanted);
+  }
+
+  /** A lease for each batch, as many clients would have. */
+  private Bench.Action expiry(int leader) throws InterruptedException {
+    long moment = cast.expiryMoment();
+    int keys = cast.plan().expiringKeys();
+    for (int from = 0; from < keys; from += BATCH_KEYS) {
+      long seconds = Math.max(1, Math.round(-cast.site().bench().secondsSince(moment)));
+      String lease = call(leader, "lease/grant", Map.of("TTL", seconds)).get("ID").getAsString();
+      var puts =
+          IntStream.range(from, Math.min(keys, from + BATCH_KEYS))
+              .mapToObj(
+                  key ->
+                      Map.of(
+                          "requestPut",
+                          Map.of(
+                              "key",
+                              bytes(Cast.EXPIRING + key),
+                              "value",
+                              bytes("expires"),
+                              "lease",
+                              lease)))
+              .toList();
+      call(leader, "kv/txn", Map.of("success", puts));
+    }
+    return cast.at(
+        moment,
+        () ->
+            cast.await(
+                "leases to expire", () -> !call(leader, "lease/leases", Map.of()).has("leases")));
+  }
+
+  private long applied(int member) {
+    return call(member, "maintenance/status", Map.of()).get("raftAppliedIndex").getAsLong();
+  }
+
+  private String id(int member) {
+    return call(member, "maintenance/status", Map.of())
+        .getAsJsonObject("header")
+        .get("member_id")
+        .getAsString();
+  }
+
+  /** The range of the keys that begin with a text, which ends in a slash. */
+  private static Map<String, String> prefix(String text) {
+    return Map.of("key", bytes(text), "range_end", bytes(text.replace('/', '0')));
+  }
+
+  private static String bytes(String text) {
+    return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  @CanIgnoreReturnValue
+  private JsonObject call(int member, String method, Map<String, ?> request) {
+    return GSON.fromJson(
+        send(member, method, request, HttpResponse.BodyHandlers.ofString()), JsonObject.class);
+  }
+
+  @CanIgnoreReturnValue
+  private <T> T send(
+      int member, String method, Map<String, ?> request, HttpResponse.BodyHandler<T> body) {
+    HttpResponse<T> response =
+        http.sendAsync(
+                HttpRequest.newBuilder(
+                        URI.create("http://" + etcd.client(member) + "/v3/" + method))
+                    .timeout(Duration.ofSeconds((long) LIMIT_SECONDS))
+                    .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(request)))
+                    .build(),
+                body)
+            .join();
+    if (response.statusCode() != 200) {
+      throw new OpsException(
+          ExitCode.UNAVAILABLE, "etcd refused " + method + ": " + response.body());
+    }
+    return response.body();
+  }
+
+  @Override
+  public void close() {}
+}

@@ -1,0 +1,74 @@
+package io.silkkv.ops.bench.eventful;
+
+import io.silkkv.ops.bench.frame.Flags;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What happens to a cluster under a steady load, in this order. */
+public enum Event {
+  /** Nothing: what the others are compared with. */
+  CALM,
+  /** Another member takes the lead. */
+  TRANSFER,
+  SPLIT,
+  MERGE,
+  /** A shard passes to a new group. */
+  HANDOVER,
+  /** A fourth member is filled. */
+  JOIN,
+  /** It gives its data back, and leaves. */
+  DRAIN,
+  /** Each member in turn stops and starts. */
+  RESTART,
+  /** A follower that the log no longer reaches comes back. */
+  CHECKPOINT,
+  BACKUP,
+  INGEST,
+  /** The time right after a bulk load by puts. */
+  BACKLOG,
+  /** Many keys expire at one moment. */
+  EXPIRY,
+  /** The keys of the bulk load go by one call. */
+  RANGE_DELETE,
+  /** Another client sends as fast as it is answered. */
+  NEIGHBOUR,
+  /** The same with a client that has asked to stay in the background. */
+  BACKGROUND,
+  /** SIGKILL to the leader. */
+  KILL;
+
+  /** The name on the command line. */
+  public String optionName() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /**
+   * Those named, those that they build on, and {@link #CALM}; all when none is named.
+   *
+   * @throws OpsException for an unknown name
+   */
+  public static Set<Event> chosen(List<String> names) {
+    Set<Event> chosen = names.isEmpty() ? EnumSet.allOf(Event.class) : EnumSet.of(CALM);
+    names.forEach(name -> chosen.add(named(name)));
+    Map.of(MERGE, SPLIT, DRAIN, JOIN, RANGE_DELETE, BACKLOG)
+        .forEach(
+            (later, earlier) -> {
+              if (chosen.contains(later)) {
+                chosen.add(earlier);
+              }
+            });
+    return chosen;
+  }
+
+  private static Event named(String name) {
+    List<String> known = Stream.of(values()).map(Event::optionName).toList();
+    if (!known.contains(name)) {
+      throw Flags.bad("--events has '" + name + "': choose from " + String.join(", ", known));
+    }
+    return values()[known.indexOf(name)];
+  }
+}

@@ -1,0 +1,60 @@
+package io.silkkv.ops.bench.eventful;
+
+import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.load.figures.OpFigures;
+import io.silkkv.ops.bench.report.Measurement;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * What one event did to the load, once. Latencies are those of puts or of gets, whichever are
+ * higher.
+ *
+ * @param seconds that the event took
+ * @param worstP99Millis the highest of any ten seconds
+ * @param stage where the slowest call waited; {@code client} when no node held it for half its
+ *     time; empty when unknown
+ * @param failed calls, and reads that returned what they must not
+ * @param p99Micros of each second
+ */
+record Sample(
+    String system,
+    String event,
+    int round,
+    double seconds,
+    double worstP99Millis,
+    double slowestMillis,
+    String stage,
+    long failed,
+    List<Double> p99Micros) {
+  /** Below twice the nodes' threshold, a missing line says nothing. */
+  private static final double SURELY_LOGGED_MILLIS = 40;
+
+  static Sample of(Measurement measured, double seconds, Optional<SlowLogs.Slowest> logged) {
+    LoadResult load = measured.load();
+    double slowest = load.worstMillis(OpFigures::max);
+    boolean logs = SilkVariants.isSilkKv(measured.system());
+    String stage =
+        logged
+            .filter(call -> 2 * call.millis() >= slowest)
+            .map(SlowLogs.Slowest::stage)
+            .orElse(logs && slowest >= SURELY_LOGGED_MILLIS ? "client" : "");
+    SortedMap<Integer, Double> p99 = new TreeMap<>();
+    load.perSecond().stream()
+        .filter(second -> second.count() > 0)
+        .forEach(second -> p99.merge(second.second(), second.p99() / 1e3, Math::max));
+    return new Sample(
+        measured.system(),
+        measured.workload(),
+        measured.round(),
+        seconds,
+        load.worstMillis(OpFigures::worstP99),
+        slowest,
+        stage,
+        load.failed() + load.oracle().mismatches(),
+        List.copyOf(p99.values()));
+  }
+}

@@ -1,0 +1,281 @@
+package io.silkkv.ops.bench.eventful;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.client.KvBatch;
+import io.silkkv.client.KvClient;
+import io.silkkv.client.WriteResult;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.cluster.BulkCommands;
+import io.silkkv.ops.bench.cluster.SilkSystem;
+import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.bench.frame.Bench;
+import io.silkkv.ops.bench.frame.Worker;
+import io.silkkv.ops.bench.load.Settling;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.ReplicaStatus;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The events as an operator of SilkKV brings them about. The planner is paused. */
+final class SilkScript implements Script {
+  /** Beside those of a variant. */
+  static final List<String> SETTINGS =
+      List.of("requests.slow-millis=20ms", "raft.keep-log-bytes=64MiB");
+
+  /** Where the two shards meet: in the middle of the live keys. */
+  static final String MIDDLE = "b/8";
+
+  private static final ByteString FIRST_QUARTER = ByteString.copyFromUtf8("b/0");
+  private static final ByteString SECOND_QUARTER = ByteString.copyFromUtf8("b/4");
+  private static final String NEWCOMER = "n4";
+  private static final int BATCH_KEYS = 100;
+
+  /** Commands belong on another machine. */
+  private static final int NICE = 19;
+
+  private final Cast cast;
+  private final SilkSystem silk;
+  private final AdminClient admin;
+  private final KvClient client;
+  private final BulkCommands commands;
+  private final SlowLogs slowLogs;
+  private final List<String> nodes;
+  private @Nullable Process newcomer;
+
+  SilkScript(Cast cast, SilkSystem silk) {
+    this.cast = cast;
+    this.silk = silk;
+    this.nodes = silk.cluster().spec().nodeIds();
+    this.admin = new AdminClient(silk.endpoints(), Duration.ofMinutes(1));
+    this.client =
+        KvClient.builder().endpoints(silk.endpoints()).deadline(Duration.ofMinutes(1)).build();
+    this.commands = new BulkCommands(cast.site(), silk.endpoints(), NICE);
+    this.slowLogs =
+        new SlowLogs(Stream.concat(nodes.stream(), Stream.of(NEWCOMER)).map(this::log).toList());
+    admin.pausePlacement(true);
+  }
+
+  @Override
+  public Optional<Bench.Action> prepare(Event event) throws IOException, InterruptedException {
+    long first = shardAt(FIRST_QUARTER).shardId();
+    return Optional.of(
+        switch (event) {
+          case CALM -> () -> {};
+          case TRANSFER -> transfer(first);
+          case SPLIT -> () -> awaitRest(first, admin.splitShard(first, SECOND_QUARTER));
+          case MERGE ->
+              () -> awaitRest(admin.mergeShards(first, shardAt(SECOND_QUARTER).shardId()));
+          case HANDOVER ->
+              () -> {
+                admin.handOver(first, AdminClient.NEW_GROUP);
+                awaitRest(first);
+              };
+          case JOIN -> join(first);
+          case DRAIN -> this::drain;
+          case RESTART -> this::restart;
+          case CHECKPOINT -> checkpoint(first);
+          case BACKUP -> command("backup", directory().resolve("backups").toString());
+          case INGEST ->
+              command(
+                  "load",
+                  "--ingest",
+                  "--temp-dir=" + directory(),
+                  commands.file("ingest", cast.plan().bulkBytes() / 2));
+          case BACKLOG -> cast.backlog();
+          case EXPIRY -> expiry();
+          case RANGE_DELETE ->
+              () -> client.deletePrefix(Cast.BULK.getBytes(StandardCharsets.UTF_8));
+          case NEIGHBOUR -> cast.neighbour(silk.name());
+          case BACKGROUND -> cast.neighbour(SilkVariants.BACKGROUND);
+          case KILL -> cast.kill();
+        });
+  }
+
+  private Shard shardAt(ByteString key) {
+    return admin.map().shards().find(key);
+  }
+
+  private Path directory() {
+    return silk.cluster().directory().root();
+  }
+
+  private Path log(String node) {
+    return silk.cluster().directory().logDirectory(node).resolve("node.log");
+  }
+
+  private Bench.Action command(String... words) {
+    return () -> commands.run(List.of(words));
+  }
+
+  private void awaitRest(long... shards) throws InterruptedException {
+    cast.await(
+        "the change of a shard",
+        () -> {
+          ShardMap map = admin.map().shards();
+          return LongStream.of(shards).allMatch(id -> map.byId(id) != null && map.atRest(id));
+        });
+  }
+
+  private Bench.Action transfer(long shard) throws IOException, InterruptedException {
+    String successor = nodes.get((cast.leader() + 1) % nodes.size());
+    return () -> admin.moveLeader(shard, successor);
+  }
+
+  /** The start of its JVM is left out: that takes the CPUs of another machine. */
+  private Bench.Action join(long shard) throws IOException, InterruptedException {
+    Files.createDirectories(log(NEWCOMER).getParent());
+    List<String> words =
+        new ArrayList<>(
+            List.of(
+                "node",
+                "--set=node.id=" + NEWCOMER,
+                "--data-dir=" + silk.cluster().directory().dataDirectory(NEWCOMER),
+                "--address=127.0.0.1:" + (silk.cluster().spec().basePort() + 10 * nodes.size()),
+                "--join=" + String.join(",", silk.endpoints())));
+    silk.settings().forEach(setting -> words.add("--set=" + setting));
+    Process started =
+        cast.plan()
+            .variants()
+            .launcher(silk.name())
+            .command(words)
+            .redirectErrorStream(true)
+            .redirectOutput(log(NEWCOMER).toFile())
+            .start();
+    cast.site().atEnd("process " + started.pid(), () -> started.destroyForcibly().waitFor());
+    newcomer = started;
+    cast.await(NEWCOMER + " to join", () -> !started.isAlive() || isReady(log(NEWCOMER)));
+    if (!started.isAlive()) {
+      throw new OpsException(
+          ExitCode.FAULT, NEWCOMER + " did not join. " + Worker.endOf(log(NEWCOMER)));
+    }
+    String follower = nodes.get((cast.leader() + 1) % nodes.size());
+    return () -> {
+      admin.changeReplicas(shard, NEWCOMER, follower);
+      awaitRest(shard);
+    };
+  }
+
+  private static boolean isReady(Path log) {
+    try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+      return lines.anyMatch(line -> line.startsWith("ready "));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private void drain() throws InterruptedException {
+    admin.setDraining(NEWCOMER, true);
+    cast.await(
+        "the drain",
+        () ->
+            admin.map().shards().groups().stream()
+                .allMatch(group -> group.replicaOn(NEWCOMER) == null));
+    admin.forgetNode(NEWCOMER);
+    Objects.requireNonNull(newcomer).destroy();
+    newcomer.waitFor();
+  }
+
+  private void restart() throws IOException, InterruptedException {
+    for (String node : nodes) {
+      silk.stop(node);
+      silk.start(node);
+    }
+  }
+
+  private Bench.Action checkpoint(long shard) throws IOException, InterruptedException {
+    int leader = cast.leader();
+    int follower = (leader + 1) % nodes.size();
+    admin
+        .map()
+        .leaders()
+        .forEach(
+            (led, node) -> {
+              if (node.equals(nodes.get(follower))) {
+                admin.moveLeader(led, nodes.get(leader));
+              }
+            });
+    String leads = silk.endpoints().get(leader);
+    String follows = silk.endpoints().get(follower);
+    long group = shardAt(FIRST_QUARTER).groupNumber();
+    long applied = group(leads, group).getCommittedIndex();
+    long installed = replica(follows, shard).getInstalledCheckpoints();
+    cast.outrun(
+        silk.pid(follower),
+        () -> {
+          silk.endpoints().stream().filter(node -> !node.equals(follows)).forEach(admin::flush);
+          return group(leads, group).getLogStartIndex() > applied;
+        });
+    return () -> {
+      cast.resume(silk.pid(follower));
+      cast.await(
+          "a checkpoint",
+          () ->
+              replica(follows, shard).getInstalledCheckpoints() > installed
+                  && admin.groups(follows).stream().allMatch(GroupStatus::getWhole));
+    };
+  }
+
+  private GroupStatus group(String address, long number) {
+    return admin.groups(address).stream()
+        .filter(group -> group.getNumber() == number)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private ReplicaStatus replica(String address, long shard) {
+    return admin.status(address).getReplicasList().stream()
+        .filter(replica -> replica.getShardId() == shard)
+        .findFirst()
+        .orElse(ReplicaStatus.getDefaultInstance());
+  }
+
+  private Bench.Action expiry() throws InterruptedException {
+    long moment = cast.expiryMoment();
+    int keys = cast.plan().expiringKeys();
+    for (int from = 0; from < keys; from += BATCH_KEYS) {
+      Duration left = Duration.ofNanos(Math.max(1_000_000, moment - cast.site().bench().nanos()));
+      KvBatch batch = KvBatch.create();
+      IntStream.range(from, Math.min(keys, from + BATCH_KEYS))
+          .forEach(key -> batch.put(Cast.EXPIRING + key, "expires", left));
+      WriteResult unused = client.write(batch);
+    }
+    return cast.at(
+        moment,
+        () -> {
+          long began = cast.site().bench().nanos();
+          while (silk.expiredKeys() < keys) {
+            if (cast.site().bench().secondsSince(began) > LIMIT_SECONDS) {
+              throw new OpsException(ExitCode.UNAVAILABLE, "gave up waiting for keys to expire");
+            }
+            Settling.pause(1);
+          }
+        });
+  }
+
+  @Override
+  public Optional<SlowLogs.Slowest> slowest() throws IOException {
+    return slowLogs.slowest();
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    admin.close();
+  }
+}

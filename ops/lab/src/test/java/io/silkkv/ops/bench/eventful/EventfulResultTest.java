@@ -1,0 +1,53 @@
+package io.silkkv.ops.bench.eventful;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.ops.bench.report.MachineFacts;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class EventfulResultTest {
+  private final List<Sample> samples = new ArrayList<>();
+  private final EventfulResult result =
+      new EventfulResult("silkkv bench", MachineFacts.read(null), samples);
+
+  private void add(String system, String event, int round, double p99, String stage, long failed) {
+    samples.add(
+        new Sample(
+            system,
+            event,
+            round,
+            1,
+            p99,
+            10 * p99,
+            stage,
+            failed,
+            Collections.nCopies(round, p99)));
+  }
+
+  @Test
+  void aRowHasTheMedianRoundBesideItsOwnSystemsCalm() {
+    add("silkkv", "calm", 1, 4, "", 0);
+    add("etcd", "calm", 1, 8, "", 0);
+    add("silkkv", "split", 1, 40, "gc", 0);
+    add("silkkv", "split", 2, 6, "queue", 0);
+    add("silkkv", "split", 3, 10, "apply", 0);
+    add("etcd", "kill", 1, 800, "", 3);
+    assertThat(result.text().lines().map(line -> line.replaceAll(" +", " ")))
+        .contains(
+            "split silkkv 1.00 10.0ms 6.00ms-40.0ms 2.50 100ms apply 0",
+            "kill etcd 1.00 800ms 800ms-800ms 100.00 8.00s - 3")
+        .hasSize(5);
+    assertThat(result.page()).contains("\"total\":5", "<b>split</b>", "<td>apply</td>");
+  }
+
+  @Test
+  void onlyFailuresOfSilkKvFailTheRun() {
+    add("etcd", "kill", 1, 800, "", 3);
+    assertThat(result.isFlawless()).isTrue();
+    add("silkkv", "kill", 1, 800, "", 1);
+    assertThat(result.isFlawless()).isFalse();
+  }
+}

@@ -1,0 +1,10 @@
+package io.silkkv.ops.chaos.txn;
+
+/** What a caller has learned of a write. */
+enum Outcome {
+  COMMITTED,
+  /** It was not applied, and never will be. */
+  REFUSED,
+  /** It may be applied at any time, also after the caller has given up. */
+  UNKNOWN
+}

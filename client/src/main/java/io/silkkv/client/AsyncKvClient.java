@@ -170,6 +170,16 @@ public final class AsyncKvClient {
                 });
   }
 
+  /** See {@link KvClient#lock(LockOptions)}. It has no deadline: cancel the future to give up. */
+  public CompletableFuture<KvLock> lock(LockOptions options) {
+    return LockCall.patient(core, options, deadlineNanos).start();
+  }
+
+  /** See {@link KvClient#tryLock(LockOptions, Duration)}. */
+  public CompletableFuture<Optional<KvLock>> tryLock(LockOptions options, Duration wait) {
+    return LockCall.within(core, options, deadlineNanos, wait).start();
+  }
+
   private <T> CompletableFuture<T> submit(Supplier<Operation<T>> request) {
     try {
       return core.callAsync(request.get());

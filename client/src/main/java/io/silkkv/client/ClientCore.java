@@ -1,5 +1,7 @@
 package io.silkkv.client;
 
+import com.google.protobuf.ByteString;
+import io.silkkv.router.ShardMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -25,6 +27,7 @@ final class ClientCore {
   private final ClientLoop loop = new ClientLoop();
   private final Callbacks callbacks = new Callbacks(loop::whenIdle, loop::wake);
   private final Dispatcher dispatcher;
+  private final Timers timers;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   private ClientCore(ClientOptions options, SystemSources sources) {
@@ -32,6 +35,7 @@ final class ClientCore {
     this.sources = sources;
     this.limit = new InFlightLimit(options.maxInFlightCalls(), options.maxInFlightBytes());
     this.dispatcher = new Dispatcher(loop, sources, options, limit);
+    this.timers = new Timers(loop, new RetryPolicy(sources.random()));
   }
 
   static ClientCore start(ClientOptions options, SystemSources sources) {
@@ -46,14 +50,36 @@ final class ClientCore {
     return limit;
   }
 
-  /** The moment after which a call that starts now has failed. */
-  long deadlineAfter(long nanos) {
-    return sources.nanoTime().getAsLong() + nanos;
+  Timers timers() {
+    return timers;
   }
 
-  /** Opens a watch and waits for that. */
-  KvWatch watch(WatchOptions what, long deadlineNanos) {
-    return new WatchRun(this, dispatcher.watches(), what, deadlineNanos).open();
+  boolean isClosed() {
+    return closed.get();
+  }
+
+  long now() {
+    return sources.nanoTime().getAsLong();
+  }
+
+  /** The moment after which a call that starts now has failed. */
+  long deadlineAfter(long nanos) {
+    return now() + nanos;
+  }
+
+  /** 16 bytes that no other client has. */
+  ByteString freshId() {
+    return sources.sessionIds().get();
+  }
+
+  /** Only for the I/O thread; null before the first call. */
+  @Nullable ShardMap map() {
+    return dispatcher.map();
+  }
+
+  /** A watch that is not open yet. */
+  WatchRun watchRun(WatchOptions what, long deadlineNanos) {
+    return new WatchRun(this, dispatcher.watches(), what, deadlineNanos);
   }
 
   /** Where the application's code runs, and may block. */
@@ -136,6 +162,27 @@ final class ClientCore {
     return operation.future();
   }
 
+  /** Like {@link #submit}, for a call that needs no room. */
+  <T> CompletableFuture<T> submitOwn(Operation<T> operation) {
+    operation.ofTheClient();
+    start(operation);
+    return operation.future();
+  }
+
+  /**
+   * Like {@link #submitOwn}, ahead of earlier writes to its keys, and never as a background call.
+   * Only for the I/O thread.
+   */
+  <T> CompletableFuture<T> submitAhead(WriteOperation<T> operation) {
+    if (closed.get()) {
+      return CompletableFuture.failedFuture(new KvException.Closed(false));
+    }
+    operation.ofTheClient();
+    operation.urgent();
+    dispatcher.begin(operation);
+    return operation.future();
+  }
+
   /** Starts a call when there is room and waits for its outcome. */
   <T> T call(Operation<T> operation) {
     CallListener.Call call = options.hooks().listener().started(operation.name());
@@ -200,6 +247,7 @@ final class ClientCore {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
+    loop.execute(timers::close);
     loop.execute(dispatcher::close);
     try {
       loop.awaitEnd(CLOSE_NANOS - CLOSE_NANOS / 10);
@@ -226,11 +274,13 @@ final class ClientCore {
     } catch (RejectedExecutionException ended) {
       // Closed in the meantime; the caller learns it below.
     }
-    limit.release(operation.weight());
+    if (operation.hasRoom()) {
+      limit.release(operation.weight());
+    }
     operation.future().completeExceptionally(new KvException.Closed(false));
   }
 
   private long remainingNanos(Operation<?> operation) {
-    return Math.max(0, operation.deadlineNanos() - sources.nanoTime().getAsLong());
+    return Math.max(0, operation.deadlineNanos() - now());
   }
 }

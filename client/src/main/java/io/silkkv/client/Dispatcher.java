@@ -72,6 +72,10 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
         new Hedges(options.hedgePercent(), routes, sources.nanoTime(), loop::schedule, this::hedge);
   }
 
+  @Nullable ShardMap map() {
+    return routes.map();
+  }
+
   WatchStreams watches() {
     return watches;
   }

@@ -154,6 +154,14 @@ public final class KvBatch {
     return ifValue(utf8(key), utf8(value));
   }
 
+  /**
+   * Only if nobody else has taken the lock since, and it has neither expired nor been released. For
+   * {@link KvClient#write}, the lock's key must lie in the batch's shard.
+   */
+  public KvBatch ifHeld(KvLock lock) {
+    return lock.guard(this);
+  }
+
   /** Number of changes so far. */
   public int size() {
     return request.getMutationsCount();

@@ -221,13 +221,61 @@ public final class KvClient implements AutoCloseable {
    * acknowledged later. Close it when you are done.
    */
   public KvWatch watch(WatchOptions options) {
-    return core.watch(options, deadlineNanos);
+    return core.watchRun(options, deadlineNanos).open();
+  }
+
+  /**
+   * Takes a lock, and waits for it as long as it takes, also while the cluster does not answer. An
+   * interrupt ends the wait. Close the lock when you are done.
+   */
+  public KvLock lock(LockOptions options) {
+    return LockCall.patient(core, options, deadlineNanos).await();
+  }
+
+  /** Takes the lock in a key, with a lifetime of 15 s. */
+  public KvLock lock(String key) {
+    return lock(LockOptions.key(key));
+  }
+
+  /**
+   * Like {@link #lock(LockOptions)}, but begins no try after a time. If the last one failed, it
+   * throws that failure.
+   *
+   * @return empty when another still holds the lock
+   */
+  public Optional<KvLock> tryLock(LockOptions options, Duration wait) {
+    return LockCall.within(core, options, deadlineNanos, wait).await();
+  }
+
+  /** Takes the lock in a key if it is free, with a lifetime of 15 s. */
+  public Optional<KvLock> tryLock(String key) {
+    return tryLock(LockOptions.key(key), Duration.ZERO);
+  }
+
+  /** The election that a lock decides. */
+  public KvElection election(LockOptions options) {
+    return new KvElection(this, options);
+  }
+
+  /** The election in a key. A dead leader is replaced within about 15 s. */
+  public KvElection election(String key) {
+    return election(LockOptions.key(key));
+  }
+
+  /**
+   * A new lease without keys. Close it when you are done.
+   *
+   * @param ttl how long its keys outlast this process; see {@link LockOptions#ttl}
+   */
+  public KvLease lease(Duration ttl) {
+    return new KvLease(this, core, ttl, deadlineNanos);
   }
 
   /**
    * Fails the calls in flight and closes the connections, also for all other views of this client.
    * Frees the client's sessions in the shards that it wrote to; when the cluster does not answer
-   * within a second, they are left to expire. Returns within three seconds. Idempotent.
+   * within a second, they are left to expire. So are its locks and ephemeral keys, which are lost.
+   * Returns within three seconds. Idempotent.
    */
   @Override
   public void close() {

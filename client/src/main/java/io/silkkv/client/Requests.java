@@ -84,7 +84,7 @@ final class Requests {
     return write(batch, Requests::result, deadlineNanos);
   }
 
-  private static <T> WriteOperation<T> write(
+  static <T> WriteOperation<T> write(
       KvBatch batch, Function<WriteResponse, T> outcome, long deadlineNanos) {
     WriteRequest request = batch.toRequest();
     refuse(LIMITS.check(request));
@@ -113,7 +113,7 @@ final class Requests {
   }
 
   /** So that an error names the caller's argument, and not its place in a batch. */
-  private static void check(byte[] key, @Nullable Duration ttl) {
+  static void check(byte[] key, @Nullable Duration ttl) {
     refuse(LIMITS.checkKey("key", ByteString.copyFrom(key)));
     refuse(ttl == null ? null : Limits.checkTtl("ttl", KvBatch.millis(ttl)));
   }

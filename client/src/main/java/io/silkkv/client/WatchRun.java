@@ -64,11 +64,16 @@ final class WatchRun implements KvWatch.Source {
     this.owesCaughtUp = start.hasScanFrom() || start.getPositionsCount() > 0;
   }
 
+  /** Opens the watch. The future has no deadline, and completes on the I/O thread. */
+  CompletableFuture<KvWatch> start() {
+    streams.start(this);
+    return opened;
+  }
+
   /** Opens the watch, on the application's thread. */
   KvWatch open() {
-    streams.start(this);
     try {
-      return opened.get(deadlineNanos, TimeUnit.NANOSECONDS);
+      return start().get(deadlineNanos, TimeUnit.NANOSECONDS);
     } catch (InterruptedException interrupt) {
       cancel();
       Thread.currentThread().interrupt();
@@ -271,7 +276,7 @@ final class WatchRun implements KvWatch.Source {
 
   @Override
   public long nanoTime() {
-    return core.deadlineAfter(0);
+    return core.now();
   }
 
   @Override

@@ -22,6 +22,7 @@ final class WriteOperation<T> extends Operation<T> {
   private WriteRequest request;
   private boolean inOneShard = true;
   private boolean renewed;
+  private boolean urgent;
   private WriteSessions.@Nullable Ticket ticket;
 
   /**
@@ -69,7 +70,9 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   void fill(StreamCall.Builder call, RequestHeader header) {
-    WriteRequest.Builder attempt = request.toBuilder().setHeader(header);
+    WriteRequest.Builder attempt =
+        request.toBuilder()
+            .setHeader(urgent ? header.toBuilder().clearBackground().build() : header);
     if (ticket != null) {
       attempt.setSession(ticket.attempt());
     }
@@ -102,6 +105,11 @@ final class WriteOperation<T> extends Operation<T> {
       return "write";
     }
     return request.getMutations(0).getKindCase().name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Before the start: it gives way to nobody, also in a background client. */
+  void urgent() {
+    urgent = true;
   }
 
   WriteRequest request() {

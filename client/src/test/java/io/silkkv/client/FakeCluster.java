@@ -293,6 +293,15 @@ final class FakeCluster implements AutoCloseable {
     return GetResponse.newBuilder().setFound(true).setValue(value).setVersion(version).build();
   }
 
+  /** It stays until a test calls {@link #expire}. */
+  private GetResponse expiring(ByteString value, long millis) {
+    return entry(value).toBuilder().setMillisLeft(millis).build();
+  }
+
+  synchronized void expire(String key) {
+    data.remove(ByteString.copyFromUtf8(key));
+  }
+
   private StreamReply.Builder closeSession(FakeNode node, WriteRequest write) {
     ByteString key = write.getCloseSession().getKey();
     ErrorDetail refusal = refusal(node, write.getHeader(), key, KeyOrder.next(key));
@@ -336,6 +345,13 @@ final class FakeCluster implements AutoCloseable {
     for (Mutation mutation : write.getMutationsList()) {
       if (mutation.hasPut()) {
         data.put(mutation.getPut().getKey(), entry(mutation.getPut().getValue()));
+      } else if (mutation.hasExpiringPut()) {
+        Mutation.ExpiringPut put = mutation.getExpiringPut();
+        data.put(put.getKey(), expiring(put.getValue(), put.getTtlMillis()));
+      } else if (mutation.hasTouch()) {
+        data.computeIfPresent(
+            mutation.getTouch().getKey(),
+            (key, old) -> expiring(old.getValue(), mutation.getTouch().getTtlMillis()));
       } else if (mutation.hasDeleteRange()) {
         version++;
         ByteString start = mutation.getDeleteRange().getStart();

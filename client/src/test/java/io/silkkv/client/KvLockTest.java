@@ -1,0 +1,300 @@
+package io.silkkv.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.v1.Mutation;
+import io.silkkv.v1.StreamCall;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The clock moves only when a test moves it. */
+@Timeout(60)
+class KvLockTest {
+  private static final Duration TTL = Duration.ofMillis(300);
+  private static final LockOptions LOCK = LockOptions.key("lock").ttl(TTL);
+
+  private final FakeCluster cluster = new FakeCluster(1, "m");
+  private final AtomicLong nanos = new AtomicLong();
+  private final KvClient client = cluster.client(nanos::get);
+  private final KvClient other = cluster.client(nanos::get);
+
+  @AfterEach
+  void stop() {
+    client.close();
+    other.close();
+    cluster.close();
+  }
+
+  @Test
+  void aWaiterGetsAHigherTokenAfterTheRelease() {
+    KvLock first = client.lock(LOCK);
+    CompletableFuture<KvLock> waiter = other.async().lock(LOCK);
+    assertThat(other.tryLock("lock")).isEmpty();
+    assertThat(client.tryLock("lock")).as("not reentrant").isEmpty();
+    assertThat(waiter).isNotDone();
+
+    assertThat(first.release().join()).isTrue();
+
+    assertThat(waiter.join().token()).isGreaterThan(first.token());
+    assertThat(first.isHeld()).isFalse();
+    assertThat(first.release().join()).isFalse();
+    assertThatThrownBy(first.lost()::join).isInstanceOf(CancellationException.class);
+  }
+
+  @Test
+  void aRenewedLockOutlastsItsLifetimeAndStillGuardsWrites() {
+    KvLock lock = client.lock(LOCK);
+    for (int i = 0; i < 5; i++) {
+      passAThird(List.of(lock));
+    }
+
+    assertThat(lock.isHeld()).isTrue();
+    assertThat(client.write(KvBatch.create().ifHeld(lock).put("a", "1")).applied()).isTrue();
+  }
+
+  @Test
+  void aFormerHolderCanNeitherWriteNorRenewNorRelease() {
+    KvLock renewing = client.lock(LOCK);
+    cluster.expire("lock");
+    KvLock releasing = client.lock(LOCK);
+    cluster.expire("lock");
+    KvLock current = other.lock(LOCK.ttl(Duration.ofDays(1)));
+
+    assertThat(client.write(KvBatch.create().ifHeld(renewing).put("a", "1")).applied()).isFalse();
+    assertThat(releasing.release().join()).isFalse();
+    pass(100);
+
+    assertThat(renewing.lost().join()).contains("deleted or overwritten");
+    assertThat(other.get("lock").orElseThrow().version()).isEqualTo(current.token());
+  }
+
+  @Test
+  void aRenewalCountsFromWhenItWasSent() {
+    KvLock lock = client.lock(LOCK);
+    delayRenewals(150);
+    passAThird(List.of(lock));
+
+    nanos.set(TimeUnit.MILLISECONDS.toNanos(100 + 269));
+    assertThat(lock.isHeld()).isTrue();
+    pass(1);
+    assertThat(lock.isHeld()).isFalse();
+    assertThat(lock.lost().join()).contains("not renewed in time");
+  }
+
+  @Test
+  void aLateRenewalBringsNoLockBack() {
+    KvLock lock = client.lock(LOCK);
+    delayRenewals(170);
+    pass(100);
+
+    assertThat(lock.lost().join()).contains("not renewed in time");
+    assertThat(lock.isHeld()).isFalse();
+  }
+
+  /** The first one succeeds after so long, the others never. */
+  private void delayRenewals(long millis) {
+    AtomicBoolean first = new AtomicBoolean(true);
+    cluster.script(
+        (node, call) -> {
+          if (!first.getAndSet(false)) {
+            return FakeCluster.NO_REPLY;
+          }
+          pass(millis);
+          return null;
+        });
+  }
+
+  @Test
+  void aLockThatRanOutOnItsWayIsNotHandedOver() {
+    cluster.script(
+        (node, call) -> {
+          pass(270);
+          return null;
+        });
+
+    assertThatThrownBy(() -> client.tryLock(LOCK, Duration.ZERO))
+        .isInstanceOf(KvException.DeadlineExceeded.class)
+        .hasMessageContaining("lifetime had ended");
+    awaitAbsent("lock");
+  }
+
+  @Test
+  void aTryWithAnUnknownOutcomeLeavesNoLockBehind() {
+    cluster.script(
+        (node, call) -> {
+          cluster.script((n, c) -> null);
+          cluster.execute(node, call);
+          pass(5000);
+          return FakeCluster.NO_REPLY;
+        });
+
+    KvLock lock = client.lock(LOCK);
+
+    assertThat(client.get("lock").orElseThrow().version()).isEqualTo(lock.token());
+  }
+
+  @Test
+  void aWaiterThatGivesUpAtTheLastMomentLeavesNoLockBehind() throws InterruptedException {
+    BlockingQueue<Runnable> callbacks = new LinkedBlockingQueue<>();
+    try (KvClient slow =
+        cluster.client(cluster.client().callbackExecutor(callbacks::add), nanos::get)) {
+      CompletableFuture<KvLock> waiter = slow.async().lock(LOCK);
+      Runnable delivery = callbacks.take();
+      assertThat(client.get("lock")).isPresent();
+
+      waiter.cancel(false);
+      delivery.run();
+
+      awaitAbsent("lock");
+    }
+  }
+
+  @Test
+  void theApplicationsBacklogDoesNotHoldUpARenewal() {
+    try (KvClient full =
+        cluster.client(cluster.client().background(true).maxInFlightCalls(1), nanos::get)) {
+      KvLock lock = full.lock(LOCK);
+      cluster.script((node, call) -> isUrgentRenewal(call) ? null : FakeCluster.NO_REPLY);
+      var stuck = full.async().write(KvBatch.create().ifHeld(lock).put("a", "1"));
+
+      passAThird(List.of(lock));
+
+      assertThat(stuck).isNotDone();
+    }
+  }
+
+  @Test
+  void aWaitEndsWithItsTimeAnInterruptOrTheClient() {
+    KvLock held = other.lock(LOCK.ttl(Duration.ofDays(1)));
+    var limited = client.async().tryLock(LOCK, Duration.ofSeconds(1));
+    var patient = client.async().lock(LOCK);
+    pass(1000);
+    assertThat(limited.join()).isEmpty();
+
+    Thread.currentThread().interrupt();
+    assertThatThrownBy(() -> client.lock(LOCK)).isInstanceOf(KvException.Interrupted.class);
+    assertThat(Thread.interrupted()).isTrue();
+
+    client.close();
+    assertThatThrownBy(patient::join).hasCauseInstanceOf(KvException.Closed.class);
+    assertThatThrownBy(() -> client.lock(LOCK)).isInstanceOf(KvException.Closed.class);
+
+    other.close();
+    assertThat(held.isHeld()).isFalse();
+    assertThat(held.lost().join()).contains("closed");
+    held.close();
+  }
+
+  @Test
+  void badInputIsRefusedInsteadOfWaitedFor() {
+    client.put("data", "for ever");
+
+    assertThatThrownBy(() -> client.lock("data")).hasMessageContaining("is no lock");
+    assertThatThrownBy(() -> client.lock("")).hasMessageContaining("key must not be empty");
+    assertThatThrownBy(() -> LOCK.ttl(Duration.ofMillis(99))).hasMessageContaining("100 ms");
+    assertThatThrownBy(() -> LOCK.holder("x".repeat(1025))).hasMessageContaining("1024 bytes");
+  }
+
+  @Test
+  void anElectionNamesItsLeader() {
+    KvElection election = client.election(LOCK.watching());
+    assertThat(election.leader()).isEmpty();
+    KvLock first = election.campaign("host a").join();
+    var second = other.election(LOCK.watching()).campaign("host b");
+    assertThat(election.leader()).contains("host a");
+
+    first.close();
+
+    assertThat(second.join().isHeld()).as("though these nodes serve no watch").isTrue();
+    assertThat(election.leader()).contains("host b");
+  }
+
+  @Test
+  void aLeaseRenewsInOneBatchPerShard() {
+    KvLease lease = client.lease(TTL);
+    List<EphemeralKey> keys =
+        Stream.of("a", "x", "b", "y").map(key -> lease.put(key, "up")).toList();
+    long before = cluster.calls();
+
+    passAThird(keys);
+
+    assertThat(cluster.calls() - before).isEqualTo(2);
+    lease.close();
+    assertThat(client.stream(ScanOptions.all())).isEmpty();
+    assertThatThrownBy(() -> lease.put("a", "up")).isInstanceOf(KvException.Closed.class);
+  }
+
+  @Test
+  void lostKeysAndASplitLeaveTheOtherKeysOfALease() {
+    KvLease lease = client.lease(TTL);
+    List<EphemeralKey> kept = new ArrayList<>();
+    List<EphemeralKey> taken = new ArrayList<>();
+    for (int i = 10; i < 40; i++) {
+      (i % 3 == 0 ? taken : kept).add(lease.put("k" + i, "up"));
+    }
+    taken.forEach(key -> other.put(key.key(), new byte[1]));
+    cluster.split("k25");
+
+    passAThird(kept);
+
+    taken.forEach(key -> assertThat(key.lost().join()).contains("overwritten"));
+    lease.close();
+    assertThat(client.stream(ScanOptions.all())).hasSameSizeAs(taken);
+  }
+
+  @Test
+  void aLeaseKeepsItsLimitsAndReplacesAKey() {
+    KvLease lease = client.lease(TTL);
+    String value = "v".repeat(1019);
+    List<EphemeralKey> keys = new ArrayList<>();
+    for (int i = 1000; i < 2000; i++) {
+      keys.add(lease.put("k" + i, value));
+    }
+    assertThatThrownBy(() -> lease.put("more", "")).hasMessageContaining("1000 keys");
+    assertThatThrownBy(() -> lease.put("k1000", value + "v")).hasMessageContaining("1024 bytes");
+
+    keys.set(0, lease.put("k1000", value)).close();
+
+    passAThird(keys);
+  }
+
+  private void pass(long millis) {
+    nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+  }
+
+  /** Returns once all keys are renewed. */
+  private void passAThird(List<? extends EphemeralKey> keys) {
+    long due = nanos.addAndGet(TTL.toNanos() / 3);
+    for (EphemeralKey key : keys) {
+      while (key.renewedNanos() != due) {
+        assertThat(key.isHeld()).isTrue();
+        LockSupport.parkNanos(1_000_000);
+      }
+    }
+  }
+
+  private void awaitAbsent(String key) {
+    while (other.get(key).isPresent()) {
+      LockSupport.parkNanos(1_000_000);
+    }
+  }
+
+  private static boolean isUrgentRenewal(StreamCall call) {
+    return !call.getWrite().getHeader().getBackground()
+        && call.getWrite().getMutationsList().stream().anyMatch(Mutation::hasTouch);
+  }
+}

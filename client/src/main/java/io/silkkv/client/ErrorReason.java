@@ -59,5 +59,7 @@ public enum ErrorReason {
   /** The cluster's feature level is too low for the call. */
   UNSUPPORTED,
   /** Changes that a watch needs are not kept any more. */
-  HISTORY_LOST
+  HISTORY_LOST,
+  /** Other transactions kept the keys of this one locked. */
+  CONFLICT
 }

@@ -205,7 +205,7 @@ public abstract sealed class KvException extends RuntimeException {
       case UNAUTHENTICATED, PERMISSION_DENIED -> new AccessDenied(reason, message, maybeApplied);
       case VIEW_EXPIRED -> new ViewExpired(message);
       case HISTORY_LOST -> new HistoryLost(message);
-      case OVERLOADED, DISK_FULL -> new Overloaded(reason, message, maybeApplied);
+      case OVERLOADED, DISK_FULL, CONFLICT -> new Overloaded(reason, message, maybeApplied);
       case SESSION_EXPIRED -> new SessionExpired(message, maybeApplied);
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message, maybeApplied, null);
       case DATA_CORRUPT, INTERNAL -> new NodeFault(reason, message, maybeApplied);
@@ -240,6 +240,7 @@ public abstract sealed class KvException extends RuntimeException {
       case NOT_A_NUMBER -> ErrorReason.NOT_A_NUMBER;
       case COUNTER_OVERFLOW -> ErrorReason.COUNTER_OVERFLOW;
       case UNSUPPORTED -> ErrorReason.UNSUPPORTED;
+      case CONFLICT -> ErrorReason.CONFLICT;
       // A newer node may know reasons that this client does not.
       case INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> ErrorReason.INTERNAL;
     };

@@ -36,10 +36,12 @@ public enum Feature {
   /** Zones and the placement policy in the map. */
   PLACEMENT(4),
   /** Blob files: in the engines, and so in checkpoints and backups. */
-  BLOB_FILES(5);
+  BLOB_FILES(5),
+  /** Log entries with steps of transactions, and votes in the shard's state. */
+  TRANSACTIONS(6);
 
   /** The highest level that this build understands. */
-  public static final int SUPPORTED_LEVEL = 5;
+  public static final int SUPPORTED_LEVEL = 6;
 
   private final int level;
 

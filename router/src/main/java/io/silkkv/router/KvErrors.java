@@ -132,6 +132,7 @@ public final class KvErrors {
       case NOT_LEADER, NO_LEADER, UNAVAILABLE, SHUTTING_DOWN, TOO_MANY_HOPS, TOO_STALE ->
           Status.Code.UNAVAILABLE;
       case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
+      case CONFLICT -> Status.Code.ABORTED;
       case DEADLINE_EXCEEDED -> Status.Code.DEADLINE_EXCEEDED;
       case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;
       case PERMISSION_DENIED -> Status.Code.PERMISSION_DENIED;

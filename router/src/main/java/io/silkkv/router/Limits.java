@@ -12,6 +12,7 @@ import io.silkkv.v1.WriteRequest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +46,15 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
 
   /** Increments of one write: the shard remembers the result of each for a retry. */
   public static final int MAX_INCREMENTS = 64;
+
+  /** Shards of one commit or snapshot get. */
+  public static final int TRANSACTION_SHARDS = 64;
+
+  /** Different keys of one commit or snapshot get. */
+  public static final int TRANSACTION_KEYS = 1000;
+
+  /** Of one commit or snapshot get, counted like {@link #batchBytes}. */
+  public static final int TRANSACTION_BYTES = 1 << 20;
 
   /** What a cluster accepts unless it is told less. */
   public static final Limits DEFAULT = new Limits(MAX_KEY_BYTES, MAX_VALUE_BYTES, MAX_BATCH_BYTES);
@@ -143,6 +153,61 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
           "mutations",
           "mutations is empty: a write needs at least one put or delete");
     }
+    return checkItems(request);
+  }
+
+  /** Checks a commit. How many shards it has, only a map can tell. */
+  public @Nullable ErrorDetail checkCommit(WriteRequest request) {
+    int items = request.getMutationsCount() + request.getConditionsCount();
+    if (request.hasCloseSession()) {
+      return KvErrors.badField(
+          Reason.INVALID_ARGUMENT,
+          "close_session",
+          "a commit cannot close a session: send a write");
+    }
+    if (items == 0) {
+      return KvErrors.badField(
+          Reason.INVALID_ARGUMENT,
+          "mutations",
+          "the commit is empty: give it a mutation or a condition");
+    }
+    for (int i = 0; i < request.getMutationsCount(); i++) {
+      if (request.getMutations(i).hasDeleteRange()) {
+        String field = "mutations[" + i + "].delete_range";
+        return KvErrors.badField(
+            Reason.INVALID_ARGUMENT,
+            field,
+            field + " is not allowed in a commit: delete single keys, or send a write");
+      }
+    }
+    ErrorDetail fault = ofTransactions().checkItems(request);
+    return fault != null || items <= TRANSACTION_KEYS
+        ? fault
+        : checkKeyCount("mutations", Routing.keys(request));
+  }
+
+  /** Checks a snapshot get; no key at all is fine. */
+  public @Nullable ErrorDetail checkSnapshot(BatchGetRequest request) {
+    ErrorDetail fault = checkKeyCount("keys", request.getKeysList().stream());
+    return fault != null ? fault : ofTransactions().check(request);
+  }
+
+  private Limits ofTransactions() {
+    return new Limits(keyBytes, valueBytes, Math.min(batchBytes, TRANSACTION_BYTES));
+  }
+
+  private static @Nullable ErrorDetail checkKeyCount(String field, Stream<ByteString> keys) {
+    return keys.distinct().skip(TRANSACTION_KEYS).findAny().isEmpty()
+        ? null
+        : KvErrors.badField(
+            Reason.BATCH_TOO_LARGE,
+            field,
+            "a transaction may have "
+                + TRANSACTION_KEYS
+                + " keys, and this one has more: split it");
+  }
+
+  private @Nullable ErrorDetail checkItems(WriteRequest request) {
     ErrorDetail fault = request.hasSession() ? checkSession(request.getSession()) : null;
     long bytes = 0;
     for (int i = 0; fault == null && i < request.getConditionsCount(); i++) {

@@ -1,6 +1,7 @@
 package io.silkkv.router;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,6 +162,20 @@ public final class Routing {
     };
   }
 
+  /** The key by which a commit is routed. Its shard keeps the commit's session. */
+  public static ByteString homeKey(WriteRequest commit) {
+    return commit.getMutationsCount() > 0
+        ? key(commit.getMutations(0))
+        : commit.getConditions(0).getKey();
+  }
+
+  /** The keys that a write changes or tests, as often as it names them. */
+  public static Stream<ByteString> keys(WriteRequest write) {
+    return Stream.concat(
+        write.getMutationsList().stream().map(Routing::key),
+        write.getConditionsList().stream().map(Condition::getKey));
+  }
+
   /** Whether all that a mutation changes lies in a shard. */
   private static boolean isIn(Shard shard, Mutation mutation) {
     if (!shard.contains(key(mutation))) {
@@ -209,7 +225,7 @@ public final class Routing {
                 + KeyText.show(key)
                 + " in shard "
                 + map.find(key).shardId()
-                + ": send one write per shard"
+                + ": send one write per shard, or use commit"
                 + advice(map.policy().keepTogether(), first, key)));
   }
 

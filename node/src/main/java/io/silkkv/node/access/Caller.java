@@ -127,7 +127,8 @@ public final class Caller {
     if (header.getHops() != 0
         || !header.getUser().isEmpty()
         || header.getShardId() == ShardMap.META_SHARD_ID
-        || request.hasReadIndex()) {
+        || request.hasReadIndex()
+        || request.hasPart()) {
       return refusal(Right.NODE);
     }
     Identity identity = identity();

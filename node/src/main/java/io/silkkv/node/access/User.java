@@ -65,7 +65,9 @@ record User(
       case BATCH_GET -> first(call.getBatchGet().getKeysList(), this::toRead);
       case WRITE -> toWrite(call.getWrite());
       case SCAN -> toScan(call.getScan().getStart(), call.getScan().getEnd());
-      case READ_INDEX -> lacks(Right.NODE);
+      case COMMIT -> toWrite(call.getCommit());
+      case SNAPSHOT_GET -> first(call.getSnapshotGet().getKeysList(), this::toRead);
+      case READ_INDEX, PART -> lacks(Right.NODE);
       case RELEASE_VIEW, CALL_NOT_SET -> null;
     };
   }

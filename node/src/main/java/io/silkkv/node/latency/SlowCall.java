@@ -53,6 +53,9 @@ record SlowCall(
       case BATCH_GET -> call.getBatchGet().getKeysList();
       case WRITE -> call.getWrite().getMutationsList().stream().map(Routing::key).toList();
       case SCAN -> List.of(call.getScan().getStart());
+      case COMMIT -> Routing.keys(call.getCommit()).distinct().toList();
+      case SNAPSHOT_GET -> call.getSnapshotGet().getKeysList();
+      case PART -> Routing.keys(call.getPart().getWrite()).distinct().toList();
       case READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> List.of();
     };
   }

@@ -114,6 +114,7 @@ public final class BackgroundCalls {
   private static boolean isWork(StreamCall call, RequestHeader header) {
     return header.getShardId() != ShardMap.META_SHARD_ID
         && !call.hasReadIndex()
+        && !call.hasPart()
         && !call.hasReleaseView()
         && !call.getWrite().hasCloseSession();
   }
@@ -174,7 +175,7 @@ public final class BackgroundCalls {
   }
 
   private static long cost(StreamCall call) {
-    long entries = call.getBatchGet().getKeysCount();
+    long entries = (long) call.getBatchGet().getKeysCount() + call.getSnapshotGet().getKeysCount();
     if (call.hasScan()) {
       long limit = call.getScan().getLimit();
       entries = limit > 0 ? Math.min(limit, PAGE_ENTRIES) : PAGE_ENTRIES;

@@ -43,6 +43,7 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
     }
     return switch (call.getCallCase()) {
       case WRITE -> call.toBuilder().setWrite(bind(call.getWrite(), user)).build();
+      case COMMIT -> call.toBuilder().setCommit(bind(call.getCommit(), user)).build();
       case SCAN ->
           call.toBuilder()
               .setScan(call.getScan().toBuilder().setHeader(header(call, user)))
@@ -51,7 +52,7 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
           call.toBuilder()
               .setReleaseView(call.getReleaseView().toBuilder().setHeader(header(call, user)))
               .build();
-      case GET, BATCH_GET, READ_INDEX, CALL_NOT_SET -> call;
+      case GET, BATCH_GET, SNAPSHOT_GET, PART, READ_INDEX, CALL_NOT_SET -> call;
     };
   }
 

@@ -19,8 +19,8 @@ public enum CallKind {
   /** What a call is taken for until it proves to be something else. */
   static CallKind first(StreamCall call) {
     return switch (call.getCallCase()) {
-      case WRITE -> SHORT_WRITE;
-      case BATCH_GET -> BATCH_READ;
+      case WRITE, COMMIT, PART -> SHORT_WRITE;
+      case BATCH_GET, SNAPSHOT_GET -> BATCH_READ;
       case SCAN -> DISK_READ;
       case GET, READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> SHORT_READ;
     };

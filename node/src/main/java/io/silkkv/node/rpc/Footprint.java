@@ -33,10 +33,12 @@ final class Footprint {
    */
   static long of(StreamCall call) {
     long bytes = call.getSerializedSize();
-    if (!call.hasWrite()) {
-      return CALL_BYTES + bytes + (long) call.getBatchGet().getKeysCount() * ITEM_BYTES;
+    if (!PendingCall.isWrite(call)) {
+      long keys = (long) call.getBatchGet().getKeysCount() + call.getSnapshotGet().getKeysCount();
+      return CALL_BYTES + bytes + keys * ITEM_BYTES;
     }
-    long items = (long) call.getWrite().getMutationsCount() + call.getWrite().getConditionsCount();
+    WriteRequest write = PendingCall.write(call);
+    long items = (long) write.getMutationsCount() + write.getConditionsCount();
     return CALL_BYTES + Math.max(3 * ofBytes(bytes), 2 * (bytes + items * ITEM_BYTES));
   }
 

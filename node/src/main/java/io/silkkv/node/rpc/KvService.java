@@ -65,6 +65,16 @@ final class KvService extends KvGrpc.KvImplBase {
   }
 
   @Override
+  public void commit(WriteRequest request, StreamObserver<WriteResponse> out) {
+    unary(StreamCall.newBuilder().setCommit(request).build(), out, StreamReply::getWrite);
+  }
+
+  @Override
+  public void snapshotGet(BatchGetRequest request, StreamObserver<BatchGetResponse> out) {
+    unary(StreamCall.newBuilder().setSnapshotGet(request).build(), out, StreamReply::getBatchGet);
+  }
+
+  @Override
   public void scan(ScanRequest request, StreamObserver<ScanPage> out) {
     Deadline deadline = Context.current().getDeadline();
     // A long scan without a deadline is fine as long as each page comes in time.

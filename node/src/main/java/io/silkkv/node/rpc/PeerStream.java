@@ -135,6 +135,10 @@ final class PeerStream implements AutoCloseable {
       case RELEASE_VIEW ->
           message.setReleaseView(call.getReleaseView().toBuilder().setHeader(header));
       case READ_INDEX -> message.setReadIndex(call.getReadIndex().toBuilder().setHeader(header));
+      case COMMIT -> message.setCommit(call.getCommit().toBuilder().setHeader(header));
+      case SNAPSHOT_GET ->
+          message.setSnapshotGet(call.getSnapshotGet().toBuilder().setHeader(header));
+      case PART -> message.setPart(call.getPart().toBuilder().setHeader(header));
       case CALL_NOT_SET -> throw new IllegalArgumentException("a call without content");
     }
     return message.build();

@@ -232,12 +232,31 @@ abstract class PendingCall {
       case SCAN -> call.getScan().getHeader();
       case RELEASE_VIEW -> call.getReleaseView().getHeader();
       case READ_INDEX -> call.getReadIndex().getHeader();
+      case COMMIT -> call.getCommit().getHeader();
+      case SNAPSHOT_GET -> call.getSnapshotGet().getHeader();
+      case PART -> call.getPart().getHeader();
       case CALL_NOT_SET -> RequestHeader.getDefaultInstance();
     };
   }
 
   final boolean isWrite() {
-    return call.hasWrite();
+    return isWrite(call);
+  }
+
+  static boolean isWrite(StreamCall call) {
+    return call.hasWrite() || call.hasCommit() || call.hasPart();
+  }
+
+  /** The session, conditions and mutations of a call that {@link #isWrite}. */
+  final WriteRequest write() {
+    return write(call);
+  }
+
+  static WriteRequest write(StreamCall call) {
+    if (call.hasPart()) {
+      return call.getPart().getWrite();
+    }
+    return call.hasCommit() ? call.getCommit() : call.getWrite();
   }
 
   /** What to say about a failure whose outcome is not known: only a write can have changed data. */

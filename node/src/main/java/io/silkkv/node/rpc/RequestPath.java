@@ -96,6 +96,8 @@ final class RequestPath {
       case SCAN -> branches.scans().page(call);
       case RELEASE_VIEW -> branches.scans().release(call);
       case READ_INDEX -> branches.gets().readIndex(call);
+      case COMMIT, SNAPSHOT_GET, PART ->
+          call.fail(KvErrors.refused(Reason.UNSUPPORTED, "this node serves no transactions"));
       case CALL_NOT_SET ->
           call.fail(
               Failures.badField(

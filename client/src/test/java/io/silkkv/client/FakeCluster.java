@@ -266,7 +266,7 @@ final class FakeCluster implements AutoCloseable {
               ? closeSession(node, call.getWrite())
               : write(node, call.getWrite());
       case SCAN -> scan(node, call.getScan());
-      case READ_INDEX, RELEASE_VIEW, CALL_NOT_SET ->
+      case READ_INDEX, RELEASE_VIEW, COMMIT, SNAPSHOT_GET, PART, CALL_NOT_SET ->
           error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty call"));
     };
   }

@@ -10,6 +10,8 @@ import io.silkkv.raftsm.expiry.Sweep;
 import io.silkkv.raftsm.group.FairShare;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.transaction.Access;
+import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -20,6 +22,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,7 +129,7 @@ final class Expirer {
     private void step() {
       long start = platform.nanoTime().getAsLong();
       try {
-        List<Update> deletes = isCurrent() ? sweep.step(clock.millis()) : List.of();
+        List<Update> deletes = isCurrent() ? unlocked(sweep.step(clock.millis())) : List.of();
         if (deletes.isEmpty()) {
           goOn(deletes, true);
         } else {
@@ -143,6 +146,18 @@ final class Expirer {
             "shard {}: the search for expired keys failed, and begins again", replica.shardId(), e);
       }
       rest(platform.nanoTime().getAsLong() - start);
+    }
+
+    /** A locked key would keep the others from being deleted. A later step finds it again. */
+    private List<Update> unlocked(List<Update> deletes) {
+      Locks locks = store.locks();
+      Map<Boolean, List<Update>> free =
+          deletes.stream()
+              .collect(
+                  Collectors.partitioningBy(
+                      delete -> locks.inTheWayOf(Access.writing(delete.key())).isEmpty()));
+      sweep.retry(free.getOrDefault(false, List.of()));
+      return free.getOrDefault(true, List.of());
     }
 
     private void rest(long workedNanos) {

@@ -18,7 +18,11 @@ import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.raftsm.transaction.PinnedShard;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * This node's replica of one shard: what calls use. It follows its shard from group to group;
  * leader, members and lanes are those of its present {@link #group}. Thread-safe; nothing here
- * blocks except {@link #flush}, which waits for the entry that is being applied.
+ * blocks except {@link #flush} and {@link #pin}, which wait for the entry that is being applied.
  */
 public final class ShardReplica implements Replica, AutoCloseable {
   /** A replica that is further behind than this does not answer in the leader's place. */
@@ -113,7 +117,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
    *
    * @return {@code Applied}, also for a repeat. Otherwise this shard has never applied it: {@code
    *     Moved} when it reaches beyond {@link #end}, {@code ConditionFailed} when this node lacks
-   *     the table
+   *     the table, {@code Locked} when a transaction has locked a key in its range
    */
   public CompletableFuture<CommandResult> ingest(Ingest ingest) {
     GroupReplica now = group;
@@ -260,6 +264,25 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public StorageEngine engine() {
     return store.engine();
+  }
+
+  @Override
+  public Locks locks() {
+    return store.locks();
+  }
+
+  @Override
+  public Collection<Intent> intents() {
+    return store.intents();
+  }
+
+  /**
+   * A view of {@link #engine()} with the intents that belong to it.
+   *
+   * @throws EngineClosedException as the engine would
+   */
+  public PinnedShard pin() {
+    return store.pin();
   }
 
   /** See {@link GroupReplica#lanes}. */

@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.WriteRequest;
 
 /** Estimates of the heap that requests and replies take. Many small items outweigh their bytes. */
 final class Footprint {

@@ -8,6 +8,7 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.WriteRequest;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
 

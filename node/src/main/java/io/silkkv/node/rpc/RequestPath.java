@@ -1,7 +1,9 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;

@@ -1,4 +1,8 @@
 package io.silkkv.node.shard;
+import io.silkkv.raftsm.transaction.Intents;
+import java.util.Collection;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.Locks;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
@@ -37,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class FakeShard {
   public final long shardId;
   public final MemoryEngine engine = new MemoryEngine();
+  public final Intents intents = new Intents();
 
   /** Peer id of the leader that all replicas know; null is none. */
   public volatile @Nullable String leader;
@@ -272,6 +277,16 @@ public final class FakeShard {
     @Override
     public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
       return proposals.apply(command);
+    }
+
+    @Override
+    public Locks locks() {
+      return intents.locks();
+    }
+
+    @Override
+    public Collection<Intent> intents() {
+      return intents.all();
     }
 
     @Override

@@ -14,9 +14,15 @@ import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.transaction.Access;
+import io.silkkv.raftsm.transaction.Intents;
+import io.silkkv.raftsm.transaction.Locks;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what the commands of an entry do and writes it to the engine as one batch. The outcome
@@ -29,6 +35,8 @@ public final class CommandApplier {
   private final StorageEngine engine;
   private final ShardState state;
   private final SessionTable sessions;
+  private final Intents intents;
+  private final StepApplier steps;
 
   private WriteBatch written = NOTHING;
 
@@ -39,6 +47,8 @@ public final class CommandApplier {
     this.engine = engine;
     this.state = state;
     this.sessions = state.sessions();
+    this.intents = state.intents();
+    this.steps = new StepApplier(intents, sessions);
   }
 
   /** One result per command, in order; one for a split. */
@@ -51,12 +61,20 @@ public final class CommandApplier {
     if (split != null) {
       return List.of(apply(split, pending, term, index));
     }
+    if (entry.start() != null) {
+      intents.clip(entry.start(), null);
+    }
     List<CommandResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
       results.add(apply(command, pending));
     }
-    written = pending.write(term, index);
+    write(pending, term, index);
     return results;
+  }
+
+  private void write(PendingWrites pending, long term, long index) {
+    written = pending.write(term, index);
+    intents.written();
   }
 
   /**
@@ -77,7 +95,7 @@ public final class CommandApplier {
       pending.add(new WriteBatch.DeleteRange(split.at(), split.end()));
       state.giveAwayFrom(split.at());
     }
-    written = pending.write(term, index);
+    write(pending, term, index);
     return new Applied(pending.sequence());
   }
 
@@ -96,22 +114,65 @@ public final class CommandApplier {
     TimeStamp time = command.time();
     boolean timely = time == null || state.advance(time);
     pending.moveClock(state.clock().millis());
+    TransactionStep step = command.step();
+    if (step == null) {
+      return apply(command, timely, pending);
+    }
+    if (!state.holds(step.key())) {
+      return new CommandResult.Moved();
+    }
+    return step instanceof Prepare prepare
+        ? prepare(prepare, command, timely, pending)
+        : steps.finish(step, command.session(), pending);
+  }
+
+  private CommandResult apply(Command write, boolean timely, PendingWrites pending) {
+    SessionStamp session = write.session();
+    CommandResult known = session == null ? null : sessions.begin(session);
+    CommandResult instead = known != null ? known : refusal(write, timely);
+    if (instead != null) {
+      return instead;
+    }
+    CommandResult result = execute(write, pending);
+    if (session != null) {
+      sessions.record(session, result);
+    }
+    return result;
+  }
+
+  private CommandResult prepare(
+      Prepare step, Command command, boolean timely, PendingWrites pending) {
+    CommandResult yes = steps.vote(step.attempt(), step.part());
+    if (yes != null) {
+      return yes;
+    }
+    if (!state.holds(step.span().last())) {
+      return new CommandResult.Moved();
+    }
     SessionStamp session = command.session();
     CommandResult known = session == null ? null : sessions.begin(session);
     if (known != null) {
-      return known;
+      boolean isOutcome =
+          !(known instanceof CommandResult.SessionExpired
+              || known instanceof CommandResult.TooManyClients);
+      return isOutcome ? new CommandResult.Repeated(known) : known;
     }
+    CommandResult refusal = refusal(command, timely);
+    return refusal != null
+        ? refusal
+        : steps.prepare(step, command, pending, draft -> execute(command, draft));
+  }
+
+  /** Why a command cannot be judged now; null when it can. */
+  private @Nullable CommandResult refusal(Command command, boolean timely) {
     if (!state.holds(command)) {
       return new CommandResult.Moved();
     }
     if (!timely || (touchedBytes >= UpdateResolver.TOUCHED_BYTES && touches(command))) {
       return new CommandResult.Deferred();
     }
-    CommandResult result = execute(command, pending);
-    if (session != null) {
-      sessions.record(session, result);
-    }
-    return result;
+    Locks locks = intents.locks();
+    return !locks.isEmpty() && locks.block(Access.of(command)) ? new CommandResult.Locked() : null;
   }
 
   private static boolean touches(Command command) {

@@ -7,6 +7,7 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.transaction.Access;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,11 @@ public record IngestApplier(StorageEngine engine, ShardState state) {
     if (!state.holds(entry.ingest())) {
       return new CommandResult.Moved();
     }
-    return entry.staged() ? null : new CommandResult.ConditionFailed(0, 0);
+    if (!entry.staged()) {
+      return new CommandResult.ConditionFailed(0, 0);
+    }
+    return state.intents().locks().block(Access.of(entry.ingest()))
+        ? new CommandResult.Locked()
+        : null;
   }
 }

@@ -8,6 +8,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
 import io.silkkv.raftsm.command.Condition;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -76,6 +77,10 @@ final class PendingWrites {
     draft.batch.mutations().forEach(batch::add);
   }
 
+  List<Mutation> mutations() {
+    return batch.mutations();
+  }
+
   /** The shard's time for what follows. */
   void moveClock(long millis) {
     clock = millis;
@@ -114,6 +119,12 @@ final class PendingWrites {
   @Nullable VersionedValue get(Slice key) {
     VersionedValue stored = stored(key);
     return stored == null || VersionedValue.isOver(stored.expiresAt(), clock) ? null : stored;
+  }
+
+  /** 0 when the key has no lifetime, or is absent. */
+  long expiresAt(Slice key) {
+    KeyState state = state(key);
+    return isLive(state) ? state.expiresAt() : 0;
   }
 
   /** Whether its time has passed, and nothing has deleted it yet. */

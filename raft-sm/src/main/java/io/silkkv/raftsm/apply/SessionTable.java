@@ -3,14 +3,11 @@ package io.silkkv.raftsm.apply;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.CommandResult.Applied;
-import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
 import io.silkkv.raftsm.command.CommandResult.Counted;
-import io.silkkv.raftsm.command.CommandResult.Fault;
-import io.silkkv.raftsm.command.CommandResult.Rejected;
 import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.CommandResult.TooManyClients;
 import io.silkkv.raftsm.command.EntryFormatException;
+import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
 import java.util.Comparator;
@@ -21,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,10 +47,7 @@ import org.jspecify.annotations.Nullable;
  *                                                          (only with {@link SessionTombstones})
  * session  = client-id:16 bytes  idle-millis:varint  floor:varint  count:varint  result*
  * result   = sequence-step:varint  (from floor, then from the sequence before)
- *            ( 1:u8 version:varint                        (applied)
- *            | 2:u8 index:varint found-version:varint     (condition failed)
- *            | 3:u8 version:varint count:varint value:u64*  (counted; feature level 4)
- *            | 4:u8 index:varint fault:u8 )               (rejected; feature level 4)
+ *            outcome               ({@link ResultCodec})
  * </pre>
  *
  * <p>Not thread-safe: guarded by the mutex of {@link ReplicaStore}.
@@ -433,7 +426,7 @@ public final class SessionTable {
       for (Map.Entry<Long, CommandResult> result : session.results.entrySet()) {
         out.varint(result.getKey() - previous);
         previous = result.getKey();
-        encode(result.getValue(), out);
+        ResultCodec.writeOutcome(result.getValue(), out);
       }
     }
     if (version == TOMBSTONES_VERSION) {
@@ -489,54 +482,9 @@ public final class SessionTable {
         throw in.corrupt("sequences out of order");
       }
       sequence += step;
-      session.results.put(sequence, decodeResult(in));
+      session.results.put(sequence, ResultCodec.readOutcome(in));
     }
     resultCount += session.weight();
     return session;
-  }
-
-  private static void encode(CommandResult result, ByteWriter out) {
-    if (result instanceof Applied applied) {
-      out.u8(1).varint(applied.version());
-    } else if (result instanceof ConditionFailed failed) {
-      out.u8(2).varint(failed.index()).varint(failed.foundVersion());
-    } else if (result instanceof Counted counted) {
-      out.u8(3).varint(counted.version()).varint(counted.values().size());
-      counted.values().forEach(out::u64);
-    } else if (result instanceof Rejected rejected) {
-      out.u8(4).varint(rejected.index()).u8(rejected.fault().code());
-    } else {
-      throw new IllegalStateException("not a result to remember: " + result);
-    }
-  }
-
-  private static CommandResult decodeResult(ByteReader in) {
-    int kind = in.u8();
-    return switch (kind) {
-      case 1 -> new Applied(in.varint());
-      case 2 -> new ConditionFailed(decodeIndex(in), in.varint());
-      case 3 ->
-          new Counted(in.varint(), Stream.generate(in::u64).limit(in.count(Long.BYTES)).toList());
-      case 4 -> new Rejected(decodeIndex(in), decodeFault(in));
-      default -> throw in.corrupt("unknown kind of result " + kind);
-    };
-  }
-
-  private static Fault decodeFault(ByteReader in) {
-    int code = in.u8();
-    for (Fault fault : Fault.values()) {
-      if (fault.code() == code) {
-        return fault;
-      }
-    }
-    throw in.corrupt("unknown fault " + code);
-  }
-
-  private static int decodeIndex(ByteReader in) {
-    long index = in.varint();
-    if (index > Integer.MAX_VALUE) {
-      throw in.corrupt("condition " + index);
-    }
-    return (int) index;
   }
 }

@@ -10,12 +10,14 @@ import io.silkkv.raftsm.command.EntryFormatException;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.TimeStamp;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.transaction.Intents;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a shard knows beside its data: which writes of which clients it applied, its clock, and
- * where its keys end since it was split. Stored with every flush and in checkpoints:
+ * What a shard knows beside its data: which writes of which clients it applied, its clock, its
+ * transactions, and where its keys end since it was split. Stored with every flush and in
+ * checkpoints:
  *
  * <pre>
  * state = session table                                    (it was never split)
@@ -25,18 +27,22 @@ import org.jspecify.annotations.Nullable;
  *       | version:u8 (5)  length:varint  end  shared:u8  clock  watched-until:varint
  *         session table
  *                                             (it was watched, or a key had a lifetime; level 4)
+ *       | version:u8 (6)  the same, with {@link Intents} before the session table
+ *                                             (it has intents or floors; level 6)
  * clock = run:u64  stamps:varint  millis:varint
  * </pre>
  *
- * <p>A session table begins with its own version, which is never 2, 4 or 5. Not thread-safe:
+ * <p>A session table begins with its own version, which is never 2, 4, 5 or 6. Not thread-safe:
  * guarded by the mutex of the shard's store.
  */
 public final class ShardState {
   static final int VERSION = 2;
   static final int SHARED_VERSION = 4;
   static final int CLOCK_VERSION = 5;
+  static final int INTENTS_VERSION = 6;
 
   private final SessionTable sessions;
+  private final Intents intents;
   private @Nullable Slice end;
   private boolean shared;
   private ShardClock clock = ShardClock.UNUSED;
@@ -44,13 +50,18 @@ public final class ShardState {
   /** By the clock of the sessions; 0 when it never was. */
   private long watchedUntil;
 
-  private ShardState(SessionTable sessions, @Nullable Slice end) {
+  private ShardState(SessionTable sessions, Intents intents, @Nullable Slice end) {
     this.sessions = sessions;
+    this.intents = intents;
     this.end = end;
   }
 
   public SessionTable sessions() {
     return sessions;
+  }
+
+  public Intents intents() {
+    return intents;
   }
 
   /** The first key that the shard has given away; null when it never did. */
@@ -60,15 +71,26 @@ public final class ShardState {
 
   /** The state of a shard that takes the place of two neighbours. */
   public static ShardState merged(ShardState left, ShardState right) {
-    var state = new ShardState(SessionTable.merged(left.sessions, right.sessions), right.end);
+    var state =
+        new ShardState(
+            SessionTable.merged(left.sessions, right.sessions), new Intents(), right.end);
     state.clock = ShardClock.merged(left.clock, right.clock);
     state.watchFor(Math.max(left.watchedMillis(), right.watchedMillis()));
+    state.intents.absorb(left.intents, left.shiftTo(state));
+    state.intents.absorb(right.intents, right.shiftTo(state));
     return state;
   }
 
+  /** How much later its lifetimes end by the clock of the shard that it is merged into. */
+  public long shiftTo(ShardState merged) {
+    return clock.inUse() ? merged.clock.millis() - clock.millis() : 0;
+  }
+
   /** The state of a shard that a recovery cuts from this one's data. */
-  public ShardState recovered() {
-    var state = new ShardState(sessions, null);
+  public ShardState recovered(Slice start, Slice behind) {
+    var state = new ShardState(sessions, new Intents(), null);
+    state.intents.absorb(intents, 0);
+    state.intents.clip(start, behind);
     state.clock = clock;
     return state;
   }
@@ -97,6 +119,7 @@ public final class ShardState {
     ShardClock next = clock.after(stamp);
     if (next != null) {
       clock = next;
+      intents.moveClock(next.millis());
     }
     return next != null;
   }
@@ -114,6 +137,7 @@ public final class ShardState {
   void giveAwayFrom(Slice first) {
     if (holds(first)) {
       end = first.copy();
+      intents.clip(Slice.EMPTY, end);
     }
   }
 
@@ -165,15 +189,18 @@ public final class ShardState {
   /** Equal states give equal bytes. */
   public byte[] encode() {
     byte[] table = sessions.encode();
-    boolean timed = clock.inUse() || watchedUntil != 0;
+    boolean timed = clock.inUse() || watchedUntil != 0 || !intents.isEmpty();
     if (end == null && !shared && !timed) {
       return table;
     }
     Slice bound = end == null ? Slice.EMPTY : end;
     ByteWriter out = new ByteWriter(table.length + bound.length() + 50);
     if (timed) {
-      out.u8(CLOCK_VERSION).bytes(bound).u8(shared ? 1 : 0);
+      out.u8(intents.isEmpty() ? CLOCK_VERSION : INTENTS_VERSION).bytes(bound).u8(shared ? 1 : 0);
       out.u64(clock.run()).varint(clock.stamps()).varint(clock.millis()).varint(watchedUntil);
+      if (!intents.isEmpty()) {
+        intents.encode(out);
+      }
     } else {
       out.u8(shared ? SHARED_VERSION : VERSION).bytes(bound);
     }
@@ -188,20 +215,26 @@ public final class ShardState {
    */
   public static ShardState decode(byte[] bytes, SessionOptions options) {
     if (bytes.length == 0
-        || (bytes[0] != VERSION && bytes[0] != SHARED_VERSION && bytes[0] != CLOCK_VERSION)) {
-      return new ShardState(SessionTable.decode(bytes, options), null);
+        || (bytes[0] != VERSION && (bytes[0] < SHARED_VERSION || bytes[0] > INTENTS_VERSION))) {
+      return new ShardState(SessionTable.decode(bytes, options), new Intents(), null);
     }
     ByteReader in = new ByteReader("state of a shard", bytes, bytes.length);
-    int version = in.version(CLOCK_VERSION);
+    int version = in.version(INTENTS_VERSION);
+    boolean timed = version >= CLOCK_VERSION;
     Slice end = in.bytes().copy();
-    boolean shared = version == CLOCK_VERSION ? in.u8() != 0 : version == SHARED_VERSION;
+    boolean shared = timed ? in.u8() != 0 : version == SHARED_VERSION;
     ShardClock clock =
-        version == CLOCK_VERSION
-            ? new ShardClock(in.u64(), in.varint(), in.varint())
-            : ShardClock.UNUSED;
-    long watchedUntil = version == CLOCK_VERSION ? in.varint() : 0;
+        timed ? new ShardClock(in.u64(), in.varint(), in.varint()) : ShardClock.UNUSED;
+    long watchedUntil = timed ? in.varint() : 0;
+    Intents intents = new Intents();
+    if (version == INTENTS_VERSION) {
+      intents.decode(in);
+      intents.moveClock(clock.millis());
+    }
     byte[] table = Arrays.copyOfRange(bytes, bytes.length - in.remaining(), bytes.length);
-    var state = new ShardState(SessionTable.decode(table, options), end.length() == 0 ? null : end);
+    var state =
+        new ShardState(
+            SessionTable.decode(table, options), intents, end.length() == 0 ? null : end);
     state.shared = shared;
     state.watchedUntil = watchedUntil;
     state.clock = clock;

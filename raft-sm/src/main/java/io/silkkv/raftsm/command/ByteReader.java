@@ -2,7 +2,10 @@ package io.silkkv.raftsm.command;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.Slice;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * Reads what {@link ByteWriter} wrote. Every method throws {@link EntryFormatException} instead of
@@ -81,6 +84,16 @@ public final class ByteReader {
       throw corrupt(count + " items announced in " + remaining() + " bytes");
     }
     return (int) count;
+  }
+
+  /** A {@link #count}, then the items. */
+  public <T> List<T> list(int itemBytes, Function<ByteReader, T> item) {
+    int count = count(itemBytes);
+    List<T> items = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      items.add(item.apply(this));
+    }
+    return items;
   }
 
   /** A varint length, then the bytes, as a view. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param updates applied in order after the mutations
  * @param time moves the shard's clock first; the replica sets it when it is proposed
  * @param watchMillis see {@link #watching}; else 0
+ * @param step makes it a step of a transaction; null for all other commands
  */
 public record Command(
     @Nullable SessionStamp session,
@@ -24,19 +25,34 @@ public record Command(
     @Nullable SessionClose close,
     List<Update> updates,
     @Nullable TimeStamp time,
-    long watchMillis) {
+    long watchMillis,
+    @Nullable TransactionStep step) {
+
   public Command {
     conditions = List.copyOf(conditions);
     updates = List.copyOf(updates);
     if (close != null
         && (session != null
             || time != null
+            || step != null
             || watchMillis != 0
             || !updates.isEmpty()
             || !conditions.isEmpty()
             || !mutations.isEmpty())) {
       throw new IllegalArgumentException("a command that closes a session cannot write: " + close);
     }
+  }
+
+  /** Not a step of a transaction. */
+  public Command(
+      @Nullable SessionStamp session,
+      List<Condition> conditions,
+      WriteBatch mutations,
+      @Nullable SessionClose close,
+      List<Update> updates,
+      @Nullable TimeStamp time,
+      long watchMillis) {
+    this(session, conditions, mutations, close, updates, time, watchMillis, null);
   }
 
   /** Without updates. */
@@ -67,7 +83,20 @@ public record Command(
 
   /** The same with a leader's time. */
   public Command at(TimeStamp stamp) {
-    return new Command(session, conditions, mutations, close, updates, stamp, watchMillis);
+    return new Command(session, conditions, mutations, close, updates, stamp, watchMillis, step);
+  }
+
+  /**
+   * The same as a step of a transaction. Only a prepare has conditions and mutations, and no range
+   * deletes among them.
+   */
+  public Command as(TransactionStep role) {
+    return new Command(session, conditions, mutations, close, updates, time, watchMillis, role);
+  }
+
+  /** Whether it brings a transaction to its end. No overload may keep it from freeing locks. */
+  public boolean finishes() {
+    return step != null && !(step instanceof TransactionStep.Prepare);
   }
 
   /**
@@ -77,9 +106,9 @@ public record Command(
     return !updates.isEmpty() && updates.stream().anyMatch(update -> update.lifetimeMillis() > 0);
   }
 
-  /** Whether only entries of feature level 4 can hold it. */
+  /** Whether only entries from feature level 4 on can hold it. */
   boolean isExtended() {
-    return time != null || watchMillis != 0 || !updates.isEmpty();
+    return time != null || watchMillis != 0 || !updates.isEmpty() || step != null;
   }
 
   /** A write. */

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.command;
 
 import java.util.List;
+import java.util.Map;
 
 /** What became of a command that the log holds. Every replica finds the same. */
 public sealed interface CommandResult {
@@ -81,4 +82,43 @@ public sealed interface CommandResult {
    * as an overload.
    */
   record TooManyClients() implements CommandResult {}
+
+  /**
+   * The command was not applied and is not remembered: a transaction has locked one of its keys.
+   */
+  record Locked() implements CommandResult {}
+
+  /**
+   * A part of a transaction has voted yes.
+   *
+   * @param counters the values that increments will leave, by their place in the transaction
+   */
+  record Prepared(Map<Integer, Long> counters) implements CommandResult {
+    public Prepared {
+      counters = Map.copyOf(counters);
+    }
+  }
+
+  /**
+   * The shard has no vote of a part, and will take none.
+   *
+   * @param floor nor of other attempts of that coordinator up to this number
+   */
+  record Refused(long floor) implements CommandResult {}
+
+  /** A part was not prepared, because its session number has an outcome already. */
+  record Repeated(CommandResult outcome) implements CommandResult {}
+
+  /**
+   * A part was not prepared, because the shard holds as many as it can. The caller of the proposing
+   * replica sees it as an overload.
+   */
+  record Crowded() implements CommandResult {}
+
+  /**
+   * The shard has taken a commit, abort or forget.
+   *
+   * @param held whether the attempt had locks here until now
+   */
+  record Ended(boolean held) implements CommandResult {}
 }

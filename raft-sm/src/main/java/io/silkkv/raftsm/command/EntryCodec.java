@@ -27,6 +27,7 @@ import java.util.zip.CRC32C;
  *             ingest  crc32c:u32                           ({@link IngestCodec}; feature level 3)
  *           | version:u8 (7)  leader-millis:varint  session-bytes:varint
  *             count:varint  (shard (command | close | extended))*  crc32c:u32      (feature level 4)
+ *           | version:u8 (8)  the same fields             (only with a step; feature level 6)
  * shard     = id:varint     (versions 1 to 3 are for the shard that has the group's number)
  * close     = flags:u8 (2, or 6 when settled)  client-id:16 bytes
  * command   = flags:u8 (bit 0: session)  [session]  count:varint  condition*  count:varint  mutation*
@@ -35,9 +36,9 @@ import java.util.zip.CRC32C;
  *           | 2:u8 key            (present)
  *           | 3:u8 key version:varint (version equals)
  *           | 4:u8 key value      (value equals)
- * extended  = flags:u8 (8, bit 0: session, bit 4: stamp)  the rest of a command
- *             [stamp]  watch-millis:varint  count:varint  update*
- *             (mutation and update: {@link UpdateCodec})
+ * extended  = flags:u8 (8, bit 0: session, bit 4: stamp, bit 5: step)  the rest of a command
+ *             [stamp]  watch-millis:varint  count:varint  update*  [step]
+ *             (mutation and update: {@link UpdateCodec}; step: {@link StepCodec})
  * stamp     = run:u64  after:varint  millis:varint
  * key, value = length:varint bytes
  * </pre>
@@ -60,17 +61,20 @@ public final class EntryCodec {
   static final int CHANGE_VERSION = 5;
   static final int INGEST_VERSION = 6;
   static final int EXTENDED_VERSION = 7;
+  static final int STEP_VERSION = 8;
 
   /** An entry of one command is at most this much longer than the command. */
   public static final int ENTRY_OVERHEAD_BYTES = 1 + 10 + 10 + 1 + 9 + 4;
 
   private static final String WHAT = "log entry";
+  private static final byte[] NO_STEP = {};
   private static final int SMALLEST_ENTRY_BYTES = 1 + 1 + 1 + 1 + 4;
   private static final int FLAG_SESSION = 1;
   private static final int FLAG_CLOSE = 2;
   private static final int FLAG_SETTLED = 4;
   private static final int FLAG_EXTENDED = 8;
   private static final int FLAG_STAMP = 16;
+  private static final int FLAG_STEP = 32;
   private static final int SMALLEST_COMMAND_BYTES = 3;
   private static final int SMALLEST_ITEM_BYTES = 2;
 
@@ -78,7 +82,8 @@ public final class EntryCodec {
 
   /** The bytes of one command, to be joined by {@link #entry}. */
   public static byte[] encode(Command command) {
-    ByteWriter out = new ByteWriter(encodedBytes(command));
+    byte[] step = stepBytes(command);
+    ByteWriter out = new ByteWriter(bytesBeforeStep(command) + step.length);
     SessionClose close = command.close();
     if (close != null) {
       return out.u8(FLAG_CLOSE | (close.settled() ? FLAG_SETTLED : 0))
@@ -90,7 +95,8 @@ public final class EntryCodec {
     out.u8(
         (session == null ? 0 : FLAG_SESSION)
             | (command.isExtended() ? FLAG_EXTENDED : 0)
-            | (time == null ? 0 : FLAG_STAMP));
+            | (time == null ? 0 : FLAG_STAMP)
+            | (step.length == 0 ? 0 : FLAG_STEP));
     if (session != null) {
       out.uuid(session.clientId()).varint(session.sequence()).varint(session.acknowledgedBelow());
     }
@@ -112,7 +118,12 @@ public final class EntryCodec {
     if (command.isExtended()) {
       UpdateCodec.encode(command.updates(), out.varint(command.watchMillis()));
     }
-    return out.finish();
+    return out.raw(step, 0, step.length).finish();
+  }
+
+  private static byte[] stepBytes(Command command) {
+    TransactionStep step = command.step();
+    return step == null ? NO_STEP : StepCodec.encode(step);
   }
 
   /**
@@ -129,7 +140,8 @@ public final class EntryCodec {
       size = Math.addExact(size, encoded.get(i).length);
       shardBytes += varintSize(each.shardId());
       if (each.command().isExtended()) {
-        version = EXTENDED_VERSION;
+        version =
+            Math.max(version, each.command().step() == null ? EXTENDED_VERSION : STEP_VERSION);
       } else if (each.shardId() != group) {
         version = Math.max(version, SHARDS_VERSION);
       } else if (each.command().close() != null) {
@@ -186,7 +198,7 @@ public final class EntryCodec {
     }
     ByteReader in = new ByteReader(WHAT, bytes, bytes.length - 4);
     // The version decides how everything else is laid out, the checksum included.
-    int version = in.version(EXTENDED_VERSION);
+    int version = in.version(STEP_VERSION);
     ByteReader tail = new ByteReader(WHAT, bytes, bytes.length);
     tail.skip(bytes.length - 4);
     if (tail.u32() != checksum(bytes, bytes.length - 4)) {
@@ -223,8 +235,9 @@ public final class EntryCodec {
     if (version >= CLOSE_VERSION && (flags & ~FLAG_SETTLED) == FLAG_CLOSE) {
       return Command.closing(new SessionClose(in.uuid(), (flags & FLAG_SETTLED) != 0));
     }
-    boolean extended = version == EXTENDED_VERSION && (flags & FLAG_EXTENDED) != 0;
-    if ((flags & ~(FLAG_SESSION | (extended ? FLAG_EXTENDED | FLAG_STAMP : 0))) != 0) {
+    boolean extended = version >= EXTENDED_VERSION && (flags & FLAG_EXTENDED) != 0;
+    int more = FLAG_EXTENDED | FLAG_STAMP | (version == STEP_VERSION ? FLAG_STEP : 0);
+    if ((flags & ~(FLAG_SESSION | (extended ? more : 0))) != 0) {
       throw in.corrupt("unknown command flags " + flags);
     }
     SessionStamp session = (flags & FLAG_SESSION) == 0 ? null : decodeSession(in);
@@ -244,8 +257,9 @@ public final class EntryCodec {
     TimeStamp time =
         (flags & FLAG_STAMP) == 0 ? null : new TimeStamp(in.u64(), in.varint(), in.varint());
     long watchMillis = in.varint();
-    return new Command(
-        session, conditions, mutations, null, UpdateCodec.decodeUpdates(in), time, watchMillis);
+    List<Update> updates = UpdateCodec.decodeUpdates(in);
+    TransactionStep step = (flags & FLAG_STEP) == 0 ? null : StepCodec.read(in);
+    return new Command(session, conditions, mutations, null, updates, time, watchMillis, step);
   }
 
   static WriteBatch.DeleteRange decodeRange(ByteReader in) {
@@ -275,6 +289,10 @@ public final class EntryCodec {
 
   /** Exactly what {@link #encode} makes: a large value must not be copied once more at the end. */
   public static int encodedBytes(Command command) {
+    return bytesBeforeStep(command) + stepBytes(command).length;
+  }
+
+  private static int bytesBeforeStep(Command command) {
     if (command.close() != null) {
       return 1 + 16;
     }

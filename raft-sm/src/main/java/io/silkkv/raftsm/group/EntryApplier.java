@@ -3,7 +3,6 @@ package io.silkkv.raftsm.group;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
@@ -236,10 +235,10 @@ final class EntryApplier {
     } else {
       passed(listed, at);
     }
-    Command trim = Command.of(new WriteBatch().deleteRange(Slice.EMPTY, split.at()));
+
     offer(
         new RosterEntry(split.newShardId(), listed.offset(), before, listed.last(), 0),
-        new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), List.of(trim)),
+        ShardEntry.trim(entry.leaderMillis(), entry.sessionBytes(), split.at()),
         at);
     if (made) {
       owner.split(listed.shardId(), split.newShardId());

@@ -9,6 +9,7 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.TransactionStep;
 import java.time.InstantSource;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -41,11 +42,14 @@ public final class ProposalBatcher implements AutoCloseable {
   private final ProposalLane large;
 
   /** Outcomes to come of commands that may be retried; as many as the lanes and the log hold. */
-  private final ConcurrentMap<Numbered, CompletableFuture<CommandResult>> underWay =
+  private final ConcurrentMap<Record, CompletableFuture<CommandResult>> underWay =
       new ConcurrentHashMap<>();
 
   /** What all attempts of a command have in common. */
   private record Numbered(long shardId, UUID clientId, long sequence) {}
+
+  /** The same for a step that finishes a transaction. */
+  private record Repeatable(long shardId, TransactionStep step) {}
 
   /** Commands and the entries that they shared. */
   public record Counts(long commands, long entries) {}
@@ -80,21 +84,30 @@ public final class ProposalBatcher implements AutoCloseable {
    */
   public CompletableFuture<CommandResult> propose(
       long shardId, Command command, @Nullable Object sender) {
-    SessionStamp session = command.session();
-    if (session == null) {
+    Record identity = identity(shardId, command);
+    if (identity == null) {
       return enqueue(shardId, command, sender);
     }
-    Numbered numbered = new Numbered(shardId, session.clientId(), session.sequence());
-    CompletableFuture<CommandResult> earlier = underWay.get(numbered);
+    CompletableFuture<CommandResult> earlier = underWay.get(identity);
     if (earlier != null) {
       return earlier;
     }
     CompletableFuture<CommandResult> outcome = enqueue(shardId, command, sender);
     if (!outcome.isDone()) {
-      underWay.put(numbered, outcome);
-      var unused = outcome.whenComplete((result, failure) -> underWay.remove(numbered, outcome));
+      underWay.put(identity, outcome);
+      var unused = outcome.whenComplete((result, failure) -> underWay.remove(identity, outcome));
     }
     return outcome;
+  }
+
+  /** Null when it is never repeated. The attempts of a transaction share a session number only. */
+  private static @Nullable Record identity(long shardId, Command command) {
+    TransactionStep step = command.step();
+    if (step != null) {
+      return command.finishes() ? new Repeatable(shardId, step) : null;
+    }
+    SessionStamp session = command.session();
+    return session == null ? null : new Numbered(shardId, session.clientId(), session.sequence());
   }
 
   private CompletableFuture<CommandResult> enqueue(
@@ -111,7 +124,7 @@ public final class ProposalBatcher implements AutoCloseable {
                   + "; split it"));
     }
     ProposalException refusal = admission.apply(shardId);
-    if (refusal != null) {
+    if (refusal != null && !(command.finishes() && refusal.reason() == Reason.OVERLOADED)) {
       return CompletableFuture.failedFuture(refusal);
     }
     ProposalLane lane = encoded.length < largeBytes ? small : large;

@@ -11,9 +11,11 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardCommand;
+import io.silkkv.raftsm.command.TransactionStep;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -35,6 +37,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Under a light load there is nobody to share an entry with, so nobody waits: up to {@value
  * #FEW} commands travel in entries of their own.
+ *
+ * <p>Steps that finish transactions have no caller who waits and returns. They go first in an
+ * entry, so that its other commands find their locks gone, and count neither as load nor as
+ * callers. After an entry with prepares they join the wait for its callers even under a light load:
+ * one entry then ends a caller's transaction and begins the next.
  *
  * <p>When more waits than an entry takes, senders get equal shares of its bytes ({@link
  * FairQueue}).
@@ -76,6 +83,9 @@ final class ProposalLane implements AutoCloseable {
   @GuardedBy("lock")
   private final FairQueue<Waiting> queue =
       new FairQueue<>(ArrayDeque::new, waiting -> waiting.encoded.length);
+
+  @GuardedBy("lock")
+  private final Deque<Waiting> finishing = new ArrayDeque<>();
 
   @GuardedBy("lock")
   private long queuedBytes;
@@ -164,7 +174,9 @@ final class ProposalLane implements AutoCloseable {
         return refused(
             ProposalException.of(Reason.CLOSED, "group " + group + " is closed on this node"));
       }
-      if (!hasRoom(encoded.length, 1) && !(isModest(sender) && hasRoom(encoded.length, 2))) {
+      boolean finishes = command.command().finishes();
+      if (!hasRoom(encoded.length, 1)
+          && !((finishes || isModest(sender)) && hasRoom(encoded.length, 2))) {
         refusedCommands++;
         return refused(
             ProposalException.retryAfter(
@@ -178,7 +190,11 @@ final class ProposalLane implements AutoCloseable {
                     + queuedBytes
                     + " bytes waiting; retry later"));
       }
-      queue.add(sender, caller);
+      if (finishes) {
+        finishing.add(caller);
+      } else {
+        queue.add(sender, caller);
+      }
       queuedBytes += encoded.length;
       wake = !draining && mayLeave();
       draining |= wake;
@@ -193,7 +209,7 @@ final class ProposalLane implements AutoCloseable {
 
   @GuardedBy("lock")
   private boolean hasRoom(int bytes, long times) {
-    return queue.size() < times * options.queuedCommands()
+    return queue.size() + finishing.size() < times * options.queuedCommands()
         && queuedBytes + bytes <= times * options.queuedBytes();
   }
 
@@ -214,7 +230,7 @@ final class ProposalLane implements AutoCloseable {
     long now = threads.now();
     synchronized (lock) {
       return new LaneFigures(
-          queue.size(),
+          queue.size() + finishing.size(),
           queuedBytes,
           inFlight,
           waits.figures(now),
@@ -229,7 +245,9 @@ final class ProposalLane implements AutoCloseable {
     List<Waiting> dropped;
     synchronized (lock) {
       closed = true;
-      dropped = queue.drain();
+      dropped = new ArrayList<>(queue.drain());
+      dropped.addAll(finishing);
+      finishing.clear();
       queuedBytes = 0;
     }
     ProposalException why =
@@ -281,7 +299,7 @@ final class ProposalLane implements AutoCloseable {
     long now = Math.max(0, clock.millis());
     var entry = new LogEntry.Commands(now, threads.sessionBytes().getAsLong(), commands);
     return new Proposal(
-        EntryCodec.entry(group, entry, encoded), entry, callers, () -> slotFree(batch.size()));
+        EntryCodec.entry(group, entry, encoded), entry, callers, () -> slotFree(batch));
   }
 
   private void fail(List<Waiting> batch, @Nullable Proposal proposal, Throwable failure) {
@@ -292,7 +310,7 @@ final class ProposalLane implements AutoCloseable {
       proposal.fail(why);
       return;
     }
-    slotFree(batch.size());
+    slotFree(batch);
     for (Waiting waiting : batch) {
       waiting.future.completeExceptionally(why);
     }
@@ -309,32 +327,47 @@ final class ProposalLane implements AutoCloseable {
       List<Waiting> batch = new ArrayList<>();
       long bytes = 0;
       do {
-        Waiting next = queue.remove();
+        Waiting next = finishing.isEmpty() ? queue.remove() : finishing.remove();
         batch.add(next);
         bytes += next.encoded.length;
         waits.add(now - next.sinceNanos, now);
-      } while (!queue.isEmpty() && bytes + queue.element().encoded.length <= options.entryBytes());
+      } while (nextFits(options.entryBytes() - bytes));
       queuedBytes -= bytes;
       wait.end();
       inFlight++;
-      commandsInFlight += batch.size();
+      commandsInFlight += callers(batch);
       proposedCommands += batch.size();
       proposedEntries++;
       return batch;
     }
   }
 
+  @GuardedBy("lock")
+  private boolean nextFits(long room) {
+    Waiting next = finishing.isEmpty() && !queue.isEmpty() ? queue.element() : finishing.peek();
+    return next != null && next.encoded.length <= room;
+  }
+
+  private static int callers(List<Waiting> batch) {
+    int callers = 0;
+    for (Waiting waiting : batch) {
+      callers += waiting.command.command().finishes() ? 0 : 1;
+    }
+    return callers;
+  }
+
   /** Whether an entry may be closed now. */
   @GuardedBy("lock")
   private boolean mayLeave() {
-    if (queue.isEmpty()) {
+    if (queue.isEmpty() && finishing.isEmpty()) {
       return false;
     }
+    boolean held = wait.holds(queue.size());
     if (queuedBytes >= options.entryBytes()
-        || (isLight() && commandsInFlight + queue.size() <= FEW)) {
+        || (isLight() && commandsInFlight + queue.size() <= FEW && !(held && queue.isEmpty()))) {
       return inFlight < options.entriesInFlight();
     }
-    return inFlight == 0 && !wait.holds(queue.size());
+    return inFlight == 0 && !held;
   }
 
   @GuardedBy("lock")
@@ -342,10 +375,13 @@ final class ProposalLane implements AutoCloseable {
     return lightEntries == LIGHT_ENTRIES;
   }
 
-  /**
-   * @param answered commands of the entry that has ended
-   */
-  private void slotFree(int answered) {
+  private void slotFree(List<Waiting> batch) {
+    int answered = callers(batch);
+    boolean prepares =
+        answered <= FEW
+            && batch.stream()
+                .anyMatch(
+                    waiting -> waiting.command.command().step() instanceof TransactionStep.Prepare);
     boolean wake;
     boolean arm = false;
     synchronized (lock) {
@@ -354,7 +390,7 @@ final class ProposalLane implements AutoCloseable {
       inFlight--;
       commandsInFlight -= answered;
       if (options.returnWaitMicros() > 0
-          && !isLight()
+          && (prepares || !isLight())
           && inFlight == 0
           && !closed
           && wait.begin(answered, queue.size())) {

@@ -196,7 +196,7 @@ public final class Salvage {
 
   /**
    * Makes the durable files of a shard of the recovered cluster. Keys keep their versions and their
-   * time left, and clients their sessions.
+   * time left, clients their sessions, and transactions their votes.
    *
    * @param source one of the surveyed copies; null for an empty shard
    * @param sequence new writes get versions above it
@@ -210,7 +210,7 @@ public final class Salvage {
       Range range = KnownRanges.of(shard);
       parts.add(new EngineMerge.Part(from, range.start(), range.end()));
       try (StorageEngine engine = open(from, new Unheard())) {
-        sessions = state(engine).recovered().encode();
+        sessions = state(engine).recovered(range.start(), range.end()).encode();
       }
     }
     Path directory = disk.newShard(shard.shardId());

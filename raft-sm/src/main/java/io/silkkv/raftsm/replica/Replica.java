@@ -9,7 +9,10 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +72,12 @@ public interface Replica {
   }
 
   StorageEngine engine();
+
+  /** To be asked before {@link #engine()} is read: the engine lacks what is locked. */
+  Locks locks();
+
+  /** What the shard keeps of transactions now; a view, which entries change meanwhile. */
+  Collection<Intent> intents();
 
   /** The time by which the shard's keys expire, as this replica counts it now. */
   long clockMillis();

@@ -4,7 +4,6 @@ import io.silkkv.engine.EngineMerge;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.history.HistoryRecords;
 import io.silkkv.v1.HistoryRecord;
@@ -100,8 +99,6 @@ public final class NewShards {
 
   private static EngineMerge.Part part(
       Parent parent, Path files, ReplicaStore.Copy copy, ShardState merged) {
-    ShardClock own = copy.state().clock();
-    long shift = own.inUse() ? merged.clock().millis() - own.millis() : 0;
-    return new EngineMerge.Part(files, parent.start(), parent.end(), shift);
+    return new EngineMerge.Part(files, parent.start(), parent.end(), copy.state().shiftTo(merged));
   }
 }

@@ -23,11 +23,16 @@ import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.expiry.Sweep;
 import io.silkkv.raftsm.history.ChangeRecorder;
 import io.silkkv.raftsm.history.HistoryRecords;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.Intents;
+import io.silkkv.raftsm.transaction.Locks;
+import io.silkkv.raftsm.transaction.PinnedShard;
 import io.silkkv.raftsm.transfer.SpareTables;
 import io.silkkv.v1.HistoryRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -101,6 +106,9 @@ public final class ReplicaStore implements AutoCloseable {
   private volatile LogPosition applied = LogPosition.NONE;
   private volatile @Nullable Slice end;
   private volatile @Nullable Ingest missingTable;
+
+  /** Those of the engine that readers see, or saw last. */
+  private volatile Intents intents = new Intents();
 
   /**
    * Applying failed half-way: the session table may describe commands that the engine does not
@@ -497,6 +505,34 @@ public final class ReplicaStore implements AutoCloseable {
     return reference;
   }
 
+  /** To be asked before {@link #engine} is read. */
+  public Locks locks() {
+    return intents.locks();
+  }
+
+  /** A view, which entries change meanwhile. */
+  public Collection<Intent> intents() {
+    return intents.all();
+  }
+
+  /**
+   * Waits for the entry that is being applied.
+   *
+   * @throws EngineClosedException while it has no sound engine
+   */
+  public PinnedShard pin() {
+    mutex.lock();
+    try {
+      if (broken) {
+        throw new EngineClosedException(swap.engine().toString());
+      }
+      return new PinnedShard(reference.view(), List.copyOf(intents.all()));
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
   /** The time by which the shard's keys expire. */
   public RunningClock clock() {
     return clock;
@@ -649,6 +685,7 @@ public final class ReplicaStore implements AutoCloseable {
     clock.follow(now.state().clock());
     if (!shown && position.index() >= seen) {
       shown = true;
+      intents = now.state().intents();
       reference.set(now.engine());
     }
     sessionCount = now.state().sessions().size();

@@ -100,6 +100,7 @@ class ShardClockTest {
         .isEqualTo("050000" + "00000000000000010103" + "05" + "0100000000");
     ShardState read = ShardState.decode(state.encode(), SessionOptions.DEFAULT);
     assertThat(read.watched()).isTrue();
-    assertThat(read.recovered().clock()).isEqualTo(new ShardClock(1, 1, 3));
+    assertThat(read.recovered(Slice.EMPTY, Slice.utf8("z")).clock())
+        .isEqualTo(new ShardClock(1, 1, 3));
   }
 }

@@ -1,0 +1,172 @@
+package io.silkkv.raftsm.apply;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.command.TransactionStep.Abort;
+import io.silkkv.raftsm.command.TransactionStep.Commit;
+import io.silkkv.raftsm.command.TransactionStep.Forget;
+import io.silkkv.raftsm.command.TransactionStep.Inquire;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.Intents;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what the steps of transactions do to a shard's intents and sessions. Not thread-safe:
+ * guarded by the mutex of the shard's store.
+ */
+record StepApplier(Intents intents, SessionTable sessions) {
+
+  /** The yes that a part has given; null when it has not. */
+  @Nullable CommandResult vote(Attempt attempt, int part) {
+    Intent intent = intents.get(attempt);
+    return intent != null && intent.has(part)
+        ? new CommandResult.Prepared(intent.counters())
+        : null;
+  }
+
+  /**
+   * Votes on a command whose keys are in the shard and free.
+   *
+   * @param execute applies the command to a draft
+   */
+  CommandResult prepare(
+      Prepare step,
+      Command command,
+      PendingWrites pending,
+      Function<PendingWrites, CommandResult> execute) {
+    long floor = intents.floor(step.attempt().coordinator());
+    if (step.attempt().number() <= floor) {
+      return new CommandResult.Refused(floor);
+    }
+    if (intents.isFull()) {
+      return new CommandResult.Crowded();
+    }
+    PendingWrites draft = pending.draft();
+    CommandResult result = execute.apply(draft);
+    if (result instanceof CommandResult.ConditionFailed
+        || result instanceof CommandResult.Rejected) {
+      return result;
+    }
+    List<Slice> reads = keysRead(command);
+    long expiresAt = reads.stream().mapToLong(pending::expiresAt).reduce(0, Intent::earlier);
+    reads.addAll(step.reads());
+    Map<Integer, Long> counters =
+        result instanceof CommandResult.Counted counted
+            ? place(counted.values(), step.counters())
+            : Map.of();
+    intents.add(
+        new Intent(
+            step.attempt(),
+            step.spans(),
+            1L << step.part(),
+            false,
+            command.session(),
+            reads,
+            draft.mutations(),
+            counters,
+            expiresAt));
+    return new CommandResult.Prepared(counters);
+  }
+
+  private static List<Slice> keysRead(Command command) {
+    List<Slice> keys = new ArrayList<>();
+    command.conditions().forEach(condition -> keys.add(condition.key()));
+    for (Update update : command.updates()) {
+      if (update instanceof Update.Touch || update instanceof Update.Increment) {
+        keys.add(update.key());
+      }
+    }
+    return keys;
+  }
+
+  private static Map<Integer, Long> place(List<Long> values, long places) {
+    Map<Integer, Long> counters = new HashMap<>();
+    long left = places;
+    for (long value : values) {
+      counters.put(Long.numberOfTrailingZeros(left), value);
+      left &= left - 1;
+    }
+    return counters;
+  }
+
+  /** Applies any other step, whose key is in the shard. */
+  CommandResult finish(
+      TransactionStep step, @Nullable SessionStamp session, PendingWrites pending) {
+    if (step instanceof Inquire inquire) {
+      return inquire(inquire.attempt(), inquire.part());
+    } else if (step instanceof Commit commit) {
+      return commit(commit, pending);
+    } else if (step instanceof Abort abort) {
+      return abort(abort, session);
+    }
+    for (Attempt attempt : ((Forget) step).attempts()) {
+      if (!isPrepared(attempt)) {
+        intents.remove(attempt);
+      }
+    }
+    return new CommandResult.Ended(false);
+  }
+
+  private CommandResult inquire(Attempt attempt, int part) {
+    CommandResult yes = vote(attempt, part);
+    if (yes != null) {
+      return yes;
+    }
+    intents.raiseFloor(attempt.coordinator(), attempt.number());
+    return new CommandResult.Refused(intents.floor(attempt.coordinator()));
+  }
+
+  private CommandResult commit(Commit step, PendingWrites pending) {
+    Intent intent = intents.get(step.attempt());
+    if (intent == null || intent.committed()) {
+      return new CommandResult.Ended(false);
+    }
+    intent.writes().forEach(pending::add);
+    intents.put(intent.mark());
+    SessionStamp session = intent.session();
+    if (session != null) {
+      // The session may be gone, or have the outcome from the other half of a split.
+      var unused = conclude(session, step.outcome());
+    }
+    return new CommandResult.Ended(true);
+  }
+
+  /** A mark goes too: no part says no to a committed attempt until all have applied it. */
+  private CommandResult abort(Abort step, @Nullable SessionStamp session) {
+    boolean held = isPrepared(step.attempt());
+    intents.remove(step.attempt());
+    CommandResult outcome = step.outcome();
+    if (outcome == null || session == null) {
+      return new CommandResult.Ended(held);
+    }
+    return intents.locks().heldBy(session, step.key())
+        ? new CommandResult.Locked()
+        : conclude(session, outcome);
+  }
+
+  private boolean isPrepared(Attempt attempt) {
+    Intent intent = intents.get(attempt);
+    return intent != null && !intent.committed();
+  }
+
+  /** Returns the outcome that stands. */
+  private CommandResult conclude(SessionStamp session, CommandResult outcome) {
+    CommandResult known = sessions.begin(session);
+    if (known != null) {
+      return known;
+    }
+    sessions.record(session, outcome);
+    return outcome;
+  }
+}

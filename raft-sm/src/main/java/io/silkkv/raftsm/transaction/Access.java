@@ -1,0 +1,97 @@
+package io.silkkv.raftsm.transaction;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.ingest.TableSummary;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.command.Update;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that something reads and writes, to be compared with locks. */
+public record Access(List<Keys> keys) {
+
+  /**
+   * One key or a range.
+   *
+   * @param end behind the last key of a range; null for one key
+   */
+  public record Keys(Slice first, @Nullable Slice end, boolean written) {
+    /** What a map has for these keys. */
+    <V> Collection<V> in(NavigableMap<Slice, V> map) {
+      if (end != null) {
+        return first.compareTo(end) < 0 ? map.subMap(first, end).values() : List.of();
+      }
+      V found = map.get(first);
+      return found == null ? List.of() : List.of(found);
+    }
+  }
+
+  public static Access reading(List<Slice> keys) {
+    return new Access(keys.stream().map(key -> new Keys(key, null, false)).toList());
+  }
+
+  /** Of the keys from start to before end. */
+  public static Access reading(Slice start, Slice end) {
+    return new Access(List.of(new Keys(start, end, false)));
+  }
+
+  public static Access writing(Slice key) {
+    return new Access(List.of(new Keys(key, null, true)));
+  }
+
+  public static Access of(Command command) {
+    List<Keys> keys = new ArrayList<>();
+    command.conditions().forEach(condition -> keys.add(new Keys(condition.key(), null, false)));
+    command.mutations().mutations().forEach(mutation -> keys.add(written(mutation)));
+    for (Update update : command.updates()) {
+      keys.add(
+          update instanceof Update.Plain plain
+              ? written(plain.mutation())
+              : new Keys(update.key(), null, true));
+    }
+    if (command.step() instanceof TransactionStep.Prepare prepare) {
+      keys.addAll(reading(prepare.reads()).keys());
+    }
+    return new Access(keys);
+  }
+
+  /** A table counts as all keys from its first to its last. */
+  public static Access of(Ingest ingest) {
+    List<Keys> keys = new ArrayList<>();
+    if (ingest.clear() != null) {
+      keys.add(written(ingest.clear()));
+    }
+    TableSummary table = ingest.table();
+    if (table != null) {
+      keys.add(new Keys(table.first(), table.last(), true));
+      keys.add(new Keys(table.last(), null, true));
+    }
+    return new Access(keys);
+  }
+
+  private static Keys written(WriteBatch.Mutation mutation) {
+    return new Keys(
+        mutation.key(),
+        mutation instanceof WriteBatch.DeleteRange range ? range.end() : null,
+        true);
+  }
+
+  /** Tells which others would wait for locks on these keys, which must be single ones. */
+  public Predicate<Access> wouldBlock() {
+    NavigableMap<Slice, Boolean> written = new TreeMap<>();
+    keys.forEach(each -> written.merge(each.first(), each.written(), Boolean::logicalOr));
+    return other ->
+        other.keys.stream()
+            .anyMatch(
+                each ->
+                    each.in(written).stream().anyMatch(exclusive -> exclusive || each.written()));
+  }
+}

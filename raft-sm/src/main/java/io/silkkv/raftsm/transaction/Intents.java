@@ -1,0 +1,155 @@
+package io.silkkv.raftsm.transaction;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.ByteReader;
+import io.silkkv.raftsm.command.ByteWriter;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentNavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A shard's intents, with their locks, and for each coordinator a floor: no attempt up to that
+ * number is prepared any more. So a part that was asked for its vote too early never says yes, and
+ * needs no tombstone.
+ *
+ * <pre>
+ * intents = count:varint  intent*  lowest-floor:varint  count:varint  (coordinator:u64 floor:varint)*
+ * </pre>
+ *
+ * <p>Changed under the mutex of the shard's store. Any thread may ask for {@link #all} and {@link
+ * #locks}.
+ */
+public final class Intents {
+  /** From so much memory on, no further part is prepared. */
+  private static final long MOST_BYTES = 4 << 20;
+
+  /** Beyond these, the lowest floor becomes that of all coordinators. */
+  private static final int MOST_FLOORS = 256;
+
+  private final ConcurrentNavigableMap<Attempt, Intent> intents = new ConcurrentSkipListMap<>();
+  private final Locks locks = new Locks();
+  private final NavigableMap<Long, Long> floors = new TreeMap<>();
+  private long lowestFloor;
+  private long bytes;
+
+  /** A view, in the order of the attempts. */
+  public Collection<Intent> all() {
+    return Collections.unmodifiableCollection(intents.values());
+  }
+
+  public Locks locks() {
+    return locks;
+  }
+
+  public @Nullable Intent get(Attempt attempt) {
+    return intents.get(attempt);
+  }
+
+  public boolean isFull() {
+    return bytes >= MOST_BYTES;
+  }
+
+  /** Whether there is nothing to store. */
+  public boolean isEmpty() {
+    return intents.isEmpty() && floors.isEmpty();
+  }
+
+  /** Adds to what the shard has of the attempt. */
+  public void add(Intent intent) {
+    Intent known = intents.get(intent.attempt());
+    put(known == null ? intent.copy() : known.plus(intent.copy()));
+  }
+
+  /** Takes the place of what the shard has of the attempt. */
+  public void put(Intent intent) {
+    Intent old = intents.put(intent.attempt(), intent);
+    bytes += intent.bytes() - (old == null ? 0 : old.bytes());
+    if (intent.committed()) {
+      locks.free(intent.attempt());
+    } else {
+      locks.hold(intent);
+    }
+  }
+
+  public void remove(Attempt attempt) {
+    Intent old = intents.remove(attempt);
+    if (old != null) {
+      bytes -= old.bytes();
+      locks.free(attempt);
+    }
+  }
+
+  /** Keeps what belongs to the keys from start to before end. */
+  public void clip(Slice start, @Nullable Slice end) {
+    for (Intent intent : intents.values()) {
+      Intent left = intent.within(start, end);
+      if (left == null) {
+        remove(intent.attempt());
+      } else {
+        put(left);
+      }
+    }
+  }
+
+  /**
+   * Takes over from a shard that is merged.
+   *
+   * @param shiftMillis how far this shard's clock is ahead of that one's
+   */
+  public void absorb(Intents other, long shiftMillis) {
+    other.all().forEach(intent -> add(intent.shifted(shiftMillis)));
+    lowestFloor = Math.max(lowestFloor, other.lowestFloor);
+    other.floors.forEach(this::raiseFloor);
+  }
+
+  public long floor(long coordinator) {
+    return Math.max(lowestFloor, floors.getOrDefault(coordinator, 0L));
+  }
+
+  public void raiseFloor(long coordinator, long number) {
+    floors.merge(coordinator, number, Math::max);
+    if (floors.size() > MOST_FLOORS) {
+      Map.Entry<Long, Long> lowest =
+          Collections.min(floors.entrySet(), Map.Entry.comparingByValue());
+      lowestFloor = Math.max(lowestFloor, lowest.getValue());
+      floors.remove(lowest.getKey());
+    }
+  }
+
+  /** The shard's clock shows a time that readers do not see yet. */
+  public void moveClock(long millis) {
+    locks.lapse(millis);
+  }
+
+  /** The engine has all that was committed so far, so those who wait for its locks may go on. */
+  public void written() {
+    locks.release();
+  }
+
+  /** Equal states give equal bytes. */
+  public void encode(ByteWriter out) {
+    out.varint(intents.size());
+    intents.values().forEach(intent -> intent.encode(out));
+    out.varint(lowestFloor).varint(floors.size());
+    floors.forEach((coordinator, floor) -> out.u64(coordinator).varint(floor));
+  }
+
+  /** Adds what {@link #encode} wrote. */
+  public void decode(ByteReader in) {
+    try {
+      in.list(1, Intent::decode).forEach(this::add);
+    } catch (IllegalArgumentException e) {
+      throw in.corrupt(String.valueOf(e.getMessage()));
+    }
+    lowestFloor = in.varint();
+    for (int left = in.count(Long.BYTES + 1); left > 0; left--) {
+      raiseFloor(in.u64(), in.varint());
+    }
+  }
+}

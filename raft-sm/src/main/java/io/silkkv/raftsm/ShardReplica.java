@@ -104,6 +104,12 @@ public final class ShardReplica implements Replica, AutoCloseable {
     return result;
   }
 
+  /** The same for a command of the node itself. */
+  @Override
+  public CompletableFuture<CommandResult> propose(Command command) {
+    return propose(command, null);
+  }
+
   private @Nullable ProposalException notLeading(GroupReplica now) {
     return closed
         ? ProposalException.of(Reason.CLOSED, name + " is closed on this node")

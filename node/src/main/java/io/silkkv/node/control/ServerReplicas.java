@@ -34,6 +34,15 @@ record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
         .toList();
   }
 
+  /** Asked ten times a second, so it only glances at the others. */
+  @Override
+  public Collection<Replica> withIntents() {
+    return server.replicas().stream()
+        .filter(replica -> !replica.intents().isEmpty() && isShown(replica, peerId, maps.map()))
+        .map(Replica.class::cast)
+        .toList();
+  }
+
   /**
    * Raft may elect a peer that the map has dropped, as when its disk comes back. If that hid the
    * meta shard, nobody could read or change the map again.

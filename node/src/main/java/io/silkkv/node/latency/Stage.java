@@ -7,6 +7,8 @@ import java.util.Locale;
 public enum Stage {
   /** A worker. */
   QUEUE,
+  /** The end of a transaction that has locked its keys. */
+  LOCK,
   /** The next log entry of its group. */
   BATCH,
   /** The leader's own log. */

@@ -7,13 +7,17 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionClose;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.Session;
+import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -31,7 +35,17 @@ final class Commands {
     if (request.hasCloseSession()) {
       return checkClose(request);
     }
-    ErrorDetail fault = limits.check(request);
+    return checkConditions(request, limits.check(request));
+  }
+
+  /** The same for a commit, or a part of one. */
+  static @Nullable ErrorDetail checkCommit(WriteRequest request, Limits limits) {
+    return checkConditions(request, limits.checkCommit(request));
+  }
+
+  private static @Nullable ErrorDetail checkConditions(
+      WriteRequest request, @Nullable ErrorDetail earlier) {
+    ErrorDetail fault = earlier;
     for (int i = 0; fault == null && i < request.getConditionsCount(); i++) {
       fault = check(i, request.getConditions(i));
     }
@@ -99,7 +113,25 @@ final class Commands {
     };
   }
 
-  /** The request must have passed {@link #check(WriteRequest, Limits)}. */
+  /** Of a write, commit or step that has passed its checks. */
+  static Command of(StreamCall call) {
+    WriteRequest request = PendingCall.write(call);
+    if (call.hasPart()) {
+      return of(request).as(step(call.getPart()));
+    }
+    return of(
+        call.hasCommit() && request.getMutationsCount() == 0
+            ? request.toBuilder().clearSession().build()
+            : request);
+  }
+
+  /**
+   * @throws EntryFormatException when it is none
+   */
+  static TransactionStep step(PartRequest request) {
+    return StepCodec.decode(request.getStep().toByteArray());
+  }
+
   static Command of(WriteRequest request) {
     if (request.hasCloseSession()) {
       CloseSession close = request.getCloseSession();

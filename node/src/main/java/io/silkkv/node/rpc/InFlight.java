@@ -55,7 +55,8 @@ final class InFlight {
     // Background calls are refused first: half of the room is kept from them.
     int parts = call.header().getBackground() ? 2 : 1;
     boolean tooMany = calls > maxCalls / parts;
-    if (!modest && (tooMany || total > maxBytes / parts)) {
+    boolean finishes = call.finishes() && calls <= 2L * maxCalls && total <= 2 * maxBytes;
+    if (!modest && !finishes && (tooMany || total > maxBytes / parts)) {
       forget(call);
       call.fail(
           Failures.overloaded(
@@ -66,7 +67,7 @@ final class InFlight {
                   + "; send less at a time"));
       return false;
     }
-    if (!call.reserveRequest()) {
+    if (!call.reserveRequest() && !finishes) {
       forget(call);
       call.fail(call.account().pool().overloaded());
       return false;

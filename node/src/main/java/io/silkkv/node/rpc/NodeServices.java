@@ -23,6 +23,8 @@ import io.silkkv.node.shard.MapWriter;
 import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.transaction.LockQueue;
+import io.silkkv.node.transaction.Transactions;
 import io.silkkv.node.view.PinnedViews;
 import io.silkkv.node.view.ViewFigures;
 import io.silkkv.raftsm.WriteLanes;
@@ -83,6 +85,8 @@ public final class NodeServices implements AutoCloseable {
   private final MapBootstrap bootstrap;
   private final StatusReport status;
   private final ReadSites reads;
+  private final LockQueue lockQueue;
+  private final Transactions transactions;
   private final ReadTotals readTotals;
   private final ShardLoads loads = new ShardLoads();
   private final PinnedViews views;
@@ -167,31 +171,18 @@ public final class NodeServices implements AutoCloseable {
     maps.onUpdate(loads::retain);
     maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
-    Limits limits = options.limits();
+    this.lockQueue = new LockQueue(channels.threads(), nanoTime);
+    LockWaits locks = new LockWaits(lockQueue, work, nanoTime, this::dispatch);
     this.reads =
-        new ReadSites(replicas, locator, forwarder, work, loads, channels.threads(), nanoTime);
+        new ReadSites(replicas, locator, forwarder, work, loads, locks, channels.threads());
+    InnerCalls inner = new InnerCalls(this::dispatch, channels.threads(), nanoTime);
+    this.transactions = new Transactions(nodeId, inner, locator::map, replicas, loop);
     this.readTotals = new ReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
     this.background = background(channels.threads());
-    this.path =
-        new RequestPath(
-            nodeId,
-            maps,
-            nanoTime,
-            counters.waits(),
-            new RequestPath.Branches(
-                new GetPath(limits, locator, reads, work),
-                new WritePath(limits, locator, replicas, forwarder, work, loads, health),
-                new ScanPath(
-                    limits,
-                    locator,
-                    reads,
-                    work,
-                    new ScanPages(options, nanoTime),
-                    views,
-                    forwarder)),
-            background);
+    RequestPath.Branches branches = branches(options, locator, work, locks, inner);
+    this.path = new RequestPath(nodeId, maps, nanoTime, counters.waits(), branches, background);
     this.status =
         new StatusReport(
             identity, replicas, maps, health, this::requests, background.foreground(), nanoTime);
@@ -210,6 +201,22 @@ public final class NodeServices implements AutoCloseable {
             healthService.getHealthService(),
             ProtoReflectionServiceV1.newInstance());
     tellHealth();
+  }
+
+  private RequestPath.Branches branches(
+      RequestPathOptions options,
+      ShardLocator locator,
+      ReadWork work,
+      LockWaits locks,
+      InnerCalls inner) {
+    Limits limits = options.limits();
+    WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, locks);
+    return new RequestPath.Branches(
+        new GetPath(limits, locator, reads, work),
+        writes,
+        new ScanPath(
+            limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),
+        new TransactionPath(limits, locator, writes, work, transactions, inner));
   }
 
   private BackgroundCalls background(EventLoops threads) {
@@ -281,6 +288,7 @@ public final class NodeServices implements AutoCloseable {
   /** Begins to read the shard map and to end calls whose deadline passes. */
   public void start() {
     bootstrap.start();
+    transactions.start();
     counters.waits().slowLog().start(loop);
     Runnable sweep =
         () -> {
@@ -335,6 +343,15 @@ public final class NodeServices implements AutoCloseable {
   /** The calls that give way to others. */
   public BackgroundCalls background() {
     return background;
+  }
+
+  public Transactions transactions() {
+    return transactions;
+  }
+
+  /** Where all that this node serves waits for the locks of transactions. */
+  public LockQueue lockQueue() {
+    return lockQueue;
   }
 
   /** Views that are pinned for scans. */

@@ -3,6 +3,7 @@ package io.silkkv.node.rpc;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.node.latency.Timeline;
+import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
@@ -122,7 +123,10 @@ abstract class PendingCall {
   /** Reserves for the request, which is about to wait; false when there is no room. */
   final boolean reserveRequest() {
     // The keys of a part are the same objects as those of the whole.
-    return memory.tryAdd(whole == null ? Footprint.of(call) : Footprint.CALL_BYTES);
+    return memory.tryAdd(
+        whole == null
+            ? Footprint.of(call)
+            : Footprint.CALL_BYTES + 3L * call.getPart().getStep().size());
   }
 
   /**
@@ -246,6 +250,13 @@ abstract class PendingCall {
 
   static boolean isWrite(StreamCall call) {
     return call.hasWrite() || call.hasCommit() || call.hasPart();
+  }
+
+  /** Whether it brings a transaction to its end. Calls that wait for that must not crowd it out. */
+  final boolean finishes() {
+    return call.hasPart()
+        && !call.getPart().getStep().isEmpty()
+        && StepCodec.finishes(call.getPart().getStep().byteAt(0));
   }
 
   /** The session, conditions and mutations of a call that {@link #isWrite}. */

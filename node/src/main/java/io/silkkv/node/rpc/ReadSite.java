@@ -3,6 +3,7 @@ package io.silkkv.node.rpc;
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -11,22 +12,32 @@ import org.jspecify.annotations.Nullable;
  *
  * @param replica of this node
  * @param maxAge how old the answer may be; null for a linearizable read, which may take its time
+ * @param lapsedAt {@link Locks#lapsedAt} before the read
  */
-record ReadSite(Replica replica, @Nullable Duration maxAge) {
-  /** Whether a key that was read before this call belongs to another shard. */
+record ReadSite(Replica replica, @Nullable Duration maxAge, long lapsedAt) {
+  ReadSite(Replica replica, @Nullable Duration maxAge) {
+    this(replica, maxAge, replica.locks().lapsedAt());
+  }
+
+  /** Whether a key that was read before this call belongs to another shard, or may be locked. */
   boolean lost(ByteString key) {
     Slice end = replica.end();
-    return end != null && Bytes.slice(key).compareTo(end) >= 0;
+    return lapsed() || (end != null && Bytes.slice(key).compareTo(end) >= 0);
   }
 
   /**
-   * Whether keys of a range that was read before this call belong to another shard.
+   * The same for the keys of a range.
    *
    * @param rangeEnd behind its last key; null when it has no bound
    */
   boolean lostBefore(@Nullable ByteString rangeEnd) {
     Slice end = replica.end();
-    return end != null && (rangeEnd == null || Bytes.slice(rangeEnd).compareTo(end) > 0);
+    return lapsed()
+        || (end != null && (rangeEnd == null || Bytes.slice(rangeEnd).compareTo(end) > 0));
+  }
+
+  private boolean lapsed() {
+    return replica.locks().lapsedAt() != lapsedAt;
   }
 
   /**

@@ -17,7 +17,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,8 +36,9 @@ final class ReadSites {
   private final Forwarder forwarder;
   private final ReadWork work;
   private final ShardLoads loads;
+  private final LockWaits locks;
   private final EventLoops threads;
-  private final LongSupplier nanoTime;
+
   private final LongAdder anyReplica = new LongAdder();
   private final LongAdder stale = new LongAdder();
 
@@ -48,15 +48,15 @@ final class ReadSites {
       Forwarder forwarder,
       ReadWork work,
       ShardLoads loads,
-      EventLoops threads,
-      LongSupplier nanoTime) {
+      LockWaits locks,
+      EventLoops threads) {
     this.replicas = replicas;
     this.locator = locator;
     this.forwarder = forwarder;
     this.work = work;
     this.loads = loads;
     this.threads = threads;
-    this.nanoTime = nanoTime;
+    this.locks = locks;
   }
 
   /**
@@ -150,7 +150,7 @@ final class ReadSites {
     } else if (what.hasScan()) {
       loads.read(shard, what.getScan().getStart());
     }
-    work.run(call, shard.shardId(), () -> read.accept(site));
+    locks.read(call, site.replica(), () -> read.accept(site));
   }
 
   private void refused(PendingCall call, Shard shard, Throwable failure) {
@@ -227,7 +227,7 @@ final class ReadSites {
                 ReadIndexRequest.newBuilder()
                     .setHeader(RequestHeader.newBuilder().setShardId(shard.shardId())))
             .build();
-    long now = nanoTime.getAsLong();
+    long now = work.now();
     forwarder.forward(
         new PendingCall(question, now, now + INDEX_TIMEOUT.toNanos()) {
           @Override

@@ -7,6 +7,7 @@ import io.silkkv.node.request.QueuedRequest;
 import io.silkkv.node.request.QueuedRequest.Next;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestQueues;
+import io.silkkv.router.Shard;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -41,6 +42,11 @@ final class ReadWork {
   /** See {@link InFlight#admit}. */
   boolean admit(PendingCall call) {
     return inFlight.admit(call);
+  }
+
+  /** See {@link NodeHealth#noRoom}. */
+  String noRoom(Shard shard) {
+    return health.noRoom(shard);
   }
 
   RequestQueues queues() {
@@ -89,6 +95,11 @@ final class ReadWork {
       case DISK_READ, SHORT_READ -> Stage.FILE_READ;
       case LONG_READ, LONG_WRITE, SHORT_WRITE -> Stage.OTHER;
     };
+  }
+
+  /** The node's clock. */
+  long now() {
+    return nanoTime.getAsLong();
   }
 
   /** The call is in a stage from now on. */

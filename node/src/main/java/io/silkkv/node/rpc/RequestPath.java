@@ -1,9 +1,7 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Reason;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,7 +20,7 @@ final class RequestPath {
   private volatile boolean shuttingDown;
 
   /** Where the kinds of calls go. */
-  record Branches(GetPath gets, WritePath writes, ScanPath scans) {}
+  record Branches(GetPath gets, WritePath writes, ScanPath scans, TransactionPath transactions) {}
 
   RequestPath(
       String nodeId,
@@ -98,8 +96,9 @@ final class RequestPath {
       case SCAN -> branches.scans().page(call);
       case RELEASE_VIEW -> branches.scans().release(call);
       case READ_INDEX -> branches.gets().readIndex(call);
-      case COMMIT, SNAPSHOT_GET, PART ->
-          call.fail(KvErrors.refused(Reason.UNSUPPORTED, "this node serves no transactions"));
+      case COMMIT -> branches.transactions().commit(call);
+      case SNAPSHOT_GET -> branches.transactions().snapshotGet(call);
+      case PART -> branches.transactions().part(call);
       case CALL_NOT_SET ->
           call.fail(
               Failures.badField(

@@ -123,7 +123,7 @@ final class StreamSession
     int calls = inFlight.incrementAndGet();
     if (refusal != null) {
       call.fail(refusal);
-    } else if (calls > callsPerStream) {
+    } else if (calls > callsPerStream && !(call.finishes() && calls <= 2L * callsPerStream)) {
       call.fail(
           Failures.overloaded(
               "this stream has " + callsPerStream + " calls in flight, its limit; wait for some"));

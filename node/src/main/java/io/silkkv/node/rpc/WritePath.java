@@ -11,22 +11,22 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.TimedOutcome;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Feature;
-import io.silkkv.router.KvErrors;
+import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.Reason;
-import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +47,7 @@ final class WritePath {
   private final Forwarder forwarder;
   private final ReadWork work;
   private final ShardLoads loads;
-  private final NodeHealth health;
+  private final LockWaits locks;
 
   WritePath(
       Limits limits,
@@ -56,14 +56,14 @@ final class WritePath {
       Forwarder forwarder,
       ReadWork work,
       ShardLoads loads,
-      NodeHealth health) {
+      LockWaits locks) {
     this.limits = limits;
     this.locator = locator;
     this.replicas = replicas;
     this.forwarder = forwarder;
     this.work = work;
     this.loads = loads;
-    this.health = health;
+    this.locks = locks;
   }
 
   void write(PendingCall call) {
@@ -100,7 +100,7 @@ final class WritePath {
   private void closeSession(PendingCall call, ByteString key) {
     if (!locator.map().allows(Feature.CLOSE_SESSION)) {
       // Some replica may be unable to read the entry. The session expires by itself.
-      reply(call, WriteResponse.newBuilder());
+      Outcomes.reply(call, WriteResponse.newBuilder());
       return;
     }
     Shard shard = locator.shardOf(call, key);
@@ -115,27 +115,38 @@ final class WritePath {
     return end != null && shard.contains(ByteString.copyFrom(end.toByteArray()));
   }
 
-  private void write(PendingCall call, Shard shard) {
+  /** The replica, if it leads. Otherwise null, and the call is forwarded. */
+  @Nullable Replica leaderHere(PendingCall call, Shard shard) {
     Replica replica = replicas.replica(shard.shardId());
     if (replica == null || !replica.leads()) {
       forwarder.forward(call, shard);
+      return null;
+    }
+    return replica;
+  }
+
+  /** For a write, commit or step that has passed its checks, and whose keys are in the shard. */
+  void write(PendingCall call, Shard shard) {
+    Replica replica = leaderHere(call, shard);
+    if (replica == null) {
       return;
     }
-    ErrorDetail unsupported = Updates.unsupported(call.call().getWrite(), locator.map());
+    WriteRequest request = call.write();
+    ErrorDetail unsupported = Updates.unsupported(request, locator.map());
     if (unsupported != null) {
       locator.refreshSoon();
       call.fail(unsupported);
       return;
     }
-    String noRoom = health.noRoom(shard);
-    if (!noRoom.isEmpty() && Commands.needsRoom(call.call().getWrite())) {
+    String noRoom = work.noRoom(shard);
+    if (!noRoom.isEmpty() && Commands.needsRoom(request)) {
       call.fail(Failures.diskFull(noRoom));
       return;
     }
-    if (call.call().getWrite().getMutationsCount() > 0) {
-      loads.written(shard, Routing.key(call.call().getWrite().getMutations(0)));
+    if (request.getMutationsCount() > 0) {
+      loads.written(shard, Routing.key(request.getMutations(0)));
     }
-    List<ByteString> keys = Commands.keysRead(call.call().getWrite());
+    List<ByteString> keys = Commands.keysRead(request);
     if (keys.isEmpty()) {
       submit(call, shard, replica);
     } else {
@@ -190,69 +201,102 @@ final class WritePath {
     if (!call.hold()) {
       return;
     }
-    work.enter(call, Stage.OTHER);
-    CompletableFuture<CommandResult> outcome = outcome(call, replica);
+    try {
+      Command command = Commands.of(call.call());
+      if (waitsFirst(call, replica)) {
+        inTurn(call, shard, replica, command);
+      } else if (call.call().hasPart()
+          && !command.finishes()
+          && locks.wouldOvertake(replica, command)) {
+        end(call, shard, replica, new CommandResult.Locked(), null);
+      } else {
+        atOnce(call, shard, replica, command);
+      }
+    } catch (RuntimeException e) {
+      end(call, shard, replica, null, e);
+    }
+  }
+
+  /** Whether it has met a lock before, as a rule. Another entry would only say so again. */
+  private static boolean waitsFirst(PendingCall call, Replica replica) {
+    return call.call().hasPart()
+        ? call.call().getPart().getWait()
+        : call.retries() > 0 && !replica.locks().isEmpty();
+  }
+
+  private void atOnce(PendingCall call, Shard shard, Replica replica, Command command) {
+    CompletableFuture<CommandResult> outcome = log(call, replica, command);
     var unused =
         outcome.whenComplete(
             (result, failure) -> {
-              call.letGo();
-              EntryTimes times = outcome instanceof TimedOutcome timed ? timed.times() : null;
-              if (times != null) {
-                call.timeline().logged(times);
-              }
-              if (failure != null) {
-                refused(call, shard, Failures.unwrap(failure));
-              } else if (missedSplit(call, shard, replica)) {
-                locator.moved(call, shard.shardId());
+              noteTimes(call, outcome);
+              if (result instanceof CommandResult.Locked && !call.call().hasPart()) {
+                inTurn(call, shard, replica, command);
               } else {
-                answer(call, result, shard.shardId());
+                end(call, shard, replica, result, failure);
               }
             });
   }
 
-  private static CompletableFuture<CommandResult> outcome(PendingCall call, Replica replica) {
+  private void inTurn(PendingCall call, Shard shard, Replica replica, Command command) {
+    var unused =
+        locks
+            .write(
+                call,
+                replica,
+                command,
+                () -> {
+                  CompletableFuture<CommandResult> outcome = log(call, replica, command);
+                  return outcome.whenComplete(
+                      (result, failure) -> {
+                        noteTimes(call, outcome);
+                        if (result instanceof CommandResult.Locked) {
+                          work.enter(call, Stage.LOCK);
+                        }
+                      });
+                })
+            .whenComplete((result, failure) -> end(call, shard, replica, result, failure));
+  }
+
+  private CompletableFuture<CommandResult> log(PendingCall call, Replica replica, Command command) {
+    work.enter(call, Stage.OTHER);
     try {
-      return replica.propose(Commands.of(call.call().getWrite()), call.account());
+      return replica.propose(command, call.account());
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private void answer(PendingCall call, CommandResult result, long shardId) {
-    if (result instanceof CommandResult.Moved) {
-      locator.moved(call, shardId);
-    } else if (result instanceof CommandResult.Applied applied) {
-      reply(call, WriteResponse.newBuilder().setApplied(true).setVersion(applied.version()));
-    } else if (result instanceof CommandResult.Counted counted) {
-      reply(
-          call,
-          WriteResponse.newBuilder()
-              .setApplied(true)
-              .setVersion(counted.version())
-              .addAllCounters(counted.values()));
-    } else if (result instanceof CommandResult.Rejected rejected) {
-      call.fail(Updates.rejection(call.call().getWrite(), rejected));
-    } else if (result instanceof CommandResult.ConditionFailed failed) {
-      reply(
-          call,
-          WriteResponse.newBuilder()
-              .setFailedCondition(failed.index())
-              .setFoundVersion(failed.foundVersion()));
-    } else {
-      call.fail(
-          KvErrors.detail(
-              Reason.SESSION_EXPIRED,
-              Applied.MAYBE,
-              "shard "
-                  + shardId
-                  + " has forgotten the outcome of sequence "
-                  + call.call().getWrite().getSession().getSequence()
-                  + " of this client"));
+  private static void noteTimes(PendingCall call, CompletableFuture<CommandResult> outcome) {
+    EntryTimes times = outcome instanceof TimedOutcome timed ? timed.times() : null;
+    if (times != null) {
+      call.timeline().logged(times);
     }
   }
 
-  private static void reply(PendingCall call, WriteResponse.Builder response) {
-    call.answer(StreamReply.newBuilder().setWrite(response));
+  private void end(
+      PendingCall call,
+      Shard shard,
+      Replica replica,
+      @Nullable CommandResult result,
+      @Nullable Throwable failure) {
+    call.letGo();
+    if (result == null) {
+      refused(call, shard, Failures.unwrap(Objects.requireNonNull(failure)));
+    } else if (call.call().hasPart()
+        && !(call.finishes() && result instanceof CommandResult.Moved)) {
+      Slice end = replica.end();
+      Outcomes.answerPart(
+          call,
+          result,
+          KeyOrder.smallerEnd(shard.end(), end == null ? null : Bytes.byteString(end)));
+    } else if (result instanceof CommandResult.Moved || missedSplit(call, shard, replica)) {
+      locator.moved(call, shard.shardId());
+    } else if (result instanceof CommandResult.Locked) {
+      locks.stillLocked(call, shard.shardId());
+    } else {
+      Outcomes.answer(call, result, shard.shardId());
+    }
   }
 
   private void refused(PendingCall call, Shard shard, Throwable failure) {

@@ -13,6 +13,11 @@ public interface ReplicaDirectory {
   /** All replicas, in the order of their shard ids. */
   Collection<Replica> replicas();
 
+  /** The replicas that keep something of transactions now, in any order. */
+  default Collection<Replica> withIntents() {
+    return replicas().stream().filter(replica -> !replica.intents().isEmpty()).toList();
+  }
+
   /** This node's member of a group; null when it has none. */
   @Nullable Group group(long number);
 

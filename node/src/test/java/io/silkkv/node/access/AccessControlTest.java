@@ -72,7 +72,7 @@ class AccessControlTest {
       node silkkv.v1.Console/ GetVitals
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
-      ann silkkv.v1.Kv/ Get BatchGet Write Scan Stream
+      ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream
       ann silkkv.v1.Watch/ Stream
       node silkkv.v1.History/ Keep Read
       ann silkkv.v1.Admin/ GetShardMap
@@ -117,6 +117,12 @@ class AccessControlTest {
       bob ann write {mutations {put {key: 'rw/1'}} conditions {key: 'r/1' absent: true}}
       root bob write {mutations {put {key: 'w/1'}} conditions {key: 'w/1' absent: true}}
       bob ann write {close_session {client_id: 'closed-session-1'}}
+      bob ann commit {mutations {put {key: 'w/1'}} conditions {key: 'r/1' absent: true}}
+      root bob commit {mutations {put {key: 'rw/1'}} mutations {put {key: 'r/1'}}}
+      root bob commit {conditions {key: 'w/1' absent: true}}
+      bob guest snapshot_get {keys: ['r/1', 'rw/1']}
+      ann bob snapshot_get {keys: ['r/1', 'w/1']}
+      node root part {step: '\\006\\000\\001k'}
       node root get {header {shard_id: 1} key: 'access/rules'}
       node root get {header {hops: 1} key: 'k'}
       node root release_view {header {user: 'ann'} view {node_id: 'n0' id: 1}}
@@ -295,7 +301,9 @@ class AccessControlTest {
       case BATCH_GET -> kv.batchGet(call.getBatchGet());
       case WRITE -> kv.write(call.getWrite());
       case SCAN -> kv.scan(call.getScan()).next();
-      case READ_INDEX, RELEASE_VIEW, CALL_NOT_SET -> streamed(caller, 0, call);
+      case COMMIT -> kv.commit(call.getCommit());
+      case SNAPSHOT_GET -> kv.snapshotGet(call.getSnapshotGet());
+      case READ_INDEX, RELEASE_VIEW, PART, CALL_NOT_SET -> streamed(caller, 0, call);
     };
   }
 

@@ -1,8 +1,4 @@
 package io.silkkv.node.shard;
-import io.silkkv.raftsm.transaction.Intents;
-import java.util.Collection;
-import io.silkkv.raftsm.transaction.Intent;
-import io.silkkv.raftsm.transaction.Locks;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
@@ -24,8 +20,12 @@ import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.Intents;
+import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

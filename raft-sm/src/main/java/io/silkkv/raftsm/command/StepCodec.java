@@ -31,6 +31,11 @@ public final class StepCodec {
 
   private StepCodec() {}
 
+  /** Whether bytes that begin so are no prepare; see {@link Command#finishes}. */
+  public static boolean finishes(byte first) {
+    return first != 1;
+  }
+
   public static byte[] encode(TransactionStep step) {
     ByteWriter out = new ByteWriter(USUAL_BYTES);
     if (step instanceof Prepare prepare) {

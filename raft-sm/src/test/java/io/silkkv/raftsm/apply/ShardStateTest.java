@@ -39,7 +39,7 @@ class ShardStateTest {
 
   @Test
   void aNewerOrCutStateIsRefused() {
-    assertThatThrownBy(() -> decode("0600")).hasMessageContaining("format version 6");
+    assertThatThrownBy(() -> decode("0700")).hasMessageContaining("format version 7");
     assertThatThrownBy(() -> decode("04026d")).isInstanceOf(EntryFormatException.class);
   }
 

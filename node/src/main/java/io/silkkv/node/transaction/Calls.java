@@ -1,0 +1,36 @@
+package io.silkkv.node.transaction;
+
+import com.google.protobuf.UnsafeByteOperations;
+import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.v1.PartRequest;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+
+/** The way into this node's request path, which finds shards and leaders. Thread-safe. */
+public interface Calls {
+  /** Never fails. May complete on the thread that applies a log. */
+  CompletableFuture<Answer> send(StreamCall call);
+
+  default CompletableFuture<Answer> send(TransactionStep step, PartRequest.Builder rest) {
+    rest.setStep(UnsafeByteOperations.unsafeWrap(StepCodec.encode(step)));
+    return send(StreamCall.newBuilder().setPart(rest).build());
+  }
+
+  default CompletableFuture<Answer> send(TransactionStep step) {
+    return send(step, PartRequest.newBuilder());
+  }
+
+  /** Calls for a client. They share the deadline and the memory of its call. */
+  interface ForClient extends Calls {
+    /** For each of them. */
+    RequestHeader header();
+
+    long nanosLeft();
+
+    /** The event loop of its connection. */
+    Executor loop();
+  }
+}

@@ -1,0 +1,240 @@
+package io.silkkv.node.transaction;
+
+import com.google.common.collect.Lists;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.CommandResult.Ended;
+import io.silkkv.raftsm.command.CommandResult.Prepared;
+import io.silkkv.raftsm.command.CommandResult.Refused;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.command.TransactionStep.Abort;
+import io.silkkv.raftsm.command.TransactionStep.Commit;
+import io.silkkv.raftsm.command.TransactionStep.Forget;
+import io.silkkv.raftsm.command.TransactionStep.Inquire;
+import io.silkkv.router.ShardMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+
+/**
+ * Brings attempts to their end, for their coordinator or in its place. Any number of nodes may do
+ * so for one attempt at a time. What fails here, the {@link Finisher} tries again. Thread-safe.
+ */
+final class Decisions {
+  /** A step that got no result is sent again so often, because its leader may be silent. */
+  private static final Duration AGAIN = Duration.ofMillis(200);
+
+  private static final int SENDS = 10;
+
+  /** Marks hold up nobody, so many of them share a command. */
+  private static final Duration FORGET_AFTER = Duration.ofMillis(50);
+
+  private static final int FORGOTTEN_AT_ONCE = 1024;
+
+  private final Calls calls;
+  private final Supplier<ShardMap> map;
+  private final ControlLoop loop;
+
+  /** By shard; the commits of the last {@link #FORGET_AFTER}. */
+  @GuardedBy("this")
+  private Map<Long, Marks> forgettable = new HashMap<>();
+
+  private record Marks(Slice key, List<Attempt> attempts) {}
+
+  Decisions(Calls calls, Supplier<ShardMap> map, ControlLoop loop) {
+    this.calls = calls;
+    this.map = map;
+    this.loop = loop;
+  }
+
+  /** The decision that follows from the yes of all parts. */
+  static Commit commitOf(Attempt attempt, Slice key, Collection<Answer> votes) {
+    Map<Integer, Long> counters = new TreeMap<>();
+    votes.forEach(
+        vote -> counters.putAll(Objects.requireNonNull(vote.as(Prepared.class)).counters()));
+    return new Commit(attempt, key, List.copyOf(counters.values()));
+  }
+
+  /**
+   * Asks all parts for their votes, and sends the decision.
+   *
+   * @return the outcome of a commit; {@code Refused} when a part has no vote, which may be because
+   *     it has forgotten the commit; or the error of a part that did not answer
+   */
+  CompletableFuture<Answer> finish(Attempt attempt, List<Span> spans) {
+    List<CompletableFuture<Answer>> votes =
+        IntStream.range(0, spans.size())
+            .mapToObj(part -> insist(new Inquire(attempt, part, spans.get(part).first())))
+            .toList();
+    // One no is enough, also while another part's group is down.
+    CompletableFuture<Answer> against = new CompletableFuture<>();
+    for (CompletableFuture<Answer> each : votes) {
+      var unused =
+          each.thenAccept(
+              vote -> {
+                if (vote.is(Refused.class)) {
+                  against.complete(vote);
+                }
+              });
+    }
+    CompletableFuture<Answer> worst =
+        all(votes)
+            .thenApply(
+                known ->
+                    known.stream()
+                        .min(
+                            Comparator.comparing((Answer vote) -> !vote.is(Refused.class))
+                                .thenComparing(vote -> vote.is(Prepared.class)))
+                        .orElseThrow());
+    return against.applyToEitherAsync(
+        worst,
+        vote -> {
+          if (vote.is(Prepared.class)) {
+            Commit decision =
+                commitOf(
+                    attempt,
+                    spans.get(0).first(),
+                    votes.stream().map(CompletableFuture::join).toList());
+            var unused = commit(decision, spans);
+            return new Answer.Logged(decision.outcome());
+          }
+          if (vote.is(Refused.class)) {
+            var unused = abort(attempt, spans);
+          }
+          return vote;
+        },
+        loop::execute);
+  }
+
+  /** Marks must stay until every shard has the commit: without them its parts would say no. */
+  CompletableFuture<Void> commit(Commit decision, List<Span> spans) {
+    return tell(spans, key -> new Commit(decision.attempt(), key, decision.counters()))
+        .thenAccept(
+            answers -> {
+              if (answers.stream().allMatch(answer -> answer.is(Ended.class))) {
+                forget(decision.attempt(), spans);
+              }
+            });
+  }
+
+  /** Completes with whether all parts had their locks until then. */
+  CompletableFuture<Boolean> abort(Attempt attempt, List<Span> spans) {
+    return tell(spans, key -> new Abort(attempt, key, null))
+        .thenApply(
+            answers ->
+                answers.stream()
+                    .allMatch(answer -> new Ended(true).equals(answer.as(Ended.class))));
+  }
+
+  /** The answers of all shards that have keys of the spans. */
+  private CompletableFuture<List<Answer>> tell(
+      List<Span> spans, Function<Slice, TransactionStep> step) {
+    Queue<Answer> answers = new ConcurrentLinkedQueue<>();
+    return CompletableFuture.allOf(
+            spans.stream()
+                .map(span -> tell(span.first(), span.last(), step, answers))
+                .toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> List.copyOf(answers));
+  }
+
+  private CompletableFuture<Void> tell(
+      Slice from, Slice last, Function<Slice, TransactionStep> step, Queue<Answer> answers) {
+    TransactionStep here = step.apply(from);
+    return calls
+        .send(here)
+        .thenCompose(
+            first ->
+                first instanceof Answer.Failed
+                    ? insist(here)
+                    : CompletableFuture.completedFuture(first))
+        .thenCompose(
+            answer -> {
+              answers.add(answer);
+              boolean split =
+                  answer instanceof Answer.Logged logged
+                      && !logged.end().isEmpty()
+                      && logged.end().compareTo(last) <= 0;
+              return split
+                  ? tell(((Answer.Logged) answer).end(), last, step, answers)
+                  : CompletableFuture.completedFuture(null);
+            });
+  }
+
+  /** The first result, or the error of the last send. */
+  private CompletableFuture<Answer> insist(TransactionStep step) {
+    CompletableFuture<Answer> result = new CompletableFuture<>();
+    send(step, SENDS, result);
+    return result;
+  }
+
+  private void send(TransactionStep step, int sends, CompletableFuture<Answer> result) {
+    if (result.isDone()) {
+      return;
+    }
+    var unused =
+        calls
+            .send(step)
+            .thenAccept(
+                answer -> {
+                  if (sends == 1 || answer instanceof Answer.Logged) {
+                    result.complete(answer);
+                  }
+                });
+    if (sends > 1) {
+      loop.after(AGAIN, () -> send(step, sends - 1, result));
+    }
+  }
+
+  private static CompletableFuture<List<Answer>> all(List<CompletableFuture<Answer>> answers) {
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+  }
+
+  /** A mark that this misses, as after a split, is left to the {@link Finisher}. */
+  private void forget(Attempt attempt, List<Span> spans) {
+    ShardMap now = map.get();
+    boolean first;
+    synchronized (this) {
+      first = forgettable.isEmpty();
+      for (Span span : spans) {
+        long shardId = now.find(ByteString.copyFrom(span.first().toByteBuffer())).shardId();
+        forgettable
+            .computeIfAbsent(shardId, id -> new Marks(span.first(), new ArrayList<>()))
+            .attempts()
+            .add(attempt);
+      }
+    }
+    if (first) {
+      loop.after(FORGET_AFTER, this::sendForgets);
+    }
+  }
+
+  private void sendForgets() {
+    Map<Long, Marks> due;
+    synchronized (this) {
+      due = forgettable;
+      forgettable = new HashMap<>();
+    }
+    for (Marks marks : due.values()) {
+      for (List<Attempt> some : Lists.partition(marks.attempts(), FORGOTTEN_AT_ONCE)) {
+        var unused = calls.send(new Forget(some, marks.key()));
+      }
+    }
+  }
+}

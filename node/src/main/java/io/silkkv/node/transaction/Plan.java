@@ -1,0 +1,138 @@
+package io.silkkv.node.transaction;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.router.KeyOrder;
+import io.silkkv.router.Routing;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Mutation;
+import io.silkkv.v1.Session;
+import io.silkkv.v1.WriteRequest;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a transaction, one for each shard of a map.
+ *
+ * @param parts in key order
+ * @param spans of the parts
+ * @param session null when it has none, or writes nothing
+ * @param homeKey whose shard keeps the session
+ */
+record Plan(
+    List<Part> parts, List<Span> spans, boolean writes, @Nullable Session session, Slice homeKey) {
+
+  /**
+   * What one shard is asked to prepare.
+   *
+   * @param mutations the indexes of its mutations in the whole request
+   * @param conditions likewise
+   * @param reads keys that are only to be locked
+   */
+  record Part(
+      WriteRequest write,
+      List<Integer> mutations,
+      List<Integer> conditions,
+      long counters,
+      List<Slice> reads) {
+
+    /** A failure of this part, in terms of the whole request. */
+    CommandResult inWhole(CommandResult failure) {
+      if (failure instanceof CommandResult.Rejected rejected) {
+        return new CommandResult.Rejected(mutations.get(rejected.index()), rejected.fault());
+      }
+      var failed = (CommandResult.ConditionFailed) failure;
+      return new CommandResult.ConditionFailed(
+          conditions.get(failed.index()), failed.foundVersion());
+    }
+  }
+
+  static Plan ofCommit(ShardMap map, WriteRequest request) {
+    Drafts drafts = new Drafts(map);
+    long counter = 1;
+    for (int i = 0; i < request.getMutationsCount(); i++) {
+      Mutation mutation = request.getMutations(i);
+      Draft part = drafts.of(Routing.key(mutation));
+      part.write.addMutations(mutation);
+      part.mutations.add(i);
+      if (mutation.hasIncrement()) {
+        part.counters |= counter;
+        counter <<= 1;
+      }
+    }
+    for (int i = 0; i < request.getConditionsCount(); i++) {
+      Draft part = drafts.of(request.getConditions(i).getKey());
+      part.write.addConditions(request.getConditions(i));
+      part.conditions.add(i);
+    }
+    boolean writes = request.getMutationsCount() > 0;
+    Session session = writes && request.hasSession() ? request.getSession() : null;
+    ByteString homeKey = Routing.homeKey(request);
+    if (session != null) {
+      drafts.of(homeKey).write.setSession(session);
+    }
+    return drafts.plan(writes, session, homeKey);
+  }
+
+  static Plan ofReads(ShardMap map, List<ByteString> keys) {
+    Drafts drafts = new Drafts(map);
+    keys.stream().distinct().forEach(key -> drafts.of(key).reads.add(slice(key)));
+    return drafts.plan(false, null, keys.get(0));
+  }
+
+  static Slice slice(ByteString key) {
+    return Slice.wrap(key.toByteArray());
+  }
+
+  private static final class Drafts {
+    private final ShardMap map;
+    private final NavigableMap<ByteString, Draft> byStart = new TreeMap<>(KeyOrder::compare);
+
+    Drafts(ShardMap map) {
+      this.map = map;
+    }
+
+    /** The part of a key, which spans it from now on. */
+    Draft of(ByteString key) {
+      Draft part = byStart.computeIfAbsent(map.find(key).start(), start -> new Draft(key));
+      if (KeyOrder.compare(key, part.first) < 0) {
+        part.first = key;
+      } else if (KeyOrder.compare(key, part.last) > 0) {
+        part.last = key;
+      }
+      return part;
+    }
+
+    Plan plan(boolean writes, @Nullable Session session, ByteString homeKey) {
+      List<Part> parts = new ArrayList<>();
+      List<Span> spans = new ArrayList<>();
+      for (Draft each : byStart.values()) {
+        parts.add(
+            new Part(
+                each.write.build(), each.mutations, each.conditions, each.counters, each.reads));
+        spans.add(new Span(slice(each.first), slice(each.last)));
+      }
+      return new Plan(parts, List.copyOf(spans), writes, session, slice(homeKey));
+    }
+  }
+
+  private static final class Draft {
+    private final WriteRequest.Builder write = WriteRequest.newBuilder();
+    private final List<Integer> mutations = new ArrayList<>();
+    private final List<Integer> conditions = new ArrayList<>();
+    private final List<Slice> reads = new ArrayList<>();
+    private long counters;
+    private ByteString first;
+    private ByteString last;
+
+    Draft(ByteString key) {
+      this.first = key;
+      this.last = key;
+    }
+  }
+}

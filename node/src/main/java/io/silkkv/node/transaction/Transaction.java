@@ -1,0 +1,288 @@
+package io.silkkv.node.transaction;
+
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
+import io.silkkv.raftsm.command.CommandResult.Locked;
+import io.silkkv.raftsm.command.CommandResult.Moved;
+import io.silkkv.raftsm.command.CommandResult.Prepared;
+import io.silkkv.raftsm.command.CommandResult.Refused;
+import io.silkkv.raftsm.command.CommandResult.Rejected;
+import io.silkkv.raftsm.command.CommandResult.Repeated;
+import io.silkkv.raftsm.command.CommandResult.SessionExpired;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.TransactionStep.Abort;
+import io.silkkv.raftsm.command.TransactionStep.Commit;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.router.KvErrors;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.PartRequest;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.WriteRequest;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Coordinates one call, attempt after attempt.
+ *
+ * <p>An attempt asks each part once. So when one has refused for certain, the attempt can never
+ * commit. When a vote is unknown, only that part's log can tell.
+ *
+ * <p>At first all parts are asked at once, and a lock is a no. Later attempts begin with the parts
+ * that have met one: one by one, in key order, waiting for locks. That order prevents deadlocks.
+ *
+ * <p>Confined to the event loop of the call.
+ */
+final class Transaction {
+  private static final int MOST_ATTEMPTS = 100;
+
+  /** A conflict must be told before the deadline, which would leave the outcome unknown. */
+  private static final long LAST_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
+
+  private static final int RETRY_MILLIS = 20;
+
+  /** From another shard's node, these would make a client avoid this one, or route wrongly. */
+  private static final Set<Reason> OF_A_NODE =
+      Set.of(Reason.NOT_LEADER, Reason.SHUTTING_DOWN, Reason.UNAVAILABLE, Reason.TOO_MANY_HOPS);
+
+  private final Transactions node;
+  private final Calls.ForClient calls;
+  private final Plan plan;
+  private final @Nullable Supplier<CompletableFuture<Answer>> read;
+
+  /** The parts that have met a lock. */
+  private final BitSet contended = new BitSet();
+
+  private int attempts;
+
+  /** Whether an earlier attempt may have been committed, and forgotten, by others. */
+  private boolean doubt;
+
+  /**
+   * @param read gives the answer, while all parts hold their locks; null for a commit
+   */
+  Transaction(
+      Transactions node,
+      Calls.ForClient calls,
+      Plan plan,
+      @Nullable Supplier<CompletableFuture<Answer>> read) {
+    this.node = node;
+    this.calls = calls;
+    this.plan = plan;
+    this.read = read;
+  }
+
+  /** Completes with the outcome, with {@code Moved} when the plan is outdated, or with an error. */
+  CompletableFuture<Answer> run() {
+    if (attempts == MOST_ATTEMPTS || (attempts > 0 && calls.nanosLeft() < LAST_ATTEMPT_NANOS)) {
+      return fail(
+          KvErrors.retryLater(
+              Reason.CONFLICT,
+              RETRY_MILLIS,
+              "other transactions kept these keys locked through "
+                  + attempts
+                  + " attempts; retry"));
+    }
+    attempts++;
+    return ask(node.attempts().next(), new TreeMap<>(), contended.nextSetBit(0));
+  }
+
+  /** Asks a contended part, or after the last of them all others. */
+  private CompletableFuture<Answer> ask(Attempt attempt, Map<Integer, Answer> votes, int next) {
+    if (next >= 0) {
+      return then(
+          prepare(attempt, next),
+          vote -> {
+            votes.put(next, vote);
+            return vote.is(Prepared.class) || vote.is(Rejected.class)
+                ? ask(attempt, votes, contended.nextSetBit(next + 1))
+                : count(attempt, votes);
+          });
+    }
+    Map<Integer, CompletableFuture<Answer>> asked = new TreeMap<>();
+    for (int part = 0; part < plan.parts().size(); part++) {
+      if (!contended.get(part)) {
+        asked.put(part, prepare(attempt, part));
+      }
+    }
+    return then(
+        CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new)),
+        all -> {
+          asked.forEach((part, vote) -> votes.put(part, vote.join()));
+          return count(attempt, votes);
+        });
+  }
+
+  private CompletableFuture<Answer> prepare(Attempt attempt, int index) {
+    Plan.Part part = plan.parts().get(index);
+    return calls.send(
+        new Prepare(attempt, plan.spans(), index, part.counters(), part.reads()),
+        request().setWrite(part.write()).setWait(contended.get(index)));
+  }
+
+  private CompletableFuture<Answer> count(Attempt attempt, Map<Integer, Answer> votes) {
+    List<Span> held = new ArrayList<>();
+    boolean certain = true;
+    for (Map.Entry<Integer, Answer> vote : votes.entrySet()) {
+      boolean unknown = isUnknown(vote.getValue());
+      certain &= !unknown;
+      if (unknown || vote.getValue().is(Prepared.class)) {
+        held.add(plan.spans().get(vote.getKey()));
+      }
+    }
+    if (held.size() == plan.parts().size() && certain) {
+      return plan.writes() ? commit(attempt, votes.values()) : readAndRelease(attempt);
+    }
+    if (held.size() == plan.parts().size() && plan.writes()) {
+      return then(node.decisions().finish(attempt, plan.spans()), this::finished);
+    }
+    var unused = node.decisions().abort(attempt, held);
+    return refused(attempt, votes);
+  }
+
+  private static boolean isUnknown(Answer vote) {
+    return vote instanceof Answer.Failed failed && failed.error().getApplied() != Applied.NEVER;
+  }
+
+  private CompletableFuture<Answer> commit(Attempt attempt, Collection<Answer> votes) {
+    Commit decision = Decisions.commitOf(attempt, plan.homeKey(), votes);
+    var unused = node.decisions().commit(decision, plan.spans());
+    node.counts().commits().increment();
+    return answer(decision.outcome());
+  }
+
+  /** What was read counts only if no finisher has taken the locks away meanwhile. */
+  private CompletableFuture<Answer> readAndRelease(Attempt attempt) {
+    if (read == null) {
+      var unused = node.decisions().abort(attempt, plan.spans());
+      return answer(new CommandResult.Applied(0));
+    }
+    return then(
+        read.get(),
+        values ->
+            then(
+                node.decisions().abort(attempt, plan.spans()),
+                held -> {
+                  if (values instanceof Answer.Failed failed) {
+                    return fail(failed.error());
+                  }
+                  return held ? CompletableFuture.completedFuture(values) : run();
+                }));
+  }
+
+  /** After a no, only the session can tell an attempt that failed from one that is forgotten. */
+  private CompletableFuture<Answer> finished(Answer verdict) {
+    if (verdict instanceof Answer.Logged && !verdict.is(Refused.class)) {
+      node.counts().commits().increment();
+      return CompletableFuture.completedFuture(verdict);
+    }
+    doubt = true;
+    return verdict.is(Refused.class) && plan.session() != null
+        ? run()
+        : fail(KvErrors.refused(Reason.UNAVAILABLE, "a shard's vote on the commit got lost"));
+  }
+
+  /** Goes by the most final of the reasons why an attempt has failed. */
+  private CompletableFuture<Answer> refused(Attempt attempt, Map<Integer, Answer> votes) {
+    var strongest =
+        Collections.min(
+            votes.entrySet(),
+            Map.Entry.comparingByValue(Comparator.comparingInt(Transaction::rank)));
+    Answer vote = strongest.getValue();
+    if (vote instanceof Answer.Failed failed && !isUnknown(vote)) {
+      return fail(failed.error());
+    }
+    CommandResult result = vote.as(CommandResult.class);
+    if (result instanceof Repeated repeated) {
+      return answer(repeated.outcome());
+    } else if (result instanceof ConditionFailed || result instanceof Rejected) {
+      return record(attempt, plan.parts().get(strongest.getKey()).inWhole(result));
+    } else if (result instanceof SessionExpired || result instanceof Moved) {
+      return answer(result);
+    }
+    votes.forEach(this::learn);
+    return run();
+  }
+
+  private static int rank(Answer vote) {
+    if (vote.is(Repeated.class) || vote.is(SessionExpired.class)) {
+      return 0;
+    } else if (vote.is(ConditionFailed.class)) {
+      return 1;
+    } else if (vote.is(Prepared.class)) {
+      return 5;
+    }
+    // A rejected update counts only when all conditions hold.
+    else if (vote.is(Rejected.class)) {
+      return 4;
+    }
+    return vote.is(Locked.class) || vote.is(Refused.class) || isUnknown(vote) ? 3 : 2;
+  }
+
+  private void learn(int part, Answer vote) {
+    Refused refused = vote.as(Refused.class);
+    if (refused != null) {
+      node.attempts().pass(refused.floor());
+    } else if (vote.is(Locked.class)) {
+      node.counts().conflicts().increment();
+      contended.set(part);
+    }
+  }
+
+  /** A caller may hear of a failure only once no other attempt of its call can succeed. */
+  private CompletableFuture<Answer> record(Attempt attempt, CommandResult failure) {
+    if (plan.session() == null) {
+      return answer(failure);
+    }
+    PartRequest.Builder request =
+        request().setWrite(WriteRequest.newBuilder().setSession(plan.session()));
+    return then(
+        calls.send(new Abort(attempt, plan.homeKey(), failure), request),
+        stands -> {
+          if (stands instanceof Answer.Failed failed) {
+            return fail(failed.error());
+          }
+          return stands.is(Locked.class) ? run() : CompletableFuture.completedFuture(stands);
+        });
+  }
+
+  private CompletableFuture<Answer> answer(CommandResult result) {
+    // A new start of the call would not know of the doubt.
+    return doubt && result instanceof Moved
+        ? fail(KvErrors.refused(Reason.UNAVAILABLE, "a shard of the commit has moved"))
+        : CompletableFuture.completedFuture(new Answer.Logged(result));
+  }
+
+  private CompletableFuture<Answer> fail(ErrorDetail cause) {
+    ErrorDetail error =
+        OF_A_NODE.contains(cause.getReason())
+            ? KvErrors.retryLater(Reason.NO_LEADER, RETRY_MILLIS, cause.getMessage())
+            : cause;
+    return CompletableFuture.completedFuture(
+        new Answer.Failed(
+            error.toBuilder().setApplied(doubt ? Applied.MAYBE : Applied.NEVER).build()));
+  }
+
+  private PartRequest.Builder request() {
+    return PartRequest.newBuilder().setHeader(calls.header());
+  }
+
+  /** Not on the thread that applies a log. From one turn of the loop, steps share their entry. */
+  private <T> CompletableFuture<Answer> then(
+      CompletableFuture<T> first, Function<T, CompletableFuture<Answer>> next) {
+    return first.thenComposeAsync(next, calls.loop());
+  }
+}

@@ -1,0 +1,92 @@
+package io.silkkv.node.transaction;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.WriteRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
+
+/** A node's part in transactions across shards. Thread-safe; nothing here blocks. */
+public final class Transactions {
+  private final ReplicaDirectory replicas;
+  private final ControlLoop loop;
+  private final Attempts attempts;
+  private final Decisions decisions;
+  private final Counts counts = new Counts(new LongAdder(), new LongAdder(), new LongAdder());
+
+  /**
+   * Since the start.
+   *
+   * @param commits across shards that this node has coordinated
+   * @param conflicts parts that met a lock, and so caused another attempt
+   * @param finished attempts whose locks lingered until this node ended them
+   */
+  public record Counts(LongAdder commits, LongAdder conflicts, LongAdder finished) {}
+
+  /**
+   * @param calls for steps that no client waits for
+   */
+  public Transactions(
+      String nodeId,
+      Calls calls,
+      Supplier<ShardMap> map,
+      ReplicaDirectory replicas,
+      ControlLoop loop) {
+    this.replicas = replicas;
+    this.loop = loop;
+    this.attempts = new Attempts(nodeId, loop.platform());
+    this.decisions = new Decisions(calls, map, loop);
+  }
+
+  /** Begins to finish what others have left. */
+  public void start() {
+    loop.every(
+        "transactions", Finisher.PERIOD, new Finisher(this, replicas, loop.nanoTime())::step);
+  }
+
+  /**
+   * Coordinates a commit that has passed its checks; on the call's event loop.
+   *
+   * @return its outcome, {@code Moved} when it changed nothing and needs a newer map, or an error
+   */
+  public CompletableFuture<Answer> commit(
+      Calls.ForClient calls, ShardMap map, WriteRequest request) {
+    return new Transaction(this, calls, Plan.ofCommit(map, request), null).run();
+  }
+
+  /** The same for a snapshot get of at least one key. */
+  public CompletableFuture<Answer> snapshotGet(
+      Calls.ForClient calls, ShardMap map, List<ByteString> keys) {
+    SnapshotGet get = new SnapshotGet(calls, map, replicas, keys);
+    return get.run(() -> new Transaction(this, calls, Plan.ofReads(map, keys), get::read).run());
+  }
+
+  public Counts counts() {
+    return counts;
+  }
+
+  /** Keys that are locked now in the shards that this node leads. */
+  public int lockedKeys() {
+    return replicas.withIntents().stream()
+        .filter(Replica::leads)
+        .mapToInt(replica -> replica.locks().size())
+        .sum();
+  }
+
+  Attempts attempts() {
+    return attempts;
+  }
+
+  Decisions decisions() {
+    return decisions;
+  }
+
+  ControlLoop loop() {
+    return loop;
+  }
+}

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -128,6 +130,27 @@ public final class AsyncKvClient {
   /** See {@link KvClient#write}. */
   public CompletableFuture<WriteResult> write(KvBatch batch) {
     return submit(() -> Requests.write(batch, deadline()));
+  }
+
+  /** See {@link KvClient#commit}. */
+  public CompletableFuture<CommitResult> commit(KvBatch batch) {
+    return submit(() -> Requests.commit(batch, deadline()));
+  }
+
+  /** See {@link KvClient#snapshotGet}. */
+  public CompletableFuture<List<Optional<KvEntry>>> snapshotGet(List<byte[]> keys) {
+    return keys.isEmpty()
+        ? CompletableFuture.completedFuture(Requests.noEntries())
+        : submit(() -> Requests.snapshotGet(keys, deadline()));
+  }
+
+  /**
+   * See {@link KvClient#transact}. A run ends with the stage that the function returns. The first
+   * begins on the caller's thread, so read with {@link KvTransaction#getAsync}.
+   */
+  public <T> CompletableFuture<T> transact(
+      Function<KvTransaction, ? extends CompletionStage<T>> function) {
+    return new TransactCall.Async<>(core, deadlineNanos, function).start();
   }
 
   /**

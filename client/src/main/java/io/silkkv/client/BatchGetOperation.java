@@ -5,6 +5,7 @@ import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
+import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
@@ -65,9 +66,13 @@ final class BatchGetOperation extends Operation<List<Optional<KvEntry>>> {
 
   @Override
   List<Optional<KvEntry>> decode(StreamReply reply) {
+    return entries(keys, reply.getBatchGet());
+  }
+
+  static List<Optional<KvEntry>> entries(List<ByteString> keys, BatchGetResponse response) {
     List<Optional<KvEntry>> entries = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      entries.add(GetOperation.entry(keys.get(i), reply.getBatchGet().getValues(i)));
+      entries.add(GetOperation.entry(keys.get(i), response.getValues(i)));
     }
     return entries;
   }

@@ -1,9 +1,11 @@
 package io.silkkv.client;
 
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** A call of the application that takes any number of {@link Operation}s. Used once. */
 abstract class CompoundCall<T> {
@@ -36,22 +38,34 @@ abstract class CompoundCall<T> {
     RuntimeException failure = null;
     try {
       begin();
+      return outcome();
+    } catch (RuntimeException thrown) {
+      failure = thrown;
+      throw thrown;
+    } finally {
+      ended(call, failure);
+    }
+  }
+
+  private T outcome() {
+    try {
       return outcome.get();
     } catch (InterruptedException interrupt) {
       outcome.cancel(false);
       var unused = outcome.thenAccept(this::unclaimed);
       Thread.currentThread().interrupt();
-      failure = new KvException.Interrupted(false, interrupt);
-      throw failure;
+      throw new KvException.Interrupted(false, interrupt);
     } catch (ExecutionException failed) {
-      failure =
-          failed.getCause() instanceof KvException known
-              ? (KvException) known.fillInStackTrace()
-              : new IllegalStateException("a fault of the client: please report it", failed);
-      throw failure;
-    } finally {
-      call.ended(retries.get(), failure);
+      throw failed.getCause() instanceof KvException known
+          ? (KvException) known.fillInStackTrace()
+          : new IllegalStateException("a fault of the client: please report it", failed);
     }
+  }
+
+  /** An exception of the application's own is its way to give the call up. */
+  private void ended(CallListener.Call call, @Nullable Throwable failure) {
+    boolean own = failure != null && !(failure instanceof KvException);
+    call.ended(retries.get(), own ? new CancellationException() : failure);
   }
 
   /** Makes the call, and returns the future for the application. */
@@ -62,7 +76,7 @@ abstract class CompoundCall<T> {
         outcome.whenCompleteAsync(
             (value, failure) -> {
               try {
-                call.ended(retries.get(), failure);
+                ended(call, failure);
               } finally {
                 future.deliver();
                 if (failure == null

@@ -1,7 +1,8 @@
 package io.silkkv.client;
 
 /**
- * Why a call failed; the same words as on the wire, and two for what happens in the client itself.
+ * Why a call failed; the same words as on the wire, and three for what happens in the client
+ * itself.
  */
 public enum ErrorReason {
   /** A field is missing or malformed. */
@@ -61,5 +62,7 @@ public enum ErrorReason {
   /** Changes that a watch needs are not kept any more. */
   HISTORY_LOST,
   /** Other transactions kept the keys of this one locked. */
-  CONFLICT
+  CONFLICT,
+  /** A transaction no longer had its lock. */
+  LOCK_LOST
 }

@@ -28,6 +28,7 @@ final class JoinedWrites {
   static boolean suits(WriteOperation<?> write) {
     WriteRequest request = write.request();
     return !write.isAwaited()
+        && !write.isCommit()
         && request.getConditionsCount() == 0
         && request.getMutationsCount() == 1
         && !request.getMutations(0).hasDeleteRange()

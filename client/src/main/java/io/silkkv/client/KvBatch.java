@@ -9,9 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Changes that are made together or not at all, and the conditions under which they are made. All
- * its keys must lie in one shard. A later change of a key wins over an earlier one. Arrays are
- * copied. Not thread-safe; may be sent more than once, each time as a new write.
+ * Changes that are made together or not at all, and the conditions under which they are made. For
+ * {@link KvClient#write} all its keys must lie in one shard; {@link KvClient#commit} takes any. A
+ * later change of a key wins over an earlier one. Arrays are copied. Not thread-safe; may be sent
+ * more than once, each time as a new write.
  */
 public final class KvBatch {
   private final WriteRequest.Builder request = WriteRequest.newBuilder();

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +28,7 @@ public final class KvClient implements AutoCloseable {
     this(core, core.options().deadlineNanos(), ReadMode.LEADER);
   }
 
-  private KvClient(ClientCore core, long deadlineNanos, ReadMode readMode) {
+  KvClient(ClientCore core, long deadlineNanos, ReadMode readMode) {
     this.core = core;
     this.deadlineNanos = deadlineNanos;
     this.readMode = readMode;
@@ -183,9 +184,44 @@ public final class KvClient implements AutoCloseable {
     deleteRange(range.start().toByteArray(), end == null ? new byte[0] : end.toByteArray());
   }
 
-  /** Makes all changes of a batch if all its conditions hold, else none. */
+  /**
+   * Makes all changes of a batch if all its conditions hold, else none. Its keys must lie in one
+   * shard; those of {@link #commit} need not.
+   */
   public WriteResult write(KvBatch batch) {
     return core.call(Requests.write(batch, deadline()));
+  }
+
+  /**
+   * Makes all changes of a batch at one moment if all its conditions hold, else none, wherever its
+   * keys lie. It may have 1,000 keys and 1 MiB, in 64 shards, and needs feature level 6. Within one
+   * shard it costs what {@link #write} does.
+   */
+  public CommitResult commit(KvBatch batch) {
+    return core.call(Requests.commit(batch, deadline()));
+  }
+
+  /**
+   * The values of up to 1,000 keys as of one moment during the call, one for each, in their order.
+   * The read mode does not apply. Needs feature level 6.
+   */
+  public List<Optional<KvEntry>> snapshotGet(List<byte[]> keys) {
+    return keys.isEmpty()
+        ? Requests.noEntries()
+        : core.call(Requests.snapshotGet(keys, deadline()));
+  }
+
+  /**
+   * Runs a function as if nothing else happened meanwhile, and commits its writes. After a conflict
+   * the function runs again, so it must have no other effects. If it throws, nothing is written. It
+   * has the limits of {@link #commit}, where the keys that it reads count too.
+   *
+   * @return what the last run returned, which may be null
+   * @throws KvException.DeadlineExceeded when conflicts lasted until the deadline, or a call of a
+   *     run took longer than that
+   */
+  public <T> T transact(Function<KvTransaction, T> function) {
+    return new TransactCall.Blocking<>(core, deadlineNanos, function).await();
   }
 
   /** The entries of a range, in order. Close it when you stop before its end. */

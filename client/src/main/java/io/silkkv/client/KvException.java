@@ -144,6 +144,15 @@ public abstract sealed class KvException extends RuntimeException {
     }
   }
 
+  /** A transaction changed nothing, because it no longer had a lock that it asked for. */
+  public static final class LockLost extends KvException {
+    private static final long serialVersionUID = 1;
+
+    LockLost(KvLock lock) {
+      super(ErrorReason.LOCK_LOST, "the " + lock + " is not held any more", false, null);
+    }
+  }
+
   /** The calling thread was interrupted while it waited; its interrupt flag is set again. */
   public static final class Interrupted extends KvException {
     private static final long serialVersionUID = 1;
@@ -181,6 +190,14 @@ public abstract sealed class KvException extends RuntimeException {
           detail.getField(),
           maybeApplied);
     }
+    if (reason == ErrorReason.INVALID_ARGUMENT && detail.getField().equals("call")) {
+      // Nor does it send an empty call.
+      return new InvalidRequest(
+          ErrorReason.UNSUPPORTED,
+          "transactions need feature level 6, but a node is older: upgrade all nodes",
+          detail.getField(),
+          maybeApplied);
+    }
     String message = detail.getMessage().isEmpty() ? reason.toString() : detail.getMessage();
     return switch (reason) {
       case INVALID_ARGUMENT,
@@ -209,7 +226,8 @@ public abstract sealed class KvException extends RuntimeException {
       case SESSION_EXPIRED -> new SessionExpired(message, maybeApplied);
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message, maybeApplied, null);
       case DATA_CORRUPT, INTERNAL -> new NodeFault(reason, message, maybeApplied);
-      case CLOSED, INTERRUPTED -> throw new IllegalStateException("not a reason of a node");
+      case CLOSED, INTERRUPTED, LOCK_LOST ->
+          throw new IllegalStateException("not a reason of a node");
     };
   }
 

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 abstract sealed class Operation<T>
     permits GetOperation,
         BatchGetOperation,
+        SnapshotGetOperation,
         WriteOperation,
         ScanPageOperation,
         ReleaseViewOperation,

@@ -2,6 +2,7 @@ package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.router.Limits;
+import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.ScanRequest;
@@ -89,6 +90,29 @@ final class Requests {
     WriteRequest request = batch.toRequest();
     refuse(LIMITS.check(request));
     return new WriteOperation<>(request, outcome, deadlineNanos);
+  }
+
+  static WriteOperation<CommitResult> commit(KvBatch batch, long deadlineNanos) {
+    if (batch.isEmpty()) {
+      throw new KvException.InvalidRequest(
+          ErrorReason.INVALID_ARGUMENT,
+          "a commit needs at least one change: to test keys at one moment, use snapshotGet",
+          "mutations",
+          false);
+    }
+    WriteRequest request = batch.toRequest();
+    refuse(LIMITS.checkCommit(request));
+    return WriteOperation.commit(
+        request, response -> CommitResult.of(result(response)), deadlineNanos);
+  }
+
+  static SnapshotGetOperation snapshotGet(List<byte[]> keys, long deadlineNanos) {
+    BatchGetRequest request =
+        BatchGetRequest.newBuilder()
+            .addAllKeys(keys.stream().map(ByteString::copyFrom).toList())
+            .build();
+    refuse(LIMITS.checkSnapshot(request));
+    return new SnapshotGetOperation(request, deadlineNanos);
   }
 
   static WriteOperation<Long> put(byte[] key, byte[] value, Duration ttl, long deadlineNanos) {

@@ -14,12 +14,16 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** An atomic batch; all its attempts carry the same session number. */
+/**
+ * An atomic batch; all its attempts carry the same session number. That of a commit belongs to the
+ * shard of its first change, its home, whichever other shards it reaches.
+ */
 final class WriteOperation<T> extends Operation<T> {
   private final @Nullable RangeDeletion range;
   private final Function<WriteResponse, T> outcome;
   private final WriteKeys keys;
   private WriteRequest request;
+  private boolean commit;
   private boolean inOneShard = true;
   private boolean renewed;
   private boolean urgent;
@@ -49,8 +53,19 @@ final class WriteOperation<T> extends Operation<T> {
     this.outcome = outcome;
   }
 
+  /** A batch whose keys may lie in several shards. */
+  static <T> WriteOperation<T> commit(
+      WriteRequest request, Function<WriteResponse, T> outcome, long deadlineNanos) {
+    var operation = new WriteOperation<>(request, outcome, deadlineNanos);
+    operation.commit = true;
+    return operation;
+  }
+
   @Override
   Shard target(ShardMap map) {
+    if (commit) {
+      return map.find(Routing.homeKey(request));
+    }
     if (range != null) {
       request = range.in(map);
     }
@@ -76,7 +91,11 @@ final class WriteOperation<T> extends Operation<T> {
     if (ticket != null) {
       attempt.setSession(ticket.attempt());
     }
-    call.setWrite(attempt);
+    if (commit) {
+      call.setCommit(attempt);
+    } else {
+      call.setWrite(attempt);
+    }
   }
 
   @Override
@@ -96,11 +115,14 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   String what() {
-    return "write of " + request.getMutationsCount() + " changes";
+    return (commit ? "commit of " : "write of ") + request.getMutationsCount() + " changes";
   }
 
   @Override
   String name() {
+    if (commit) {
+      return "commit";
+    }
     if (request.getMutationsCount() > 1 || request.getConditionsCount() > 0) {
       return "write";
     }
@@ -110,6 +132,10 @@ final class WriteOperation<T> extends Operation<T> {
   /** Before the start: it gives way to nobody, also in a background client. */
   void urgent() {
     urgent = true;
+  }
+
+  boolean isCommit() {
+    return commit;
   }
 
   WriteRequest request() {
@@ -135,7 +161,7 @@ final class WriteOperation<T> extends Operation<T> {
     if (ticket == null) {
       return null;
     }
-    ByteString key = Routing.key(request.getMutations(0));
+    ByteString key = Routing.homeKey(request);
     return new FenceOperation.Target(ticket.stamp(), key.isEmpty() ? KeyOrder.next(key) : key);
   }
 

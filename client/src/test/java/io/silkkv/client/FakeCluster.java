@@ -12,6 +12,7 @@ import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.CloseSession;
 import io.silkkv.v1.Condition;
@@ -249,6 +250,8 @@ final class FakeCluster implements AutoCloseable {
         ErrorDetail refusal = refusal(node, call.getGet().getHeader(), key, KeyOrder.next(key));
         yield refusal != null ? error(refusal) : StreamReply.newBuilder().setGet(get(key));
       }
+      case COMMIT -> commit(node, call.getCommit());
+      case SNAPSHOT_GET -> snapshotGet(node, call.getSnapshotGet());
       case BATCH_GET -> {
         BatchGetResponse.Builder values = BatchGetResponse.newBuilder();
         for (ByteString key : call.getBatchGet().getKeysList()) {
@@ -266,7 +269,7 @@ final class FakeCluster implements AutoCloseable {
               ? closeSession(node, call.getWrite())
               : write(node, call.getWrite());
       case SCAN -> scan(node, call.getScan());
-      case READ_INDEX, RELEASE_VIEW, COMMIT, SNAPSHOT_GET, PART, CALL_NOT_SET ->
+      case READ_INDEX, RELEASE_VIEW, PART, CALL_NOT_SET ->
           error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty call"));
     };
   }
@@ -325,6 +328,25 @@ final class FakeCluster implements AutoCloseable {
     if (Routing.route(map, write) instanceof Routing.WriteRoute.Refused refused) {
       return error(refused.error());
     }
+    return once(write);
+  }
+
+  private StreamReply.Builder commit(FakeNode node, WriteRequest commit) {
+    ByteString home = Routing.homeKey(commit);
+    ErrorDetail refusal = refusal(node, commit.getHeader(), home, KeyOrder.next(home));
+    return refusal != null ? error(refusal) : once(commit);
+  }
+
+  private StreamReply.Builder snapshotGet(FakeNode node, BatchGetRequest request) {
+    ByteString first = request.getKeys(0);
+    ErrorDetail refusal = refusal(node, request.getHeader(), first, KeyOrder.next(first));
+    List<GetResponse> values = request.getKeysList().stream().map(this::get).toList();
+    return refusal != null
+        ? error(refusal)
+        : StreamReply.newBuilder().setBatchGet(BatchGetResponse.newBuilder().addAllValues(values));
+  }
+
+  private StreamReply.Builder once(WriteRequest write) {
     Session session = write.getSession();
     String id = session.getClientId().toStringUtf8() + "#" + session.getSequence();
     WriteResponse outcome = outcomes.computeIfAbsent(id, unused -> apply(write));

@@ -1,0 +1,291 @@
+package io.silkkv.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.router.KvErrors;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.StreamCall;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+@Timeout(60)
+class KvTransactionTest {
+  private final FakeCluster cluster = new FakeCluster(3, "m");
+  private final AtomicLong nanos = new AtomicLong();
+  private final List<String> heard = new CopyOnWriteArrayList<>();
+  private final KvClient client =
+      cluster.client(
+          cluster.client().listener(name -> (retries, failure) -> heard.add(name + " " + retries)),
+          nanos::get);
+  private final AtomicInteger runs = new AtomicInteger();
+
+  /** Both ways to run a transaction keep the same promises. */
+  enum Way {
+    BLOCKING,
+    ASYNC;
+
+    <T> T transact(KvClient client, Function<KvTransaction, T> function) {
+      if (this == BLOCKING) {
+        return client.transact(function);
+      }
+      try {
+        return client
+            .async()
+            .transact(tx -> CompletableFuture.completedFuture(function.apply(tx)))
+            .join();
+      } catch (CompletionException failure) {
+        throw (RuntimeException) failure.getCause();
+      }
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    client.close();
+    cluster.close();
+  }
+
+  @Test
+  void aCommitAppliesOnceThoughItsAnswerIsLostAndItsHomeSplits() {
+    cluster.script(
+        (node, call) -> {
+          cluster.script((n, c) -> null);
+          cluster.execute(node, call);
+          cluster.split("p");
+          return FakeCluster.error(KvErrors.detail(Reason.INTERNAL, Applied.MAYBE, "lost"));
+        });
+
+    assertThat(client.commit(KvBatch.create().ifAbsent("a").put("z", "1").put("a", "2")).applied())
+        .isTrue();
+
+    assertThat(cluster.applied()).isEqualTo(1);
+    assertThat(client.snapshotGet(keys("z", "b", "a")))
+        .map(found -> found.map(KvEntry::valueText).orElse("-"))
+        .containsExactly("1", "-", "2");
+    assertThat(heard).containsExactly("commit 2", "snapshot-get 0");
+  }
+
+  @Test
+  void aCommitInDoubtIsFencedAtItsHomeBeforeALaterWriteToAnyOfItsKeys() {
+    List<StreamCall> held = new CopyOnWriteArrayList<>();
+    cluster.script(
+        (node, call) -> {
+          if (!call.hasCommit()) {
+            return null;
+          }
+          held.add(call);
+          nanos.addAndGet(TimeUnit.SECONDS.toNanos(5));
+          return FakeCluster.NO_REPLY;
+        });
+    var doubtful = client.async().commit(KvBatch.create().put("z", "early").put("a", "early"));
+    assertThatThrownBy(doubtful::join).hasMessageContaining("may have been applied");
+
+    client.put("a", "late");
+    cluster.execute(cluster.leaderOf("z"), held.get(0));
+
+    assertThat(client.get("a").orElseThrow().valueText()).isEqualTo("late");
+    assertThat(client.get("z")).isEmpty();
+  }
+
+  @Test
+  void limitsAndOlderNodesAreNamed() {
+    KvBatch large = KvBatch.create();
+    String[] many = IntStream.rangeClosed(0, 1000).mapToObj(i -> "k" + i).toArray(String[]::new);
+    Stream.of(many).forEach(large::delete);
+    assertThatThrownBy(() -> client.commit(large)).hasMessageContaining("1000 keys");
+    assertThatThrownBy(() -> client.snapshotGet(keys(many))).hasMessageContaining("1000 keys");
+    assertThatThrownBy(() -> client.commit(KvBatch.create().ifAbsent("a")))
+        .hasMessageContaining("one change");
+    assertThat(cluster.calls()).isZero();
+
+    cluster.script(
+        (node, call) ->
+            FakeCluster.error(KvErrors.badField(Reason.INVALID_ARGUMENT, "call", "empty")));
+    assertThatThrownBy(() -> client.commit(KvBatch.create().delete("a")))
+        .hasMessageContaining("feature level 6")
+        .isInstanceOfSatisfying(
+            KvException.class, e -> assertThat(e.reason()).isEqualTo(ErrorReason.UNSUPPORTED));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aChangeOfAPresentOrAnAbsentKeyRunsTheFunctionAgain(Way way) {
+    cluster.put("a", "1");
+
+    int sum =
+        way.transact(
+            client,
+            tx -> {
+              int found = number(tx.get("a")) + number(tx.batchGet(keys("a", "z")).get(1));
+              switch (runs.incrementAndGet()) {
+                case 1 -> cluster.put("a", "2");
+                case 2 -> cluster.put("z", "3");
+                default -> {}
+              }
+              tx.put("sum", "" + found);
+              return found;
+            });
+
+    assertThat(sum).isEqualTo(5);
+    assertThat(number(client.get("sum"))).isEqualTo(5);
+    assertThat(cluster.applied()).isEqualTo(1);
+    assertThat(heard).contains("transact 2");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aRunReadsItsOwnWritesAndRepeatsItsReads(Way way) {
+    cluster.put("a", "1");
+
+    KvTransaction escaped =
+        way.transact(
+            client,
+            tx -> {
+              Optional<KvEntry> first = tx.get("a");
+              if (runs.incrementAndGet() == 1) {
+                cluster.put("a", "2");
+              }
+              assertThat(tx.getAsync("a").join()).isEqualTo(first);
+              tx.delete("a");
+              tx.put("z", "7", Duration.ofHours(1));
+              assertThat(tx.batchGet(keys("a", "z")))
+                  .map(KvTransactionTest::number)
+                  .containsExactly(0, 7);
+              assertThat(client.get("z")).isEmpty();
+              return tx;
+            });
+
+    assertThat(client.get("z").orElseThrow().timeLeft()).isPresent();
+    assertThatThrownBy(() -> escaped.put("a", "late")).isInstanceOf(IllegalStateException.class);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aReaderEndsWithOneMomentThoughWritersNeverRest(Way way) {
+    cluster.put("a", "0");
+    cluster.put("z", "0");
+
+    int difference =
+        way.transact(
+            client,
+            tx -> {
+              int first = number(tx.get("a"));
+              cluster.put("a", "" + runs.incrementAndGet());
+              cluster.put("z", "" + runs.get());
+              return number(tx.get("z")) - first;
+            });
+
+    assertThat(difference).isZero();
+    assertThat(runs).hasValue(2);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anExceptionCountsOnlyIfItsReadsHeldAndWritesNothing(Way way) {
+    assertThatThrownBy(
+            () ->
+                way.transact(
+                    client,
+                    tx -> {
+                      int first = number(tx.get("a"));
+                      if (runs.incrementAndGet() == 1) {
+                        cluster.put("a", "1");
+                        cluster.put("z", "1");
+                      }
+                      tx.put("b", "written");
+                      throw new IllegalArgumentException(first + " and " + number(tx.get("z")));
+                    }))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessage("1 and 1");
+    assertThat(cluster.applied()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void conflictsEndAtTheDeadlineAndACommitInDoubtIsNotRunAgain(Way way) {
+    Function<KvTransaction, Object> function =
+        tx -> {
+          tx.put("z", "" + tx.get("a"));
+          cluster.put("a", "" + runs.incrementAndGet());
+          nanos.addAndGet(TimeUnit.SECONDS.toNanos(2));
+          return null;
+        };
+    assertThatThrownBy(() -> way.transact(client, function))
+        .hasMessageContaining("each of its 3 runs")
+        .isInstanceOfSatisfying(
+            KvException.DeadlineExceeded.class, e -> assertThat(e.maybeApplied()).isFalse());
+
+    cluster.script(
+        (node, call) ->
+            call.hasCommit()
+                ? FakeCluster.error(KvErrors.detail(Reason.DISK_FULL, Applied.MAYBE, "full"))
+                : null);
+    assertThatThrownBy(() -> way.transact(client, function))
+        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.maybeApplied()).isTrue());
+    assertThat(runs).hasValue(4);
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aLostLockEndsATransaction(Way way) {
+    KvLock lock = client.lock("lock");
+    Function<KvTransaction, Object> reader =
+        tx -> {
+          Optional<KvEntry> found = tx.get("z");
+          tx.ifHeld(lock);
+          return found;
+        };
+    Function<KvTransaction, Object> writer =
+        tx -> {
+          tx.put("z", "" + reader.apply(tx));
+          return null;
+        };
+    way.transact(client, writer);
+    way.transact(client, reader);
+
+    cluster.expire("lock");
+
+    assertThatThrownBy(() -> way.transact(client, writer)).isInstanceOf(KvException.LockLost.class);
+    assertThatThrownBy(() -> way.transact(client, reader)).isInstanceOf(KvException.LockLost.class);
+  }
+
+  @Test
+  void aCancelledTransactionCommitsNothing() {
+    CompletableFuture<String> step = new CompletableFuture<>();
+    CompletableFuture<Void> result =
+        client.async().transact(tx -> step.thenAccept(value -> tx.put("a", value)));
+
+    result.cancel(false);
+    step.complete("1");
+
+    // It would come after a commit to its key.
+    client.async().delete("a").join();
+    assertThat(cluster.applied()).isEqualTo(1);
+  }
+
+  private static int number(Optional<KvEntry> found) {
+    return found.map(entry -> Integer.parseInt(entry.valueText())).orElse(0);
+  }
+
+  private static List<byte[]> keys(String... keys) {
+    return Stream.of(keys).map(key -> key.getBytes(UTF_8)).toList();
+  }
+}

@@ -57,11 +57,11 @@ public final class RosterChanger {
 
   private long seenVersion;
 
-  /** The flush before each pending split or merge, by the id of the shard that it makes. */
-  private final Map<Long, CompletableFuture<Void>> flushes = new HashMap<>();
+  /** The flushes before each pending split, merge or handover of the map. */
+  private final Map<Record, CompletableFuture<Void>> flushes = new HashMap<>();
 
   /** Those of them that the current tick has asked for. */
-  private final Set<Long> due = new HashSet<>();
+  private final Set<Record> due = new HashSet<>();
 
   /**
    * @param hasRoom whether no disk that holds a shard is full
@@ -129,7 +129,12 @@ public final class RosterChanger {
     }
     ReleasedShard released = released(from, shardId);
     if (released == null) {
-      if (from.founded() && from.shards().contains(shardId) && canAdopt(from, to)) {
+      Shard shard = Objects.requireNonNull(map.byId(shardId));
+      // A flush may wait for the room that this handover is to make.
+      if (from.founded()
+          && from.shards().contains(shardId)
+          && (!hasRoom.test(shard) || isFlushed(handover, List.of(shard)))
+          && canAdopt(from, to)) {
         propose(map, from, new RosterChange.Release(shardId, handover.id()));
       }
     } else if (released.handoverId() == handover.id() && !to.shards().contains(shardId)) {
@@ -161,7 +166,8 @@ public final class RosterChanger {
 
   private void divide(ShardMap map, Group group, Shard shard) {
     Split split = split(shard);
-    if (isPrepared(group, List.of(shard), split.newShardId())) {
+    if (canMake(group, List.of(shard), split.newShardId())
+        && isFlushed(Objects.requireNonNull(shard.split()), List.of(shard))) {
       propose(map, group, new RosterChange.Divide(shard.shardId(), split));
     }
   }
@@ -169,7 +175,8 @@ public final class RosterChanger {
   private void merge(ShardMap map, Group group, Merge merge) {
     Shard left = Objects.requireNonNull(map.byId(merge.left()));
     Shard right = Objects.requireNonNull(map.byId(merge.right()));
-    if (isPrepared(group, List.of(left, right), merge.newShardId())) {
+    if (canMake(group, List.of(left, right), merge.newShardId())
+        && isFlushed(merge, List.of(left, right))) {
       propose(
           map,
           group,
@@ -183,21 +190,21 @@ public final class RosterChanger {
     }
   }
 
-  /**
-   * Whether a new shard can be made from others now. Leader and followers flush those beforehand,
-   * so that little is left to flush when the entry is applied.
-   */
-  private boolean isPrepared(Group group, List<Shard> sources, long newShardId) {
-    List<Long> ids = sources.stream().map(Shard::shardId).toList();
+  /** Whether a new shard can be made from others now. */
+  private boolean canMake(Group group, List<Shard> sources, long newShardId) {
     List<Long> carried = group.shards();
     // A merge rewrites tables. A split only links them, and a move off a full disk may wait for it.
-    if (carried.contains(newShardId)
-        || !carried.containsAll(ids)
-        || (sources.size() > 1 && !sources.stream().allMatch(hasRoom))) {
-      return false;
-    }
-    due.add(newShardId);
-    return flushes.computeIfAbsent(newShardId, id -> prepare(sources)).isDone();
+    return !carried.contains(newShardId)
+        && sources.stream().map(Shard::shardId).allMatch(carried::contains)
+        && (sources.size() == 1 || sources.stream().allMatch(hasRoom));
+  }
+
+  /**
+   * Leader and followers flush beforehand, so that little is left to do when the entry is applied.
+   */
+  private boolean isFlushed(Record change, List<Shard> shards) {
+    due.add(change);
+    return flushes.computeIfAbsent(change, unused -> prepare(shards)).isDone();
   }
 
   /** A failure counts as done: this only saves time, and the engine reports its own faults. */
@@ -207,13 +214,13 @@ public final class RosterChanger {
       // A merge would rewrite what a split has left in their tables, while their calls wait.
       all =
           all.thenCompose(
-                  flushed ->
-                      onEach(
-                          sources,
-                          (replica, shard) ->
-                              replica.engine().trim(slice(shard.start()), end(shard))))
-              .thenCompose(trimmed -> flush(sources));
+              flushed ->
+                  onEach(
+                      sources,
+                      (replica, shard) -> replica.engine().trim(slice(shard.start()), end(shard))));
     }
+    // Writes have gone on meanwhile.
+    all = all.thenCompose(done -> flush(sources));
     var unused = all.whenComplete((done, failure) -> tickSoon.run());
     return all;
   }

@@ -73,17 +73,17 @@ class RosterChangerTest {
   }
 
   @Test
-  void everyReplicaFlushesOnceBeforeTheLeaderSplits() {
+  void everyReplicaFlushesTwiceBeforeTheLeaderSplits() {
     maps.update(Splitting.plan(MAP, 3, ByteString.copyFromUtf8("k")));
     assertThat(proposedTo(source)).isEmpty();
-    assertThat(third.flushes).hasValue(1);
+    assertThat(third.flushes).hasValue(2);
     source.leader = "n1";
     assertThat(proposedTo(source))
         .containsExactly(
             new RosterChange.Divide(3, new Split(6, Slice.utf8("k"), Slice.utf8("n"))));
     source.carried.add(6L);
     assertThat(proposedTo(source)).isEmpty();
-    assertThat(third.flushes).hasValue(1);
+    assertThat(third.flushes).hasValue(2);
   }
 
   @Test
@@ -120,6 +120,7 @@ class RosterChangerTest {
     assertThat(proposedTo(source)).as("no leader").isEmpty();
     target.leader = "n2";
     assertThat(proposedTo(source)).as("its leader does not follow the source").isEmpty();
+    assertThat(third.flushes).hasValue(2);
     source.successors = List.of("n2");
     assertThat(proposedTo(source)).containsExactly(new RosterChange.Release(3, HANDING.version()));
   }

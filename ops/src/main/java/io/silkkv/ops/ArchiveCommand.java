@@ -1,12 +1,5 @@
 package io.silkkv.ops;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import io.silkkv.client.KvClient;
-import io.silkkv.client.KvScan;
-import io.silkkv.client.ScanOptions;
-import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -25,18 +18,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.IntFunction;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /**
  * Makes the archive of classes from which nodes start sooner: a node of three does a little of
- * everything and writes what it loaded when it stops. Leadership comes to it and leaves it again
- * while clients write, because at that moment everybody waits for what a node does for the first
- * time. A second archive, for short commands, holds what a {@code kv get} loads. Part of making a
- * distribution; the launcher names the files, and uses them.
+ * everything and writes what it loaded when it stops. A second archive, for short commands, holds
+ * what a {@code kv get} loads. Part of making a distribution; the launcher names the files, and
+ * uses them.
  */
 @Command(name = "archive", description = "Part of making a distribution.", hidden = true)
 final class ArchiveCommand implements Callable<Integer> {
@@ -45,18 +34,6 @@ final class ArchiveCommand implements Callable<Integer> {
   private static final int PLACES = 30;
   private static final int NODES = 3;
   private static final int PORTS = 10 * NODES;
-  private static final int ROUNDS = 50;
-  private static final int IN_FLIGHT = 100;
-
-  /** Rounds from one change of the leader to the next. */
-  private static final int REIGN = 4;
-
-  private static final String VALUE = "v".repeat(200);
-  private static final String LARGE_VALUE = "v".repeat(16 << 10);
-  private static final int LARGE_EVERY = 4;
-
-  /** Puts and gets one after the other, once as the leader and once as a follower. */
-  private static final int LONE_CALLS = 700;
 
   /**
    * Since Java 25 the archive holds the profiles of optimized methods, and a node skips the slow
@@ -162,7 +139,7 @@ final class ArchiveCommand implements Callable<Integer> {
               String.valueOf(LIMIT.toMillis())));
       // The archive is for a node that skips its warm-up too, and must not learn from a trial.
       cluster.start(List.of("node.warm-up-millis=0"), LIMIT);
-      use(cluster);
+      Rehearsal.play(cluster, LIMIT, hasProfiles());
       kv(
           "-XX:DumpLoadedClassList=" + clientClasses,
           "get",
@@ -178,66 +155,12 @@ final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
-  /** Where to look for ports: two of these that start together begin in different places. */
-  private static int firstPort() {
-    return FIRST_PORT + PORTS_APART * (int) (ProcessHandle.current().pid() % PLACES);
-  }
-
-  /** Enough of each kind for the node to learn what it does most. */
-  private static void use(LocalCluster cluster) {
-    List<String> endpoints = cluster.spec().endpoints();
-    try (KvClient client = KvClient.builder().endpoints(endpoints).deadline(LIMIT).build();
-        AdminClient admin = new AdminClient(endpoints, LIMIT)) {
-      for (int round = 0; round < ROUNDS; round++) {
-        String prefix = round + "/";
-        CompletableFuture<Void> puts = together(i -> client.async().put(prefix + i, VALUE));
-        if (round % REIGN == 0) {
-          handOver(cluster, admin);
-        }
-        puts.join();
-        together(i -> client.async().get(prefix + i)).join();
-      }
-      for (int role = 0; hasProfiles() && role < 2; role++) {
-        handOver(cluster, admin);
-        for (int i = 0; i < LONE_CALLS; i++) {
-          client.put("lone/" + i, i % LARGE_EVERY == 0 ? LARGE_VALUE : VALUE);
-          var unused = client.get("lone/" + i);
-        }
-      }
-      client.put("large", LARGE_VALUE);
-      admin.flush(endpoints.get(0));
-      client.delete("0/0");
-      try (KvScan scan = client.scan(ScanOptions.all())) {
-        scan.forEachRemaining(entry -> {});
-      }
-    }
-  }
-
   private static boolean hasProfiles() {
     return Runtime.version().feature() >= 25;
   }
 
-  /** The first node leads, or leads no longer. */
-  private static void handOver(LocalCluster cluster, AdminClient admin) {
-    ClusterMap map = admin.map();
-    long shard = map.shards().shards().get(0).shardId();
-    String leader = map.leaders().get(shard);
-    List<String> nodes = cluster.spec().nodeIds();
-    if (leader != null) {
-      String next = nodes.get(leader.equals(nodes.get(0)) ? 1 : 0);
-      try {
-        admin.transferLeadership(cluster.spec().address(leader), shard, next);
-      } catch (StatusRuntimeException e) {
-        if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
-          throw e;
-        }
-        // On a busy machine the other one may be too late. Later rounds try again.
-      }
-    }
-  }
-
-  private static CompletableFuture<Void> together(IntFunction<CompletableFuture<?>> call) {
-    return CompletableFuture.allOf(
-        IntStream.range(0, IN_FLIGHT).mapToObj(call).toArray(CompletableFuture<?>[]::new));
+  /** Where to look for ports: two of these that start together begin in different places. */
+  private static int firstPort() {
+    return FIRST_PORT + PORTS_APART * (int) (ProcessHandle.current().pid() % PLACES);
   }
 }

@@ -73,7 +73,8 @@ public final class Volume {
       Volume volume = of(directory, files, nanoTime);
       VolumeFacts stored = volume.stored();
       VolumeFacts facts = stored == null ? volume.measure(SHARE_MILLIS) : stored;
-      return Math.max(DeviceBudget.MIN_RATE, facts.result().budget().totalBytesPerSecond() / nodes);
+      // One rate for both directions, and flushes only write.
+      return Math.max(DeviceBudget.MIN_RATE, facts.result().budget().writeBytesPerSecond() / nodes);
     }
   }
 

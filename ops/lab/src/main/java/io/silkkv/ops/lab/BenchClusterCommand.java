@@ -339,10 +339,10 @@ final class BenchClusterCommand extends BenchmarkCommand {
         new ClusterLoad(
             Drive.OPEN_IN_FLIGHT,
             valueBytes,
-            typed.hasMatchedOption("--keys") ? keys : 200_000,
+            typed.hasMatchedOption("--keys") ? keys : 100_000,
             1,
             1,
-            rate == null ? 1_000 : openRate(),
+            rate == null ? 500 : openRate(),
             ClusterLoad.Large.NONE);
     return events.bench(
         systems, silk, load, new ClusterBench.Times(seconds, warmUpSeconds, rounds));

@@ -39,7 +39,7 @@ final class PeakOptions {
               + " without valleys): half puts, half gets, and a limited device in memory per node."
               + " Systems run one after another. Needs root. Changes the defaults to --rate 500,"
               + " --value 16384 and --warm-up-seconds 60. Or eventful, which needs no root: a steady"
-              + " load meets --events in turn, with the defaults --rate 1000 and --keys 200000.")
+              + " load meets --events in turn, with the defaults --rate 500 and --keys 100000.")
   private @Nullable String workload;
 
   @Option(

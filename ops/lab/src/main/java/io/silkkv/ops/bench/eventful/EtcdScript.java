@@ -3,6 +3,12 @@ package io.silkkv.ops.bench.eventful;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.gson.Gson;
 import com.google.gson.JsonObject;
+import com.google.protobuf.Empty;
+import io.grpc.CallOptions;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
+import io.grpc.stub.ClientCalls;
+import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.cluster.ClusterSystem;
@@ -59,14 +65,7 @@ final class EtcdScript implements Script {
           case DRAIN -> (Bench.Action) () -> leave(follower);
           case RESTART -> (Bench.Action) this::restart;
           case CHECKPOINT -> snapshot(leader, follower);
-          case BACKUP ->
-              (Bench.Action)
-                  () ->
-                      send(
-                          follower,
-                          "maintenance/snapshot",
-                          Map.of(),
-                          HttpResponse.BodyHandlers.discarding());
+          case BACKUP -> (Bench.Action) () -> backUp(follower);
           case BACKLOG -> cast.backlog();
           case EXPIRY -> expiry(leader);
           case RANGE_DELETE ->
@@ -142,6 +141,24 @@ final class EtcdScript implements Script {
                 "leases to expire", () -> !call(leader, "lease/leases", Map.of()).has("leases")));
   }
 
+  /** Over gRPC, because JSON would cost etcd more than the backup. The bytes are dropped. */
+  private void backUp(int member) {
+    var unread = ProtoUtils.marshaller(Empty.getDefaultInstance());
+    var method =
+        MethodDescriptor.newBuilder(unread, unread)
+            .setType(MethodDescriptor.MethodType.SERVER_STREAMING)
+            .setFullMethodName("etcdserverpb.Maintenance/Snapshot")
+            .build();
+    try (AdminClient channels = new AdminClient(etcd.endpoints(), Duration.ofMinutes(1))) {
+      ClientCalls.blockingServerStreamingCall(
+              channels.channel(etcd.client(member)),
+              method,
+              CallOptions.DEFAULT,
+              Empty.getDefaultInstance())
+          .forEachRemaining(chunk -> {});
+    }
+  }
+
   private long applied(int member) {
     return call(member, "maintenance/status", Map.of()).get("raftAppliedIndex").getAsLong();
   }
@@ -164,27 +181,20 @@ final class EtcdScript implements Script {
 
   @CanIgnoreReturnValue
   private JsonObject call(int member, String method, Map<String, ?> request) {
-    return GSON.fromJson(
-        send(member, method, request, HttpResponse.BodyHandlers.ofString()), JsonObject.class);
-  }
-
-  @CanIgnoreReturnValue
-  private <T> T send(
-      int member, String method, Map<String, ?> request, HttpResponse.BodyHandler<T> body) {
-    HttpResponse<T> response =
+    HttpResponse<String> response =
         http.sendAsync(
                 HttpRequest.newBuilder(
                         URI.create("http://" + etcd.client(member) + "/v3/" + method))
                     .timeout(Duration.ofSeconds((long) LIMIT_SECONDS))
                     .POST(HttpRequest.BodyPublishers.ofString(GSON.toJson(request)))
                     .build(),
-                body)
+                HttpResponse.BodyHandlers.ofString())
             .join();
     if (response.statusCode() != 200) {
       throw new OpsException(
           ExitCode.UNAVAILABLE, "etcd refused " + method + ": " + response.body());
     }
-    return response.body();
+    return GSON.fromJson(response.body(), JsonObject.class);
   }
 
   @Override

@@ -105,7 +105,7 @@ public record EventfulBench(
   private Sample watch(
       Bench bench, Contestant live, Script script, Event event, int round, Bench.Action action)
       throws IOException, InterruptedException {
-    Optional<SlowLogs.Slowest> unused = script.slowest();
+    List<SlowLogs.Call> unused = script.slowCalls();
     double[] took = {0};
     Measurement measured =
         live.drive(
@@ -119,7 +119,7 @@ public record EventfulBench(
               took[0] = bench.secondsSince(began);
               Settling.pause(TAIL_SECONDS);
             });
-    Sample sample = Sample.of(measured, took[0], script.slowest());
+    Sample sample = Sample.of(measured, took[0], script.slowCalls());
     bench.note(
         "  %s took %.1f s: worst p99 %.1f ms, slowest call %.0f ms %s",
         sample.event(), took[0], sample.worstP99Millis(), sample.slowestMillis(), sample.stage());

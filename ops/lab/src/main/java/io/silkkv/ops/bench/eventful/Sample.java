@@ -4,8 +4,8 @@ import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Measurement;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -33,14 +33,16 @@ record Sample(
   /** Below twice the nodes' threshold, a missing line says nothing. */
   private static final double SURELY_LOGGED_MILLIS = 40;
 
-  static Sample of(Measurement measured, double seconds, Optional<SlowLogs.Slowest> logged) {
+  static Sample of(Measurement measured, double seconds, List<SlowLogs.Call> logged) {
     LoadResult load = measured.load();
     double slowest = load.worstMillis(OpFigures::max);
     boolean logs = SilkVariants.isSilkKv(measured.system());
+    // A slower one is a hedged get that lost.
     String stage =
-        logged
-            .filter(call -> 2 * call.millis() >= slowest)
-            .map(SlowLogs.Slowest::stage)
+        logged.stream()
+            .filter(call -> call.millis() <= slowest && 2 * call.millis() >= slowest)
+            .max(Comparator.comparingDouble(SlowLogs.Call::millis))
+            .map(SlowLogs.Call::stage)
             .orElse(logs && slowest >= SURELY_LOGGED_MILLIS ? "client" : "");
     SortedMap<Integer, Double> p99 = new TreeMap<>();
     load.perSecond().stream()

@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.eventful;
 
 import io.silkkv.ops.bench.frame.Bench;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -18,9 +19,9 @@ interface Script extends AutoCloseable {
    */
   Optional<Bench.Action> prepare(Event event) throws IOException, InterruptedException;
 
-  /** What the servers call the longest wait of their slowest call since this was last asked. */
-  default Optional<SlowLogs.Slowest> slowest() throws IOException {
-    return Optional.empty();
+  /** What the servers have logged since this was last asked. */
+  default List<SlowLogs.Call> slowCalls() throws IOException {
+    return List.of();
   }
 
   @Override

@@ -269,8 +269,8 @@ final class SilkScript implements Script {
   }
 
   @Override
-  public Optional<SlowLogs.Slowest> slowest() throws IOException {
-    return slowLogs.slowest();
+  public List<SlowLogs.Call> slowCalls() throws IOException {
+    return slowLogs.read();
   }
 
   @Override

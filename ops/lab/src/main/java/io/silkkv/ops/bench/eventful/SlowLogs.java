@@ -9,7 +9,6 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -23,7 +22,7 @@ final class SlowLogs {
   /**
    * @param stage in which it spent most of its time
    */
-  record Slowest(double millis, String stage) {}
+  record Call(double millis, String stage) {}
 
   private final List<Path> logs;
   private final Map<Path, Long> linesRead = new HashMap<>();
@@ -32,9 +31,9 @@ final class SlowLogs {
     this.logs = logs;
   }
 
-  /** Among the lines that are new. */
-  Optional<Slowest> slowest() throws IOException {
-    List<Slowest> calls = new ArrayList<>();
+  /** Those of the lines that are new. */
+  List<Call> read() throws IOException {
+    List<Call> calls = new ArrayList<>();
     for (Path log : logs) {
       List<String> lines =
           Files.exists(log) ? Files.readAllLines(log, StandardCharsets.ISO_8859_1) : List.of();
@@ -46,10 +45,10 @@ final class SlowLogs {
           .forEach(calls::add);
       linesRead.put(log, (long) lines.size());
     }
-    return calls.stream().max(Comparator.comparingDouble(Slowest::millis));
+    return calls;
   }
 
-  private static Slowest call(Matcher line) {
+  private static Call call(Matcher line) {
     String stage =
         STAGE
             .matcher(line.group(2))
@@ -57,6 +56,6 @@ final class SlowLogs {
             .max(Comparator.comparingDouble(each -> Double.parseDouble(each.group(2))))
             .map(longest -> longest.group(1))
             .orElse("other");
-    return new Slowest(Double.parseDouble(line.group(1)), stage);
+    return new Call(Double.parseDouble(line.group(1)), stage);
   }
 }

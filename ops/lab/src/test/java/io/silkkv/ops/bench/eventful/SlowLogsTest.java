@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SlowLogsTest {
   @Test
-  void theSlowestNewCallOfTheSteadyLoadNamesItsLongestStage(@TempDir Path dir) throws IOException {
+  void eachNewCallOfTheSteadyLoadNamesItsLongestStage(@TempDir Path dir) throws IOException {
     Path log = dir.resolve("node.log");
     SlowLogs logs = new SlowLogs(List.of(dir.resolve("not started"), log));
     Files.writeString(
@@ -22,10 +22,11 @@ class SlowLogsTest {
         call=write key="g/1" total_ms=500.000 queue_ms=500.000
         call=get key="b/2" total_ms=30.000 file_read_ms=30.000
         """);
-    assertThat(logs.slowest()).contains(new SlowLogs.Slowest(90, "apply"));
-    assertThat(logs.slowest()).isEmpty();
+    assertThat(logs.read())
+        .containsExactly(new SlowLogs.Call(90, "apply"), new SlowLogs.Call(30, "file_read"));
+    assertThat(logs.read()).isEmpty();
     Files.writeString(
         log, "call=get key=\"b/3\" total_ms=21.000 gc_ms=21.000\n", StandardOpenOption.APPEND);
-    assertThat(logs.slowest()).contains(new SlowLogs.Slowest(21, "gc"));
+    assertThat(logs.read()).containsExactly(new SlowLogs.Call(21, "gc"));
   }
 }

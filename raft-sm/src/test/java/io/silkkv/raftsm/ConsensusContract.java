@@ -1,4 +1,5 @@
 package io.silkkv.raftsm;
+import java.time.Duration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -29,7 +30,7 @@ abstract class ConsensusContract {
   private final Set<String> running = new TreeSet<>();
 
   /** Starts a node, and opens the group there with these members. */
-  abstract void launch(String name, List<String> members) throws IOException;
+  abstract void launch(String name, List<String> members, RaftSettings settings) throws IOException;
 
   abstract void kill(String name);
 
@@ -89,6 +90,35 @@ abstract class ConsensusContract {
     assertThat(end(transfer)).isCompleted();
     assertThat(shard(old).canReadNow()).isFalse();
     assertThat(leader()).isEqualTo(next);
+  }
+
+    @Test
+  void aTransferAmongFourVotersTakesOneElection() throws IOException {
+    for (String name : NODES) {
+      start(name, NODES);
+    }
+    String old = leader();
+    await(() -> NODES.stream().allMatch(name -> group(name).state().appliedIndex() >= 0));
+    long term = group(old).state().term();
+    String next = followers(old).get(0);
+
+    assertThat(end(group(old).transferLeadership(next))).isCompleted();
+
+    assertThat(group(next).state().term()).isEqualTo(term + 1);
+  }
+
+  @Test
+  void followersOfALeaderThatHangsUpDoNotWaitForTheirTimers() throws IOException {
+    RaftSettings patient = SETTINGS.withElectionTimeouts(SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
+    start("n1", FOUNDERS);
+    start("n2", FOUNDERS, patient);
+    start("n3", FOUNDERS, patient);
+    assertThat(end(put(leader(), "a", 1))).isCompleted();
+    await(() -> has("n2", "a") && has("n3", "a"));
+
+    stop("n1");
+
+    assertThat(end(put(leader(), "b", 1))).isCompleted();
   }
 
   @Test
@@ -153,7 +183,11 @@ abstract class ConsensusContract {
   }
 
   private void start(String name, List<String> members) throws IOException {
-    launch(name, members);
+    start(name, members, SETTINGS);
+  }
+
+  private void start(String name, List<String> members, RaftSettings settings) throws IOException {
+    launch(name, members, settings);
     running.add(name);
   }
 

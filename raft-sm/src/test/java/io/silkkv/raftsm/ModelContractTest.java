@@ -37,7 +37,7 @@ class ModelContractTest extends ConsensusContract {
   }
 
   @Override
-  void launch(String name, List<String> members) throws IOException {
+  void launch(String name, List<String> members, RaftSettings settings) throws IOException {
     Host host = new Host(world, name, 1);
     Disk disk =
         disks.compute(name, (same, old) -> old == null ? Disk.blank(name) : old.afterKill());
@@ -47,7 +47,7 @@ class ModelContractTest extends ConsensusContract {
             Path.of("/data"),
             name,
             1,
-            SETTINGS,
+            settings,
             ReplicaOptions.DEFAULT,
             TransferOptions.DEFAULT,
             1);

@@ -27,8 +27,9 @@ class RatisContractTest extends ConsensusContract {
   }
 
   @Override
-  void launch(String name, List<String> members) throws IOException {
-    cluster.start(name);
+  void launch(String name, List<String> members, RaftSettings settings) throws IOException {
+    cluster.settings(settings);
+ cluster.start(name);
     cluster.open(name, GROUP, members);
   }
 

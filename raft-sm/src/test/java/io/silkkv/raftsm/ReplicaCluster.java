@@ -48,7 +48,7 @@ final class ReplicaCluster implements AutoCloseable {
 
   private final List<String> names;
   private final Path directory;
-  private final RaftSettings settings;
+  private RaftSettings settings;
   private final EngineOptions engine;
   private final List<Long> shards;
   private final Map<String, Integer> raftPorts = new TreeMap<>();
@@ -147,6 +147,11 @@ final class ReplicaCluster implements AutoCloseable {
   /** Nodes that are started from now on expect so many: their log files are smaller. */
   void expectShards(int count) {
     expectedShards = count;
+  }
+
+  /** For nodes that are started from now on. */
+  void settings(RaftSettings next) {
+    settings = next;
   }
 
   /** Runs on the thread that tells the event. */

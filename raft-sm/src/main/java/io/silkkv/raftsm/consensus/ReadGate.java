@@ -58,6 +58,9 @@ public final class ReadGate {
   /** A majority accepted requests created at or after {@code quorumAt} in {@code term}. */
   private record Proof(long term, long quorumAt) {}
 
+  /** No lease of {@code term} or an earlier one counts before {@code until}. */
+  private record Pause(long term, long until) {}
+
   private final Leadership view;
   private final LongSupplier nanoTime;
   private final Suspends suspends;
@@ -67,8 +70,8 @@ public final class ReadGate {
   /** Written under the lock, read without it. */
   private volatile @Nullable Proof proof;
 
-  /** The lease does not count before this time of the nano clock. */
-  private volatile long suspendedUntil;
+  /** Written under the lock, read without it. */
+  private volatile Pause pause;
 
   @GuardedBy("this")
   private final Map<String, Appender> appenders = new HashMap<>();
@@ -97,7 +100,7 @@ public final class ReadGate {
     this.timeoutNanos = timeout.toNanos();
     this.nanoTime = nanoTime;
     this.suspends = new Suspends(wall, nanoTime);
-    this.suspendedUntil = nanoTime.getAsLong();
+    this.pause = new Pause(-1, nanoTime.getAsLong());
   }
 
   /** Whether a read of the applied state that starts now is linearizable. Never blocks. */
@@ -105,7 +108,8 @@ public final class ReadGate {
     // In this order: terms only grow, so the term after "ready" tells in which term it was said.
     Proof p = proof;
     long now = nanoTime.getAsLong();
-    if (!view.leaderReady() || now - suspendedUntil < 0) {
+    Pause paused = pause;
+    if (!view.leaderReady() || (now - paused.until < 0 && (p == null || p.term <= paused.term))) {
       return false;
     }
     if (p != null && now - p.quorumAt < leaseNanos && suspends.noneBetween(p.quorumAt, now)) {
@@ -168,10 +172,10 @@ public final class ReadGate {
 
   /**
    * No lease for a while. To be called before leadership is handed over, because the next leader is
-   * then elected without waiting for the lease to end. {@link #confirm()} goes on working.
+   * then elected without waiting for the lease to end. {@link #confirm()} goes on working. A later term has its lease at once: who accepts its requests has left the election, and refuses the order to stand.
    */
-  public void suspendLease(Duration length) {
-    suspendedUntil = nanoTime.getAsLong() + length.toNanos();
+  public synchronized void suspendLease(long term, Duration length) {
+    pause = new Pause(Math.max(term, pause.term), nanoTime.getAsLong() + length.toNanos());
   }
 
   /**

@@ -8,6 +8,9 @@ public interface GroupListener {
   /** A new shard has its data on this node. */
   void split(long shardId, long newShardId);
 
+  /** Stores have made up for steps that they missed, such as a merge. */
+  default void replayed() {}
+
   /** The replica cannot go on. */
   void failed(String what, Throwable cause);
 }

@@ -108,6 +108,7 @@ final class Replays {
     }
     if (from != null) {
       run(from);
+ listener.replayed();
     }
   }
 

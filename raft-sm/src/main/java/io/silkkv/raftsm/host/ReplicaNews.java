@@ -39,6 +39,11 @@ final class ReplicaNews implements GroupListener {
         ReplicaEvent.of(ReplicaEvent.Kind.SPLIT, shardId, "new_shard", Long.toString(newShardId)));
   }
 
+    @Override
+  public void replayed() {
+    listener.serves();
+  }
+
   @Override
   public void failed(String what, Throwable cause) {
     listener.fatal(what, cause);

@@ -447,7 +447,8 @@ public final class RaftHost implements AutoCloseable {
   /** From now on the end of a group is no surprise. */
   public void beginClose() {
     closing.set(true);
-    watcher.shutdownNow();
+    transport.beginClose();
+ watcher.shutdownNow();
     elections.shutdownNow();
     reconnects.shutdownNow();
   }

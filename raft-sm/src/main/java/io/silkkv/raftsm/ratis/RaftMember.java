@@ -44,8 +44,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftMember implements GroupMember {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
-  // The target may win its election some time after Ratis gave up waiting for it.
-  private static final Duration LEASE_PAUSE = TRANSFER_TIMEOUT.plusSeconds(10);
+  
 
   /** A follower that answered within this long (or an election timeout) is there. */
   private static final long ANSWERED_MILLIS = 2_000;
@@ -339,8 +338,7 @@ public final class RaftMember implements GroupMember {
     }
     long start = nanoTime.getAsLong();
     tell(ReplicaEvent.Kind.TRANSFER_STARTED, "to", peerId);
-    // The next leader need not wait until our lease has ended.
-    transport.gate(group).suspendLease(LEASE_PAUSE);
+    
     TransferLeadershipRequest request = transferTo(division, RaftPeerId.valueOf(peerId));
     try {
       return division

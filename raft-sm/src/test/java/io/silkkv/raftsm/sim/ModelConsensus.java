@@ -133,6 +133,11 @@ public final class ModelConsensus implements Consensus {
     }
   }
 
+  boolean isDead(String peerId) {
+    return host.world().raftPorts().values().stream()
+        .noneMatch(peer -> peer.options.peerId().equals(peerId) && peer.host.isAlive());
+  }
+
   boolean diskTakes(long bytes) {
     return diskTakes.test(bytes);
   }

@@ -1,4 +1,6 @@
 package io.silkkv.raftsm.sim;
+import java.util.function.BooleanSupplier;
+import io.silkkv.raftsm.consensus.LeaderWatch;
 
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
@@ -39,8 +41,11 @@ import org.jspecify.annotations.Nullable;
  * part while it leads. It has those habits of Ratis that code above it relies on or suffers from: a
  * member that learns of its removal closes itself, and a newcomer is first offered a checkpoint.
  */
-final class ModelGroup implements RaftGroup, GroupMember, Leadership {
+final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower {
   private static final int UNEXPECTED_LOOKS = 30;
+
+  /** The streams of a leader that lives end too, now and then. */
+  private static final int TICKS_PER_RESET = 20;
 
   /** Entries for a follower, or a heartbeat. */
   record Append(Position previous, List<ModelLog.Entry> entries, long committed, boolean voter) {}
@@ -70,6 +75,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership {
   private final HostedGroup hosted;
   private final ReadGate gate;
   private final Executor applier;
+ private final LeaderWatch watch;
 
   private Role role = Role.FOLLOWER;
   private @Nullable ModelLeader lead;
@@ -109,6 +115,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership {
     this.mayVote = !ban.inForce();
     this.started = log.voters().contains(peerId());
     this.applier = node.host.pool("apply", 1, 1);
+ this.watch = new LeaderWatch(number, this, settings().electionTimeoutMin(), node.host.nanoTime(), node.host.timer("early-elections"));
     this.gate =
         new ReadGate(
             this,
@@ -163,6 +170,8 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership {
       lead.tick();
     } else if (started && mayVote && now() - electionAt >= 0) {
       stand(true, 0);
+    } else if (leader != null && (node.isDead(leader) || world.random().nextInt(TICKS_PER_RESET) == 0)) {
+      watch.hungUp(leader);
     }
     hosted.tick();
     if (hosted.state().isCurrent() && node.host.isAlive()) {
@@ -186,6 +195,19 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership {
   private void postponeElection() {
     long least = settings().electionTimeoutMin().toNanos();
     electionAt = now() + world.random().nextLong(least, settings().electionTimeoutMax().toNanos());
+  }
+
+  @Override
+  public Collection<String> voters() {
+    return peers();
+  }
+
+  @Override
+  public void stand(BooleanSupplier due) {
+    // Nobody says no in the model, so a candidate stays one, and tries again.
+    if (started && role != Role.STOPPED && votes() && due.getAsBoolean()) {
+      stand(true, 0);
+    }
   }
 
   /** Stands for election; on trial without raising the term. */
@@ -266,7 +288,8 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership {
         log.votedFor = ballot.from();
         postponeElection();
       }
-      reply(candidate, () -> count.accept(peerId()));
+      watch.supported();
+ reply(candidate, () -> count.accept(peerId()));
     }
   }
 
@@ -311,7 +334,8 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership {
     learnTerm(term);
     stepDown();
     hear();
-    ledBy(peerId);
+ watch.heard(peerId, term);
+ ledBy(peerId);
     return true;
   }
 
@@ -526,6 +550,10 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership {
   public Collection<String> previousPeers() {
     return log.voters().previous().keySet();
   }
+
+  
+
+  
 
   // ---- GroupMember
 

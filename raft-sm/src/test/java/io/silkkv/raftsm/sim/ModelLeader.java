@@ -348,7 +348,7 @@ final class ModelLeader {
     if (successor != null || !followers.containsKey(peerId)) {
       return false;
     }
-    group.gate().suspendLease(LEASE_PAUSE);
+    group.gate().suspendLease(term, LEASE_PAUSE);
     successor = peerId;
     transferEnds = group.world.now() + TRANSFER_LIMIT.toNanos();
     send(followers.get(peerId));

@@ -1,4 +1,11 @@
 package io.silkkv.raftsm.ratis.transport;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentMap;
+import io.silkkv.raftsm.consensus.LeaderWatch;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -22,11 +29,23 @@ import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 
 /**
  * The library's gRPC services, where a candidate's vote for itself is recorded before it asks
- * others for theirs. A replica that may not vote asks nobody. All else is passed on. Thread-safe.
+ * others for theirs. A replica that may not vote asks nobody. A leader gives up its lease before it tells another to stand. All else is passed on. Thread-safe.
  */
 final class CandidateServices implements GrpcServices {
+  /** Voters' promises soon end by themselves. */
+  private static final long LEADERS_VOTE_MILLIS = 500;
+
+  /** The target of a transfer may win its election some time after Ratis gave up waiting for it. */
+  private static final Duration LEASE_PAUSE = Duration.ofSeconds(15);
+
   private final GrpcServicesImpl grpc;
   private final RaftTransport transport;
+
+  /** By group, of the last election that followed a known leader. */
+  private final ConcurrentMap<RaftGroupId, LeadersVote> leadersVotes = new ConcurrentHashMap<>();
+
+  /** Whether the leader of the term before has voted for this candidate. */
+  private record LeadersVote(long term, CompletableFuture<Boolean> given) {}
 
   CandidateServices(GrpcServicesImpl grpc, RaftTransport transport) {
     this.grpc = grpc;
@@ -45,6 +64,37 @@ final class CandidateServices implements GrpcServices {
       throw new IOException("this replica lost a part of its log and stands for no election");
     }
     transport.votes().cast(request);
+        LeaderWatch.Heard last = transport.watch(group).last();
+    return request.getPreVote() || last == null || last.term() + 1 != request.getCandidateTerm()
+        ? ask(request)
+        : askAfter(last.leader(), group, request);
+  }
+
+  /** A voter that keeps its promise to the last leader is asked again once that one has voted. */
+  private RequestVoteReplyProto askAfter(String leader, RaftGroupId group, RequestVoteRequestProto request) throws IOException {
+    CompletableFuture<Boolean> given =
+        leadersVotes.merge(group, new LeadersVote(request.getCandidateTerm(), new CompletableFuture<>()),
+            (known, next) -> known.term() == next.term() ? known : next).given();
+    if (request.getServerRequest().getReplyId().toStringUtf8().equals(leader)) {
+      try {
+        RequestVoteReplyProto reply = ask(request);
+        given.complete(reply.getServerReply().getSuccess());
+        return reply;
+      } finally {
+        given.complete(false);
+      }
+    }
+    try {
+      return ask(request);
+    } catch (IOException | StatusRuntimeException refused) {
+      if (!given.completeOnTimeout(false, LEADERS_VOTE_MILLIS, TimeUnit.MILLISECONDS).join()) {
+        throw refused;
+      }
+      return ask(VoteGuard.withLeadersVote(request));
+    }
+  }
+
+  private RequestVoteReplyProto ask(RequestVoteRequestProto request) throws IOException {
     RaftPeerId voter = RaftPeerId.valueOf(request.getServerRequest().getReplyId());
     transport.silentPeers().asked(voter, transport.nanoTime().getAsLong());
     RequestVoteReplyProto reply = grpc.requestVote(request);
@@ -67,6 +117,9 @@ final class CandidateServices implements GrpcServices {
   @Override
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
+    // The next leader need not wait until our lease has ended.
+    transport.gate(RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()))
+        .suspendLease(request.getLeaderLastEntry().getTerm(), LEASE_PAUSE);
     return grpc.startLeaderElection(request);
   }
 

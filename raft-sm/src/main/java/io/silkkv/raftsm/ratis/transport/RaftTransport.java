@@ -1,4 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
+import io.silkkv.raftsm.consensus.LeaderWatch;
+import java.util.concurrent.ScheduledExecutorService;
 
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.consensus.ReadGate;
@@ -39,6 +41,11 @@ public final class RaftTransport {
   private final ReplicationMeter meter;
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
+  
+  /** They outlive their groups: a promise holds also for a group that is added again. */
+  private final ConcurrentMap<RaftGroupId, LeaderWatch> watches = new ConcurrentHashMap<>();
+
+  private final ScheduledExecutorService earlyElections;
   private final SilentPeers silentPeers = new SilentPeers();
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
@@ -70,6 +77,7 @@ public final class RaftTransport {
     this.votes = votes;
     this.tls = tls;
     this.nanoTime = nanoTime;
+ this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
   }
 
@@ -81,7 +89,7 @@ public final class RaftTransport {
         new VoteGuard(
             peerId,
             settings.electionTimeoutMin(),
-            new VoteGuard.Groups(this::refusesAll, this::votesForbidden, this::ledTerm),
+            new VoteGuard.Groups(this::refusesAll, this::votesForbidden, this::ledTerm, this::watch),
             votes,
             nanoTime);
     QuickAppends quick = new QuickAppends(this::division, backlog::hasRoom, streams);
@@ -97,6 +105,16 @@ public final class RaftTransport {
                 .intercept(quick)
                 .callExecutor(quick));
     return parameters;
+  }
+
+  LeaderWatch watch(RaftGroupId group) {
+    return watches.computeIfAbsent(group, id -> new LeaderWatch(id.getUuid().getLeastSignificantBits(),
+        new DivisionFollower(peerId, id, this), settings.electionTimeoutMin(), nanoTime, earlyElections));
+  }
+
+  /** The server is about to close: from now on a leader that hangs up causes no election here. */
+  public void beginClose() {
+    earlyElections.shutdown();
   }
 
   private boolean readsWait(RaftGroupId group) {

@@ -1,4 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
+import java.util.function.Function;
+import io.silkkv.raftsm.consensus.LeaderWatch;
 
 import io.silkkv.raftsm.ratis.log.Votes;
 import java.io.IOException;
@@ -36,8 +38,9 @@ import org.slf4j.LoggerFactory;
  * lease. A voter that restarts forgets whom it acknowledged, so it does not vote before a full
  * timeout has passed since its start.
  *
- * <p>An ordered hand-over of leadership needs the old leader's vote, which is not guarded; in
- * groups of more than three the other voters may hold it up for one election timeout.
+ * <p>An ordered hand-over of leadership needs the old leader's vote, which is not guarded. That
+ * vote ends its term, so a candidate that has it frees the other voters of their promise ({@link
+ * #withLeadersVote}).
  *
  * <p>A vote that was given is recorded ({@link Votes}) before the candidate hears of it.
  *
@@ -51,14 +54,7 @@ import org.slf4j.LoggerFactory;
 final class VoteGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
 
-  /**
-   * A leader's last request.
-   *
-   * @param leader peer id of the leader
-   * @param term the term in which it leads
-   * @param at when it came, by the nano clock
-   */
-  private record Heard(String leader, long term, long at) {}
+  
 
   private final String self;
   private final Duration promise;
@@ -67,11 +63,7 @@ final class VoteGuard implements ServerInterceptor {
   private final LongSupplier nanoTime;
   private final long startedAt;
 
-  /**
-   * By group. The library's own time of last contact does not serve: it also moves when a trial
-   * vote is given, and a candidate that keeps trying would then be refused for ever.
-   */
-  private final ConcurrentMap<RaftGroupId, Heard> heard = new ConcurrentHashMap<>();
+  
 
   /**
    * @param self this node's peer id
@@ -93,11 +85,22 @@ final class VoteGuard implements ServerInterceptor {
    * @param absent whether a group is not here, or not yet
    * @param forbidden whether this node votes for nobody in a group
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
+      * @param watch has the leader's last request. The library's own time of last contact does not
+   *     serve: it also moves when a trial vote is given, and a candidate that keeps trying would
+   *     then be refused for ever
    */
   record Groups(
       Predicate<RaftGroupId> absent,
       Predicate<RaftGroupId> forbidden,
-      ToLongFunction<RaftGroupId> ledTerm) {}
+      ToLongFunction<RaftGroupId> ledTerm, Function<RaftGroupId, LeaderWatch> watch) {}
+
+  /**
+   * A request that says: the leader of the term before has voted for this candidate. The flag has
+   * no other meaning between servers, and older releases ignore it.
+   */
+  static RequestVoteRequestProto withLeadersVote(RequestVoteRequestProto request) {
+    return request.toBuilder().setServerRequest(request.getServerRequest().toBuilder().setToLeader(true)).build();
+  }
 
   @Override
   public <Q, R> ServerCall.Listener<Q> interceptCall(
@@ -131,7 +134,8 @@ final class VoteGuard implements ServerInterceptor {
       if (asked != null
           && message instanceof RequestVoteReplyProto reply
           && reply.getServerReply().getSuccess()) {
-        try {
+        groups.watch().apply(group(asked.getServerRequest())).supported();
+ try {
           votes.cast(asked);
         } catch (IOException failure) {
           LOG.warn("a vote of {} is withheld", self, failure);
@@ -159,6 +163,9 @@ final class VoteGuard implements ServerInterceptor {
     private final Answers<Q, R> answers;
     private boolean refused;
 
+    /** The last request with entries, or heartbeat, that has passed. */
+    private @Nullable RaftRpcRequestProto appended;
+
     Guarded(ServerCall.Listener<Q> next, Answers<Q, R> answers) {
       super(next);
       this.answers = answers;
@@ -174,6 +181,9 @@ final class VoteGuard implements ServerInterceptor {
         answers.election = vote;
       }
       if (reason == null) {
+        if (message instanceof AppendEntriesRequestProto append) {
+          appended = append.getServerRequest();
+        }
         super.onMessage(message);
       } else {
         refused = true;
@@ -184,7 +194,20 @@ final class VoteGuard implements ServerInterceptor {
     @Override
     public void onHalfClose() {
       if (!refused) {
+        hungUp();
         super.onHalfClose();
+      }
+    }
+
+    @Override
+    public void onCancel() {
+      hungUp();
+      super.onCancel();
+    }
+
+    private void hungUp() {
+      if (appended != null) {
+        groups.watch().apply(group(appended)).hungUp(appended.getRequestorId().toStringUtf8());
       }
     }
   }
@@ -242,21 +265,24 @@ final class VoteGuard implements ServerInterceptor {
     if (request.getPreVote()) {
       return null;
     }
-    Heard last = heard.get(group);
+    LeaderWatch.Heard last = groups.watch().apply(group).last();
     // Who was elected after the leader that it heard owes that one nothing: a majority found its
     // lease ended, or it gave it up itself.
     if (last == null
-        || groups.ledTerm().applyAsLong(group) > last.term
-        || last.leader.equals(request.getServerRequest().getRequestorId().toStringUtf8())) {
+        || groups.ledTerm().applyAsLong(group) > last.term()
+ || (request.getServerRequest().getToLeader() && request.getCandidateTerm() > last.term())
+
+        || last.leader().equals(request.getServerRequest().getRequestorId().toStringUtf8())) {
       return null;
     }
-    long ago = nanoTime.getAsLong() - last.at;
+    long ago = nanoTime.getAsLong() - last.at();
     if (ago >= promise.toNanos()) {
       return null;
     }
     String reason =
         "this voter heard from leader "
-            + last.leader
+            + last.leader()
+
             + " "
             + TimeUnit.NANOSECONDS.toMillis(ago)
             + " ms ago";
@@ -265,12 +291,7 @@ final class VoteGuard implements ServerInterceptor {
   }
 
   private void note(RaftRpcRequestProto request, long term) {
-    String leader = request.getRequestorId().toStringUtf8();
-    // Ratis rejects a deposed leader, who must not erase the promise to its successor.
-    heard.merge(
-        group(request),
-        new Heard(leader, term, nanoTime.getAsLong()),
-        (last, next) -> next.term < last.term ? last : next);
+    groups.watch().apply(group(request)).heard(request.getRequestorId().toStringUtf8(), term);
   }
 
   private static RaftGroupId group(RaftRpcRequestProto request) {

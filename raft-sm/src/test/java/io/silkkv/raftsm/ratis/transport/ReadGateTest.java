@@ -312,7 +312,7 @@ class ReadGateTest {
   @Test
   void suspendedLeaseDoesNotCountButConfirmationDoes() {
     roundTrip("b");
-    gate.suspendLease(Duration.ofSeconds(3));
+    gate.suspendLease(group.term(), Duration.ofSeconds(3));
     assertThat(gate.leaseHeld()).isFalse();
     CompletableFuture<Outcome> read = gate.confirm();
     pass(1);
@@ -323,6 +323,18 @@ class ReadGateTest {
     assertThat(gate.leaseHeld()).isFalse();
     pass(1);
     assertThat(gate.leaseHeld()).isTrue();
+  }
+
+    @Test
+  void aLeaderThatIsElectedAgainHasItsLeaseAtOnce() {
+    gate.suspendLease(group.term() - 1, Duration.ofSeconds(3));
+    roundTrip("b");
+    assertThat(gate.leaseHeld()).isTrue();
+
+    gate.suspendLease(group.term(), Duration.ofSeconds(3));
+    // A thread of the earlier term may come late.
+    gate.suspendLease(group.term() - 1, Duration.ofSeconds(3));
+    assertThat(gate.leaseHeld()).isFalse();
   }
 
   @Test

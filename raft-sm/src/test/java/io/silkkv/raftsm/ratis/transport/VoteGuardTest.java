@@ -1,4 +1,8 @@
 package io.silkkv.raftsm.ratis.transport;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import io.silkkv.raftsm.consensus.LeaderWatch;
+import java.util.Collection;
+import java.util.function.BooleanSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,8 +60,26 @@ class VoteGuardTest {
   private volatile boolean forbidden;
   private volatile boolean absent;
   private volatile long ledTerm = -1;
+  private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+  private final LeaderWatch watch = new LeaderWatch(2, new Outsider(), PROMISE, clock::get, timer);
   private Server server;
   private ManagedChannel channel;
+
+  /** Has no vote, and so never stands. */
+  private static final class Outsider implements LeaderWatch.Follower {
+    @Override
+    public String self() {
+      return "n1";
+    }
+
+    @Override
+    public Collection<String> voters() {
+      return List.of();
+    }
+
+    @Override
+    public void stand(BooleanSupplier due) {}
+  }
 
   @BeforeEach
   void start() throws Exception {
@@ -65,7 +87,7 @@ class VoteGuardTest {
         new VoteGuard(
             "n1",
             PROMISE,
-            new VoteGuard.Groups(group -> absent, group -> forbidden, group -> ledTerm),
+            new VoteGuard.Groups(group -> absent, group -> forbidden, group -> ledTerm, group -> watch),
             new Votes(
                 disk,
                 DATA.resolve("raft"),
@@ -163,13 +185,31 @@ class VoteGuardTest {
   }
 
   private RequestVoteReplyProto vote(String candidate, boolean preVote) {
-    return RaftServerProtocolServiceGrpc.newBlockingStub(channel)
-        .requestVote(
-            RequestVoteRequestProto.newBuilder()
+    return ask(ballot(candidate, preVote));
+  }
+
+  private RequestVoteReplyProto ask(RequestVoteRequestProto ballot) {
+    return RaftServerProtocolServiceGrpc.newBlockingStub(channel).requestVote(ballot);
+  }
+
+  private RequestVoteRequestProto ballot(String candidate, boolean preVote) {
+    return RequestVoteRequestProto.newBuilder()
                 .setCandidateTerm(term)
                 .setPreVote(preVote)
                 .setServerRequest(request(candidate))
-                .build());
+                .build();
+  }
+
+  @Test
+  void theVoteOfALeaderEndsThePromiseToItButNotToALaterOne() throws Exception {
+    term = 6;
+    append("l", 5);
+    assertThat(ask(VoteGuard.withLeadersVote(ballot("c", false))).getTerm()).isEqualTo(6);
+
+    term = 7;
+    append("later", 7);
+    assertThatThrownBy(() -> ask(VoteGuard.withLeadersVote(ballot("c", false))))
+        .hasMessageContaining("heard from leader later");
   }
 
   @Test

@@ -1,0 +1,132 @@
+package io.silkkv.raftsm.consensus;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongSupplier;
+import java.util.Collection;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
+import java.util.List;
+
+/**
+ * What a follower has heard of its leader, and the early election once that leader has hung up.
+ *
+ * <p>Silence may be a pause, so the library waits a random time beyond the shortest election
+ * timeout. A leader whose stream has ended, and that opens no other, is most likely dead. Its
+ * followers then stand as soon as that timeout has passed, one after the other. The library's own
+ * timer could fire at the same moment, and the election has its trial round, so a wrong guess
+ * endangers no lease and deposes no leader that a majority hears.
+ *
+ * <p>One per group. Thread-safe, without locks.
+ */
+public final class LeaderWatch {
+  /** Voters heard the last request a little later, or count from the end of its fsync. */
+  private static final long MARGIN_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+  /** Between two followers: the first one's trial must reach the second in this time. */
+  private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+  /** A candidate that has this voter's support is left alone for so long. */
+  private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+
+  /**
+   * A leader's request.
+   *
+   * @param leader its peer id
+   * @param term in which it leads
+   * @param at when it came, by the nano clock
+   */
+  public record Heard(String leader, long term, long at) {}
+
+  /** This node's member of the group. */
+  public interface Follower {
+    String self();
+
+    /** Empty while the group is not here. */
+    Collection<String> voters();
+
+    /**
+     * Begins an election with its trial round, if this member follows and may stand.
+     *
+     * @param due asked last, while the member takes no request
+     */
+    void stand(BooleanSupplier due);
+  }
+
+  private final long group;
+  private final Follower follower;
+  private final long promiseNanos;
+  private final LongSupplier nanoTime;
+  private final ScheduledExecutorService timer;
+  private final AtomicReference<@Nullable Heard> last = new AtomicReference<>();
+
+  /** The last request after which a stream ended. A leader has more than one stream. */
+  private final AtomicReference<@Nullable Heard> beforeEnd = new AtomicReference<>();
+
+  private volatile long supportedAt;
+
+  /**
+   * @param promise the shortest election timeout
+   * @param timer may wait for the library's lock
+   */
+  public LeaderWatch(
+      long group, Follower follower, Duration promise, LongSupplier nanoTime, ScheduledExecutorService timer) {
+    this.group = group;
+    this.follower = follower;
+    this.promiseNanos = promise.toNanos();
+    this.nanoTime = nanoTime;
+    this.timer = timer;
+    this.supportedAt = nanoTime.getAsLong() - ELECTION_NANOS;
+  }
+
+  /** A request has come, and is not answered yet. */
+  public void heard(String leader, long term) {
+    Heard next = new Heard(leader, term, nanoTime.getAsLong());
+    // A deposed leader is rejected, and must not erase the promise to its successor.
+    last.updateAndGet(known -> known != null && term < known.term ? known : next);
+  }
+
+  /** The last request of the newest leader; null before the first. */
+  public @Nullable Heard last() {
+    return last.get();
+  }
+
+  /** This member has given a candidate its vote, on trial or for real. */
+  public void supported() {
+    supportedAt = nanoTime.getAsLong();
+  }
+
+  /** A stream has ended that brought requests of this peer. Never waits. */
+  public void hungUp(String peerId) {
+    Heard heard = last.get();
+    if (heard == null || !heard.leader.equals(peerId) || heard.equals(beforeEnd.getAndSet(heard))) {
+      return;
+    }
+    List<String> rivals = follower.voters().stream().filter(id -> !id.equals(peerId)).sorted().toList();
+    int place = rivals.indexOf(follower.self());
+    if (place >= 0) {
+      // By group, so that one survivor does not get all the leaderships.
+      int rank = Math.floorMod(place + group, rivals.size());
+      long first = heard.at + promiseNanos + MARGIN_NANOS + rank * TURN_NANOS;
+      // Periods differ, so two that have split a vote do not meet again.
+      standAt(first, (rivals.size() + rank) * TURN_NANOS, heard);
+    }
+  }
+
+  /** Repeats, as others may have heard the leader later; in the end the library's timer remains. */
+  private void standAt(long at, long period, Heard heard) {
+    if (at - heard.at > 2 * promiseNanos) {
+      return;
+    }
+    Runnable attempt =
+        () -> {
+          if (heard.equals(last.get())) {
+            follower.stand(
+                () -> heard.equals(last.get()) && nanoTime.getAsLong() - supportedAt >= ELECTION_NANOS);
+            standAt(nanoTime.getAsLong() + period, period, heard);
+          }
+        };
+    var unused = timer.schedule(attempt, at - nanoTime.getAsLong(), TimeUnit.NANOSECONDS);
+  }
+}

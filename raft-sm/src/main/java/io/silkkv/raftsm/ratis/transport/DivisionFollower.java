@@ -1,0 +1,62 @@
+package io.silkkv.raftsm.ratis.transport;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.LoggerFactory;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.ratis.protocol.RaftGroupId;
+import io.silkkv.raftsm.consensus.LeaderWatch;
+import org.slf4j.Logger;
+import org.jspecify.annotations.Nullable;
+import java.util.Collection;
+import org.apache.ratis.util.TimeDuration;
+import java.lang.reflect.Method;
+import java.util.function.BooleanSupplier;
+import io.silkkv.router.SuppressForbidden;
+
+/**
+ * A Ratis division as a {@link LeaderWatch} sees it. Ratis' public way to begin an election skips
+ * the trial round, so this does what its timer does, through private members.
+ */
+record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
+    implements LeaderWatch.Follower {
+  private static final Logger LOG = LoggerFactory.getLogger(DivisionFollower.class);
+
+  @Override
+  public Collection<String> voters() {
+    return new DivisionView(() -> transport.division(group)).peers();
+  }
+
+  @Override
+  public void stand(BooleanSupplier due) {
+    RaftServer.Division division = transport.division(group);
+    if (division == null || transport.votesForbidden(group) || !voters().contains(self)) {
+      return;
+    }
+    try {
+      synchronized (division) {
+        if (isIdleFollower(division) && due.getAsBoolean()) {
+          LOG.info("{}: its leader has hung up, so it stands for election", division.getMemberId());
+          var unused = call(division, "changeToCandidate", boolean.class, false);
+        }
+      }
+    } catch (ReflectiveOperationException | LinkageError failure) {
+      LOG.warn("{}: its election waits for the timeout", division.getMemberId(), failure);
+    }
+  }
+
+  /** All that Ratis' timer asks but the time; above all, that no append is under way. */
+  private static boolean isIdleFollower(RaftServer.Division division)
+      throws ReflectiveOperationException {
+    Object role = PrivateField.of(division, "role").get();
+    Object state = ((AtomicReference<?>) PrivateField.of(role, "followerState").get()).get();
+    return state != null
+        && Boolean.TRUE.equals(call(state, "roleChangeChecking", TimeDuration.class, TimeDuration.ZERO));
+  }
+
+  @SuppressForbidden(reason = "Ratis offers no other way")
+  private static @Nullable Object call(Object owner, String name, Class<?> type, Object argument)
+      throws ReflectiveOperationException {
+    Method method = owner.getClass().getDeclaredMethod(name, type);
+    method.setAccessible(true);
+    return method.invoke(owner, argument);
+  }
+}

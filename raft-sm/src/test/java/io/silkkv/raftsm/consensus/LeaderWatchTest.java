@@ -1,0 +1,102 @@
+package io.silkkv.raftsm.consensus;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import java.util.ArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.List;
+import io.silkkv.raftsm.sim.World;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Collection;
+import java.time.Duration;
+import io.silkkv.raftsm.sim.Host;
+import java.util.function.BooleanSupplier;
+
+/** In virtual time. n1 leads group 2, and was last heard at 0. */
+class LeaderWatchTest {
+  private final World world = new World(1, line -> {});
+  private final Host host = new Host(world, "host", 1);
+
+  /** Who stood, and at which millisecond. */
+  private final List<String> stood = new ArrayList<>();
+
+  private LeaderWatch follower(String name, long group) {
+    var follower =
+        new LeaderWatch.Follower() {
+          @Override
+          public String self() {
+            return name;
+          }
+
+          @Override
+          public Collection<String> voters() {
+            return List.of("n3", "n1", "n2");
+          }
+
+          @Override
+          public void stand(BooleanSupplier due) {
+            if (due.getAsBoolean()) {
+              stood.add(name + "@" + TimeUnit.NANOSECONDS.toMillis(world.now()));
+            }
+          }
+        };
+    var watch = new LeaderWatch(group, follower, Duration.ofSeconds(1), host.nanoTime(), host.timer("timer"));
+    watch.heard("n1", 5);
+    return watch;
+  }
+
+  private void pass(long millis) {
+    AtomicBoolean over = new AtomicBoolean();
+    world.after(Duration.ofMillis(millis), () -> over.set(true));
+    assertThat(world.runUntil(over::get, Duration.ofHours(1))).isTrue();
+  }
+
+  @Test
+  void followersStandInTurnOnceTheirPromiseHasEndedAndThenLeaveItToTheLibrary() {
+    List<LeaderWatch> both = List.of(follower("n2", 2), follower("n3", 2));
+    pass(400);
+    for (int stream = 0; stream < 2; stream++) {
+      both.forEach(watch -> watch.hungUp("n1"));
+    }
+
+    pass(60_000);
+
+    assertThat(stood).startsWith("n2@1020", "n3@1070", "n2@1120").hasSize(17);
+  }
+
+  @Test
+  void theNextGroupBeginsWithAnotherFollower() {
+    follower("n2", 3).hungUp("n1");
+    follower("n3", 3).hungUp("n1");
+
+    pass(1_050);
+
+    assertThat(stood).containsExactly("n3@1020");
+  }
+
+  @Test
+  void nobodyStandsForSilenceAResetOrTheEndOfAnotherPeersStream() {
+    var unused = follower("n2", 2);
+    follower("n2", 2).hungUp("n3");
+    follower("newcomer", 2).hungUp("n1");
+    LeaderWatch reset = follower("n2", 2);
+    reset.hungUp("n1");
+    pass(1_000);
+    reset.heard("n1", 5);
+
+    pass(60_000);
+
+    assertThat(stood).isEmpty();
+  }
+
+  @Test
+  void aVoterLetsItsCandidateFinish() {
+    LeaderWatch watch = follower("n3", 2);
+    watch.hungUp("n1");
+    pass(1_030);
+    watch.supported();
+
+    pass(400);
+
+    assertThat(stood).containsExactly("n3@1370");
+  }
+}

@@ -145,8 +145,14 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     if (attempt.isAbandoned()) {
       return;
     }
+    boolean namesLeader = !reply.getLeaderNodeId().isEmpty();
+    if (namesLeader) {
+      routes.ledBy(attempt.shard(), reply.getLeaderNodeId());
+    }
     if (reply.hasError()) {
-      failed(attempt, reply.getError());
+      // What an error says of the leader would count for the whole group.
+      ErrorDetail error = reply.getError();
+      failed(attempt, namesLeader ? error.toBuilder().clearLeaderNodeId().build() : error);
       return;
     }
     Operation<?> operation = attempt.operation();
@@ -154,9 +160,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
       failed(attempt, misfit(attempt, reply));
       return;
     }
-    if (!reply.getLeaderNodeId().isEmpty()) {
-      routes.forwarded(attempt.shard(), reply.getLeaderNodeId());
-    }
+
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.known(write.ticket());
       if (write.advance(now())) {
@@ -289,6 +293,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
             .setBackground(options.background());
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
+      // Only once: the leader may be out of this client's reach.
+      header.setRedirect(operation.attempts() == 0 && node.nodeId().equals(routes.leaderOf(shard)));
     }
     mode.writeTo(header);
     StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);

@@ -61,6 +61,12 @@ final class RouteCache {
   /** By group number. */
   private final Map<Long, Leader> leaders = new HashMap<>();
 
+  /**
+   * Leaders by shard id, until the map or a group's leader changes. A shard that is being handed
+   * over has another leader than the rest of its group.
+   */
+  private final Map<Long, String> detours = new HashMap<>();
+
   private List<Operation<?>> waiting = new ArrayList<>();
   private @Nullable ShardMap map;
 
@@ -154,32 +160,35 @@ final class RouteCache {
       use(healed);
       return true;
     }
-    return follow(shard, failure.getLeaderNodeId());
-  }
-
-  /** A node has passed a call on to the leader: the next ones go there. */
-  void forwarded(Shard shard, String leader) {
-    Leader believed = leaders.get(shard.groupNumber());
-    if (believed == null || !believed.nodeId().equals(leader)) {
-      boolean unused = follow(shard, leader);
-      // Other groups may have followed, or the shard may be in another group by now.
-      refresh();
-    }
-  }
-
-  /** Takes a node's word on who leads; false when the map has no such node. */
-  private boolean follow(Shard shard, String leader) {
-    if (map == null || map.findNode(leader) == null) {
+    String leader = failure.getLeaderNodeId();
+    if (leader.isEmpty() || known.findNode(leader) == null) {
       return false;
     }
+    detours.remove(shard.shardId());
     Leader believed = leaders.get(shard.groupNumber());
     leaders.put(shard.groupNumber(), new Leader(leader, believed == null ? 0 : believed.term()));
     return true;
   }
 
+  /** A node has forwarded or redirected a call: the shard's next ones go to its leader. */
+  void ledBy(Shard shard, String leader) {
+    if (!leader.equals(leaderOf(shard))) {
+      detours.put(shard.shardId(), leader);
+      refresh();
+    }
+  }
+
+  /** The node that is believed to lead; null when none is. */
+  @Nullable String leaderOf(Shard shard) {
+    String detour = detours.isEmpty() ? null : detours.get(shard.shardId());
+    Leader leader = leaders.get(shard.groupNumber());
+    return detour != null || leader == null ? detour : leader.nodeId();
+  }
+
   /** A node went away: it leads nothing until a refresh says otherwise. */
   void suspect(String nodeId) {
     leaders.values().removeIf(leader -> leader.nodeId().equals(nodeId));
+    detours.values().removeIf(nodeId::equals);
     refresh();
   }
 
@@ -200,12 +209,12 @@ final class RouteCache {
    * the call avoids is taken only when there is no other.
    */
   private NodeInfo chooseLeader(ShardMap known, Shard shard, Operation<?> operation) {
-    Leader leader = leaders.get(shard.groupNumber());
+    String leader = leaderOf(shard);
     Predicate<String> allowed = nodeId -> !operation.avoids(nodeId);
     Predicate<String> usable =
         nodeId -> allowed.test(nodeId) && streams.isUsable(address(known.node(nodeId)));
-    if (leader != null && known.findNode(leader.nodeId()) != null && usable.test(leader.nodeId())) {
-      return known.node(leader.nodeId());
+    if (leader != null && known.findNode(leader) != null && usable.test(leader)) {
+      return known.node(leader);
     }
     String chosen = firstReplica(shard, usable);
     if (chosen == null) {
@@ -407,6 +416,7 @@ final class RouteCache {
 
   private void use(ShardMap next) {
     map = next;
+    detours.clear();
     Set<Long> groups = next.shards().stream().map(Shard::groupNumber).collect(Collectors.toSet());
     leaders.keySet().retainAll(groups);
     changed.accept(next);
@@ -419,6 +429,9 @@ final class RouteCache {
     if (!report.getNodeId().isEmpty()
         && (believed == null || report.getTerm() >= believed.term())) {
       leaders.put(group, new Leader(report.getNodeId(), report.getTerm()));
+      if (believed != null && report.getTerm() > believed.term()) {
+        detours.clear();
+      }
     }
   }
 

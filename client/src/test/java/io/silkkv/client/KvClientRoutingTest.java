@@ -11,6 +11,7 @@ import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -263,6 +264,31 @@ class KvClientRoutingTest {
       assertThat(stopped.get("a")).isEmpty();
 
       assertThat(old.calls()).isEqualTo(atOld);
+    }
+  }
+
+  @Test
+  void aRedirectIsAskedForOnceAndOutlastsAMapThatDoesNotShowItYet() {
+    try (KvClient stopped = cluster.client(() -> 0)) {
+      stopped.put("a", "1");
+      FakeNode old = cluster.leaderOf("a");
+      String next = old.id().equals("n1") ? "n2" : "n1";
+      List<String> seen = new CopyOnWriteArrayList<>();
+      cluster.forwarding(true);
+      cluster.script(
+          (node, call) -> {
+            seen.add(node.id() + " " + call.getGet().getHeader().getRedirect());
+            return node.equals(old)
+                ? FakeCluster.error(KvErrors.notLeader(2, next)).setLeaderNodeId(next)
+                : null;
+          });
+      long asked = mapRequests();
+
+      assertThat(stopped.get("a")).isPresent();
+      Awaitility.await().until(() -> mapRequests() > asked);
+      assertThat(stopped.get("a")).isPresent();
+
+      assertThat(seen).containsExactly(old.id() + " true", next + " false", next + " true");
     }
   }
 

@@ -1,5 +1,4 @@
 package io.silkkv.raftsm;
-import java.time.Duration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +10,7 @@ import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -92,7 +92,7 @@ abstract class ConsensusContract {
     assertThat(leader()).isEqualTo(next);
   }
 
-    @Test
+  @Test
   void aTransferAmongFourVotersTakesOneElection() throws IOException {
     for (String name : NODES) {
       start(name, NODES);
@@ -109,7 +109,8 @@ abstract class ConsensusContract {
 
   @Test
   void followersOfALeaderThatHangsUpDoNotWaitForTheirTimers() throws IOException {
-    RaftSettings patient = SETTINGS.withElectionTimeouts(SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
+    RaftSettings patient =
+        SETTINGS.withElectionTimeouts(SETTINGS.electionTimeoutMin(), Duration.ofDays(20));
     start("n1", FOUNDERS);
     start("n2", FOUNDERS, patient);
     start("n3", FOUNDERS, patient);

@@ -43,7 +43,7 @@ class RaftHostTest {
   void leaderHoldsALeaseAndFollowersDoNot() throws Exception {
     String leader = cluster.awaitLeader();
     ReadGate gate = cluster.gate(leader);
-    
+
     Awaitility.await().atMost(Duration.ofSeconds(20)).until(gate::leaseHeld);
     assertThat(gate.confirm().get(5, TimeUnit.SECONDS)).isEqualTo(ReadGate.Outcome.CONFIRMED);
     for (String name : cluster.others(leader)) {
@@ -72,7 +72,7 @@ class RaftHostTest {
   void leadershipMovesOnRequestAlthoughVotersKeepTheirPromise() throws Exception {
     String leader = cluster.awaitLeader();
     String next = cluster.others(leader).get(0);
-    
+
     assertThat(cluster.transfer(leader, next).isSuccess()).isTrue();
     assertThat(cluster.awaitLeader()).isEqualTo(next);
     assertThat(cluster.write(next, "b").isSuccess()).isTrue();

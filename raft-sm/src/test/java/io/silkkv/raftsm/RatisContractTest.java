@@ -29,7 +29,7 @@ class RatisContractTest extends ConsensusContract {
   @Override
   void launch(String name, List<String> members, RaftSettings settings) throws IOException {
     cluster.settings(settings);
- cluster.start(name);
+    cluster.start(name);
     cluster.open(name, GROUP, members);
   }
 

@@ -4,9 +4,11 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.LeaderHints;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
+import io.silkkv.v1.StreamReply;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +80,14 @@ final class Forwarder implements AutoCloseable {
     if (node == null) {
       locator.refreshSoon();
       locator.awaitLeader(call, Failures.noLeader(shard.shardId()));
+      return;
+    }
+    if (hops == 0 && call.header().getRedirect()) {
+      // A forwarded reply would tell it later, after all the calls that have piled up.
+      call.answer(
+          StreamReply.newBuilder()
+              .setError(KvErrors.notLeader(shard.shardId(), leader))
+              .setLeaderNodeId(leader));
       return;
     }
     call.became(CallKind.FORWARDED);

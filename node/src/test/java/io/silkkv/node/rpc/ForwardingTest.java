@@ -187,6 +187,18 @@ class ForwardingTest {
   }
 
   @Test
+  void aCallerThatAsksForItIsSentToTheLeader() throws Exception {
+    GetRequest get =
+        get("z").toBuilder().setHeader(RequestHeader.newBuilder().setRedirect(true)).build();
+
+    StreamReply reply = cluster.node(1).stream().call(StreamCall.newBuilder().setGet(get).build());
+
+    assertThat(reply.getError().getReason()).isEqualTo(Reason.NOT_LEADER);
+    assertThat(reply.getLeaderNodeId()).isEqualTo("n3");
+    assertThat(cluster.node(1).services.forwarded()).isZero();
+  }
+
+  @Test
   void aLeaderThatCannotBeReachedIsNamed() {
     cluster.node(3).close();
 

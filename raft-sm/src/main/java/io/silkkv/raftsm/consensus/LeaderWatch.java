@@ -1,13 +1,14 @@
 package io.silkkv.raftsm.consensus;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.function.LongSupplier;
-import java.util.Collection;
+
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
-import java.util.concurrent.TimeUnit;
+import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a follower has heard of its leader, and the early election once that leader has hung up.
@@ -71,7 +72,11 @@ public final class LeaderWatch {
    * @param timer may wait for the library's lock
    */
   public LeaderWatch(
-      long group, Follower follower, Duration promise, LongSupplier nanoTime, ScheduledExecutorService timer) {
+      long group,
+      Follower follower,
+      Duration promise,
+      LongSupplier nanoTime,
+      ScheduledExecutorService timer) {
     this.group = group;
     this.follower = follower;
     this.promiseNanos = promise.toNanos();
@@ -103,7 +108,8 @@ public final class LeaderWatch {
     if (heard == null || !heard.leader.equals(peerId) || heard.equals(beforeEnd.getAndSet(heard))) {
       return;
     }
-    List<String> rivals = follower.voters().stream().filter(id -> !id.equals(peerId)).sorted().toList();
+    List<String> rivals =
+        follower.voters().stream().filter(id -> !id.equals(peerId)).sorted().toList();
     int place = rivals.indexOf(follower.self());
     if (place >= 0) {
       // By group, so that one survivor does not get all the leaderships.
@@ -123,7 +129,9 @@ public final class LeaderWatch {
         () -> {
           if (heard.equals(last.get())) {
             follower.stand(
-                () -> heard.equals(last.get()) && nanoTime.getAsLong() - supportedAt >= ELECTION_NANOS);
+                () ->
+                    heard.equals(last.get())
+                        && nanoTime.getAsLong() - supportedAt >= ELECTION_NANOS);
             standAt(nanoTime.getAsLong() + period, period, heard);
           }
         };

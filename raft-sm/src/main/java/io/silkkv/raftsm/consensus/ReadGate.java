@@ -172,7 +172,9 @@ public final class ReadGate {
 
   /**
    * No lease for a while. To be called before leadership is handed over, because the next leader is
-   * then elected without waiting for the lease to end. {@link #confirm()} goes on working. A later term has its lease at once: who accepts its requests has left the election, and refuses the order to stand.
+   * then elected without waiting for the lease to end. {@link #confirm()} goes on working. A later
+   * term has its lease at once: who accepts its requests has left the election, and refuses the
+   * order to stand.
    */
   public synchronized void suspendLease(long term, Duration length) {
     pause = new Pause(Math.max(term, pause.term), nanoTime.getAsLong() + length.toNanos());

@@ -108,7 +108,7 @@ final class Replays {
     }
     if (from != null) {
       run(from);
- listener.replayed();
+      listener.replayed();
     }
   }
 

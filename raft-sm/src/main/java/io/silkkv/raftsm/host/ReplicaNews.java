@@ -39,7 +39,7 @@ final class ReplicaNews implements GroupListener {
         ReplicaEvent.of(ReplicaEvent.Kind.SPLIT, shardId, "new_shard", Long.toString(newShardId)));
   }
 
-    @Override
+  @Override
   public void replayed() {
     listener.serves();
   }

@@ -448,7 +448,7 @@ public final class RaftHost implements AutoCloseable {
   public void beginClose() {
     closing.set(true);
     transport.beginClose();
- watcher.shutdownNow();
+    watcher.shutdownNow();
     elections.shutdownNow();
     reconnects.shutdownNow();
   }

@@ -44,7 +44,6 @@ import org.slf4j.LoggerFactory;
 public final class RaftMember implements GroupMember {
   private static final Logger LOG = LoggerFactory.getLogger(RaftMember.class);
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
-  
 
   /** A follower that answered within this long (or an election timeout) is there. */
   private static final long ANSWERED_MILLIS = 2_000;
@@ -338,7 +337,7 @@ public final class RaftMember implements GroupMember {
     }
     long start = nanoTime.getAsLong();
     tell(ReplicaEvent.Kind.TRANSFER_STARTED, "to", peerId);
-    
+
     TransferLeadershipRequest request = transferTo(division, RaftPeerId.valueOf(peerId));
     try {
       return division

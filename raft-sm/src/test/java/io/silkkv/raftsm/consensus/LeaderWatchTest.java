@@ -1,15 +1,17 @@
 package io.silkkv.raftsm.consensus;
+
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import java.util.concurrent.TimeUnit;
-import java.util.List;
-import io.silkkv.raftsm.sim.World;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.Collection;
-import java.time.Duration;
+
 import io.silkkv.raftsm.sim.Host;
+import io.silkkv.raftsm.sim.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
 
 /** In virtual time. n1 leads group 2, and was last heard at 0. */
 class LeaderWatchTest {
@@ -39,7 +41,9 @@ class LeaderWatchTest {
             }
           }
         };
-    var watch = new LeaderWatch(group, follower, Duration.ofSeconds(1), host.nanoTime(), host.timer("timer"));
+    var watch =
+        new LeaderWatch(
+            group, follower, Duration.ofSeconds(1), host.nanoTime(), host.timer("timer"));
     watch.heard("n1", 5);
     return watch;
   }

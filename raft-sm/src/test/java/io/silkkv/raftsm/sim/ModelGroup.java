@@ -1,6 +1,4 @@
 package io.silkkv.raftsm.sim;
-import java.util.function.BooleanSupplier;
-import io.silkkv.raftsm.consensus.LeaderWatch;
 
 import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
@@ -10,6 +8,7 @@ import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaState.Role;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
@@ -33,6 +32,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +75,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
   private final HostedGroup hosted;
   private final ReadGate gate;
   private final Executor applier;
- private final LeaderWatch watch;
+  private final LeaderWatch watch;
 
   private Role role = Role.FOLLOWER;
   private @Nullable ModelLeader lead;
@@ -115,7 +115,13 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
     this.mayVote = !ban.inForce();
     this.started = log.voters().contains(peerId());
     this.applier = node.host.pool("apply", 1, 1);
- this.watch = new LeaderWatch(number, this, settings().electionTimeoutMin(), node.host.nanoTime(), node.host.timer("early-elections"));
+    this.watch =
+        new LeaderWatch(
+            number,
+            this,
+            settings().electionTimeoutMin(),
+            node.host.nanoTime(),
+            node.host.timer("early-elections"));
     this.gate =
         new ReadGate(
             this,
@@ -170,7 +176,8 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
       lead.tick();
     } else if (started && mayVote && now() - electionAt >= 0) {
       stand(true, 0);
-    } else if (leader != null && (node.isDead(leader) || world.random().nextInt(TICKS_PER_RESET) == 0)) {
+    } else if (leader != null
+        && (node.isDead(leader) || world.random().nextInt(TICKS_PER_RESET) == 0)) {
       watch.hungUp(leader);
     }
     hosted.tick();
@@ -289,7 +296,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
         postponeElection();
       }
       watch.supported();
- reply(candidate, () -> count.accept(peerId()));
+      reply(candidate, () -> count.accept(peerId()));
     }
   }
 
@@ -334,8 +341,8 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
     learnTerm(term);
     stepDown();
     hear();
- watch.heard(peerId, term);
- ledBy(peerId);
+    watch.heard(peerId, term);
+    ledBy(peerId);
     return true;
   }
 
@@ -550,10 +557,6 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
   public Collection<String> previousPeers() {
     return log.voters().previous().keySet();
   }
-
-  
-
-  
 
   // ---- GroupMember
 

@@ -1,15 +1,14 @@
 package io.silkkv.raftsm.ratis.transport;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ConcurrentMap;
-import io.silkkv.raftsm.consensus.LeaderWatch;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
-import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
+import io.silkkv.raftsm.consensus.LeaderWatch;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -26,10 +25,12 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 /**
  * The library's gRPC services, where a candidate's vote for itself is recorded before it asks
- * others for theirs. A replica that may not vote asks nobody. A leader gives up its lease before it tells another to stand. All else is passed on. Thread-safe.
+ * others for theirs. A replica that may not vote asks nobody. A leader gives up its lease before it
+ * tells another to stand. All else is passed on. Thread-safe.
  */
 final class CandidateServices implements GrpcServices {
   /** Voters' promises soon end by themselves. */
@@ -64,17 +65,22 @@ final class CandidateServices implements GrpcServices {
       throw new IOException("this replica lost a part of its log and stands for no election");
     }
     transport.votes().cast(request);
-        LeaderWatch.Heard last = transport.watch(group).last();
+    LeaderWatch.Heard last = transport.watch(group).last();
     return request.getPreVote() || last == null || last.term() + 1 != request.getCandidateTerm()
         ? ask(request)
         : askAfter(last.leader(), group, request);
   }
 
   /** A voter that keeps its promise to the last leader is asked again once that one has voted. */
-  private RequestVoteReplyProto askAfter(String leader, RaftGroupId group, RequestVoteRequestProto request) throws IOException {
+  private RequestVoteReplyProto askAfter(
+      String leader, RaftGroupId group, RequestVoteRequestProto request) throws IOException {
     CompletableFuture<Boolean> given =
-        leadersVotes.merge(group, new LeadersVote(request.getCandidateTerm(), new CompletableFuture<>()),
-            (known, next) -> known.term() == next.term() ? known : next).given();
+        leadersVotes
+            .merge(
+                group,
+                new LeadersVote(request.getCandidateTerm(), new CompletableFuture<>()),
+                (known, next) -> known.term() == next.term() ? known : next)
+            .given();
     if (request.getServerRequest().getReplyId().toStringUtf8().equals(leader)) {
       try {
         RequestVoteReplyProto reply = ask(request);
@@ -118,7 +124,8 @@ final class CandidateServices implements GrpcServices {
   public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
       throws IOException {
     // The next leader need not wait until our lease has ended.
-    transport.gate(RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()))
+    transport
+        .gate(RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()))
         .suspendLease(request.getLeaderLastEntry().getTerm(), LEASE_PAUSE);
     return grpc.startLeaderElection(request);
   }

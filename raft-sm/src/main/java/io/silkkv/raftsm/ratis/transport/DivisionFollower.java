@@ -1,16 +1,17 @@
 package io.silkkv.raftsm.ratis.transport;
-import org.apache.ratis.server.RaftServer;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.atomic.AtomicReference;
-import org.apache.ratis.protocol.RaftGroupId;
+
 import io.silkkv.raftsm.consensus.LeaderWatch;
-import org.slf4j.Logger;
-import org.jspecify.annotations.Nullable;
-import java.util.Collection;
-import org.apache.ratis.util.TimeDuration;
-import java.lang.reflect.Method;
-import java.util.function.BooleanSupplier;
 import io.silkkv.router.SuppressForbidden;
+import java.lang.reflect.Method;
+import java.util.Collection;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.TimeDuration;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A Ratis division as a {@link LeaderWatch} sees it. Ratis' public way to begin an election skips
@@ -49,7 +50,8 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
     Object role = PrivateField.of(division, "role").get();
     Object state = ((AtomicReference<?>) PrivateField.of(role, "followerState").get()).get();
     return state != null
-        && Boolean.TRUE.equals(call(state, "roleChangeChecking", TimeDuration.class, TimeDuration.ZERO));
+        && Boolean.TRUE.equals(
+            call(state, "roleChangeChecking", TimeDuration.class, TimeDuration.ZERO));
   }
 
   @SuppressForbidden(reason = "Ratis offers no other way")

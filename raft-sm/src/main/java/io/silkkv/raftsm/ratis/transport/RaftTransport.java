@@ -1,8 +1,7 @@
 package io.silkkv.raftsm.ratis.transport;
-import io.silkkv.raftsm.consensus.LeaderWatch;
-import java.util.concurrent.ScheduledExecutorService;
 
 import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Votes;
@@ -17,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.apache.ratis.conf.Parameters;
@@ -41,7 +41,7 @@ public final class RaftTransport {
   private final ReplicationMeter meter;
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
-  
+
   /** They outlive their groups: a promise holds also for a group that is added again. */
   private final ConcurrentMap<RaftGroupId, LeaderWatch> watches = new ConcurrentHashMap<>();
 
@@ -77,7 +77,7 @@ public final class RaftTransport {
     this.votes = votes;
     this.tls = tls;
     this.nanoTime = nanoTime;
- this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
+    this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
   }
 
@@ -89,7 +89,8 @@ public final class RaftTransport {
         new VoteGuard(
             peerId,
             settings.electionTimeoutMin(),
-            new VoteGuard.Groups(this::refusesAll, this::votesForbidden, this::ledTerm, this::watch),
+            new VoteGuard.Groups(
+                this::refusesAll, this::votesForbidden, this::ledTerm, this::watch),
             votes,
             nanoTime);
     QuickAppends quick = new QuickAppends(this::division, backlog::hasRoom, streams);
@@ -108,8 +109,15 @@ public final class RaftTransport {
   }
 
   LeaderWatch watch(RaftGroupId group) {
-    return watches.computeIfAbsent(group, id -> new LeaderWatch(id.getUuid().getLeastSignificantBits(),
-        new DivisionFollower(peerId, id, this), settings.electionTimeoutMin(), nanoTime, earlyElections));
+    return watches.computeIfAbsent(
+        group,
+        id ->
+            new LeaderWatch(
+                id.getUuid().getLeastSignificantBits(),
+                new DivisionFollower(peerId, id, this),
+                settings.electionTimeoutMin(),
+                nanoTime,
+                earlyElections));
   }
 
   /** The server is about to close: from now on a leader that hangs up causes no election here. */

@@ -1,13 +1,11 @@
 package io.silkkv.raftsm.ratis.transport;
-import java.util.function.Function;
-import io.silkkv.raftsm.consensus.LeaderWatch;
 
+import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.ratis.log.Votes;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -54,16 +52,12 @@ import org.slf4j.LoggerFactory;
 final class VoteGuard implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(VoteGuard.class);
 
-  
-
   private final String self;
   private final Duration promise;
   private final Groups groups;
   private final Votes votes;
   private final LongSupplier nanoTime;
   private final long startedAt;
-
-  
 
   /**
    * @param self this node's peer id
@@ -85,21 +79,24 @@ final class VoteGuard implements ServerInterceptor {
    * @param absent whether a group is not here, or not yet
    * @param forbidden whether this node votes for nobody in a group
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
-      * @param watch has the leader's last request. The library's own time of last contact does not
+   * @param watch has the leader's last request. The library's own time of last contact does not
    *     serve: it also moves when a trial vote is given, and a candidate that keeps trying would
    *     then be refused for ever
    */
   record Groups(
       Predicate<RaftGroupId> absent,
       Predicate<RaftGroupId> forbidden,
-      ToLongFunction<RaftGroupId> ledTerm, Function<RaftGroupId, LeaderWatch> watch) {}
+      ToLongFunction<RaftGroupId> ledTerm,
+      Function<RaftGroupId, LeaderWatch> watch) {}
 
   /**
    * A request that says: the leader of the term before has voted for this candidate. The flag has
    * no other meaning between servers, and older releases ignore it.
    */
   static RequestVoteRequestProto withLeadersVote(RequestVoteRequestProto request) {
-    return request.toBuilder().setServerRequest(request.getServerRequest().toBuilder().setToLeader(true)).build();
+    return request.toBuilder()
+        .setServerRequest(request.getServerRequest().toBuilder().setToLeader(true))
+        .build();
   }
 
   @Override
@@ -135,7 +132,7 @@ final class VoteGuard implements ServerInterceptor {
           && message instanceof RequestVoteReplyProto reply
           && reply.getServerReply().getSuccess()) {
         groups.watch().apply(group(asked.getServerRequest())).supported();
- try {
+        try {
           votes.cast(asked);
         } catch (IOException failure) {
           LOG.warn("a vote of {} is withheld", self, failure);
@@ -270,8 +267,7 @@ final class VoteGuard implements ServerInterceptor {
     // lease ended, or it gave it up itself.
     if (last == null
         || groups.ledTerm().applyAsLong(group) > last.term()
- || (request.getServerRequest().getToLeader() && request.getCandidateTerm() > last.term())
-
+        || (request.getServerRequest().getToLeader() && request.getCandidateTerm() > last.term())
         || last.leader().equals(request.getServerRequest().getRequestorId().toStringUtf8())) {
       return null;
     }
@@ -282,7 +278,6 @@ final class VoteGuard implements ServerInterceptor {
     String reason =
         "this voter heard from leader "
             + last.leader()
-
             + " "
             + TimeUnit.NANOSECONDS.toMillis(ago)
             + " ms ago";

@@ -325,7 +325,7 @@ class ReadGateTest {
     assertThat(gate.leaseHeld()).isTrue();
   }
 
-    @Test
+  @Test
   void aLeaderThatIsElectedAgainHasItsLeaseAtOnce() {
     gate.suspendLease(group.term() - 1, Duration.ofSeconds(3));
     roundTrip("b");

@@ -1,8 +1,4 @@
 package io.silkkv.raftsm.ratis.transport;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import io.silkkv.raftsm.consensus.LeaderWatch;
-import java.util.Collection;
-import java.util.function.BooleanSupplier;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,15 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.ratis.log.Votes;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
@@ -87,7 +87,8 @@ class VoteGuardTest {
         new VoteGuard(
             "n1",
             PROMISE,
-            new VoteGuard.Groups(group -> absent, group -> forbidden, group -> ledTerm, group -> watch),
+            new VoteGuard.Groups(
+                group -> absent, group -> forbidden, group -> ledTerm, group -> watch),
             new Votes(
                 disk,
                 DATA.resolve("raft"),
@@ -194,10 +195,10 @@ class VoteGuardTest {
 
   private RequestVoteRequestProto ballot(String candidate, boolean preVote) {
     return RequestVoteRequestProto.newBuilder()
-                .setCandidateTerm(term)
-                .setPreVote(preVote)
-                .setServerRequest(request(candidate))
-                .build();
+        .setCandidateTerm(term)
+        .setPreVote(preVote)
+        .setServerRequest(request(candidate))
+        .build();
   }
 
   @Test

@@ -1,4 +1,6 @@
 package io.silkkv.ops;
+import java.util.Collections;
+import io.silkkv.client.KvClientBuilder;
 
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Option;
 /** Options of every command that talks to a running cluster. */
 final class Cluster {
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(2);
+  private static final Duration LEAST_ATTEMPT = Duration.ofSeconds(2);
 
   @Option(
       names = "--endpoint",
@@ -83,12 +86,22 @@ final class Cluster {
 
   /** A client; the caller closes it. */
   KvClient connect(int defaultSeconds) {
+    return connect(defaultSeconds, false);
+  }
+
+  /** The same, whose calls may give way to those of other clients. */
+  KvClient connect(int defaultSeconds, boolean background) {
+    Duration deadline = deadline(defaultSeconds);
     try {
-      return credentials()
-          .clientBuilder()
-          .endpoints(endpoints())
-          .deadline(deadline(defaultSeconds))
-          .build();
+      KvClientBuilder builder =
+          credentials().clientBuilder().endpoints(endpoints()).deadline(deadline);
+      if (background) {
+        // Long, so that nodes can hold calls, but with time to try other nodes when one is silent.
+        builder
+            .background(true)
+            .attemptTimeout(Collections.max(List.of(LEAST_ATTEMPT, deadline.dividedBy(3))));
+      }
+      return builder.build();
     } catch (CredentialFileException e) {
       throw e;
     } catch (IllegalArgumentException e) {

@@ -31,6 +31,7 @@ final class DigestCommand implements Callable<Integer> {
   private final Console console;
 
   @Mixin private Cluster cluster = new Cluster();
+  @Mixin private Priority priority = new Priority();
   @Mixin private LoadFileOptions fileOptions = new LoadFileOptions();
 
   @Option(
@@ -60,7 +61,7 @@ final class DigestCommand implements Callable<Integer> {
 
   private RecordDigest ofCluster() {
     RecordDigest digest = new RecordDigest();
-    try (KvClient client = cluster.connect(DEADLINE_SECONDS);
+    try (KvClient client = cluster.connect(DEADLINE_SECONDS, priority.isBackground());
         KvScan scan = client.scan(ScanOptions.all().pageBytes(PAGE_BYTES))) {
       while (scan.hasNext()) {
         KvEntry entry = scan.next();

@@ -44,6 +44,9 @@ import picocli.CommandLine.ParseResult;
 final class KvCommand {
   private static final int DEADLINE_SECONDS = 5;
 
+  /** A scan of more keys gives way to other clients. */
+  private static final int SMALL_SCAN = 1_000;
+
   private final Console console;
 
   private KvCommand(Console console) {
@@ -313,6 +316,13 @@ final class KvCommand {
         description = "Show one state of each shard, however many pages it takes.")
     private boolean snapshot;
 
+    @Mixin private Priority priority = new Priority();
+
+    private KvClient connect(Cluster cluster) {
+      boolean large = limit == 0 || limit > SMALL_SCAN;
+      return cluster.connect(DEADLINE_SECONDS, large && priority.isBackground());
+    }
+
     private ScanOptions toOptions() {
       if (prefix != null && (start != null || end != null)) {
         throw new OpsException(
@@ -341,14 +351,14 @@ final class KvCommand {
       throws IOException {
     ScanOptions options = arguments.toOptions();
     if (arguments.count) {
-      try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+      try (KvClient client = arguments.connect(cluster)) {
         console.out().println(read.of(client).count(options));
         return ExitCode.OK;
       }
     }
     // Not closed: standard output is not this command's to close.
     OutputStream out = new BufferedOutputStream(console.out(), 1 << 16);
-    try (KvClient client = cluster.connect(DEADLINE_SECONDS);
+    try (KvClient client = arguments.connect(cluster);
         KvScan scan = read.of(client).scan(options)) {
       while (scan.hasNext()) {
         print(out, scan.next(), arguments);

@@ -50,6 +50,7 @@ final class LoadCommand implements Callable<Integer> {
   private final Console console;
 
   @Mixin private Cluster cluster = new Cluster();
+  @Mixin private Priority priority = new Priority();
   @Mixin private LoadFileOptions fileOptions = new LoadFileOptions();
 
   @Option(
@@ -160,7 +161,7 @@ final class LoadCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     long began = console.nanoClock().getAsLong();
     BulkLoader.Totals totals;
-    try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+    try (KvClient client = cluster.connect(DEADLINE_SECONDS, priority.isBackground())) {
       BulkLoader loader =
           new BulkLoader(
               reader,

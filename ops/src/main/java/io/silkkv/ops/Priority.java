@@ -1,0 +1,14 @@
+package io.silkkv.ops;
+import picocli.CommandLine.Option;
+
+/** The option of commands whose calls give way to other clients by default. */
+final class Priority {
+  @Option(
+      names = "--foreground",
+      description = "Do not give way to other clients: faster, at the cost of their latency.")
+  private boolean foreground;
+
+  boolean isBackground() {
+    return !foreground;
+  }
+}

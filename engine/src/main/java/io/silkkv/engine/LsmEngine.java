@@ -345,6 +345,11 @@ public final class LsmEngine implements StorageEngine {
     return acceptsWrites() && backpressure.admits(refusedShare());
   }
 
+  @Override
+  public boolean nearsStall() {
+    return !acceptsWrites() || refusedShare() > 0;
+  }
+
   private double refusedShare() {
     EngineOptions now = options.get();
     int waiting = flushQueue.waitingMemtables();

@@ -29,6 +29,7 @@ class EnginePacingTest {
       List<Long> refused = new ArrayList<>();
       for (int tables = 0; tables <= 36; tables++) {
         refused.add(refusedOfThousand(fixture));
+        assertThat(fixture.engine.nearsStall()).isEqualTo(tables > 24);
         fixture.put("key", VALUE);
         fixture.rotate("");
         fixture.jobs.runOne(Lane.FLUSH);

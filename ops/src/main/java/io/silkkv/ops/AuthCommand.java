@@ -4,6 +4,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.Table;
 import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.WhoAmIResponse;
+import java.util.TreeMap;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -50,6 +51,8 @@ final class AuthCommand {
       table.row("user", me.getUser());
       table.row("roles", me.getRolesCount() == 0 ? "none" : String.join(", ", me.getRolesList()));
       table.row("rights", RoleCommand.text(me.getGrantsList()));
+      new TreeMap<>(me.getLimitsMap())
+          .forEach((role, limits) -> table.row("limits of " + role, RoleCommand.text(limits)));
     }
     console.out().print(table);
   }

@@ -1,9 +1,8 @@
 package io.silkkv.ops;
-import java.util.Collections;
-import io.silkkv.client.KvClientBuilder;
 
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
+import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.Credentials;
@@ -14,6 +13,7 @@ import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.router.tls.CredentialFileException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,5 @@
 package io.silkkv.ops;
+
 import picocli.CommandLine.Option;
 
 /** The option of commands whose calls give way to other clients by default. */

@@ -2,17 +2,23 @@ package io.silkkv.ops;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.access.AccessClient;
+import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
 import io.silkkv.router.KeyText;
+import io.silkkv.v1.AccessRole;
 import io.silkkv.v1.ChangeRulesRequest;
+import io.silkkv.v1.ChangeRulesRequest.LimitedRole;
 import io.silkkv.v1.ChangeRulesRequest.RoleGrant;
 import io.silkkv.v1.PrefixGrant;
+import io.silkkv.v1.RoleLimits;
 import java.util.List;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -72,6 +78,51 @@ final class RoleCommand {
     }
   }
 
+  /** All limits of a role. */
+  static final class LimitArguments {
+    @Parameters(paramLabel = "ROLE")
+    private String role = "";
+
+    @Option(names = "--calls", paramLabel = "N", description = "Calls per second and node.")
+    private @Nullable Long calls;
+
+    @Option(
+        names = "--bytes",
+        paramLabel = "SIZE",
+        description = "Bytes of requests and replies per second and node, such as 10MB.")
+    private @Nullable String bytes;
+
+    @Option(names = "--background", description = "Its calls give way to those of others.")
+    private boolean background;
+
+    @Option(names = "--none", description = "Removes all its limits.")
+    private boolean none;
+
+    LimitedRole parse() {
+      if (none == (calls != null || bytes != null || background)) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT, "give any of --calls, --bytes and --background, or else --none");
+      }
+      RoleLimits.Builder limits = RoleLimits.newBuilder().setBackground(background);
+      if (calls != null) {
+        limits.setCallsPerSecond(positive("--calls", calls));
+      }
+      if (bytes != null) {
+        limits.setBytesPerSecond(positive("--bytes", ByteSize.parseRate("--bytes", bytes)));
+      }
+      return LimitedRole.newBuilder().setRole(role).setLimits(limits).build();
+    }
+
+    private static long positive(String option, long rate) {
+      if (rate < 1) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT,
+            option + " is " + rate + ", but must be 1 or more; leave it out for no limit");
+      }
+      return rate;
+    }
+  }
+
   @Command(
       name = "add",
       description = "Adds a role without rights.",
@@ -113,16 +164,46 @@ final class RoleCommand {
   }
 
   @Command(
+      name = "limit",
+      description = "Replaces the limits that the users of a role share.",
+      mixinStandardHelpOptions = true)
+  void limit(@Mixin Cluster cluster, @Mixin LimitArguments arguments) {
+    LimitedRole limited = arguments.parse();
+    String done = "limits of role " + limited.getRole() + ": " + text(limited.getLimits());
+    AccessCalls.change(
+        console, cluster, ChangeRulesRequest.newBuilder().setLimitRole(limited), done);
+  }
+
+  @Command(
       name = "list",
-      description = "Lists roles with their rights.",
+      description = "Lists roles with their rights and limits.",
       mixinStandardHelpOptions = true)
   void list(@Mixin Cluster cluster) {
     Table table = new Table("ROLE", "RIGHTS");
     table.row("admin", "everything (built in)");
     table.row("monitor", "status, events and metrics (built in)");
     new TreeMap<>(AccessCalls.ask(cluster, AccessClient::rules).getRolesMap())
-        .forEach((name, role) -> table.row(name, text(role.getGrantsList())));
+        .forEach((name, role) -> table.row(name, text(role)));
     console.out().print(table);
+  }
+
+  private static String text(AccessRole role) {
+    return text(role.getGrantsList())
+        + (role.hasLimits() ? "; limits: " + text(role.getLimits()) : "");
+  }
+
+  static String text(RoleLimits limits) {
+    StringJoiner parts = new StringJoiner(", ").setEmptyValue("none");
+    if (limits.getBackground()) {
+      parts.add("background");
+    }
+    if (limits.getCallsPerSecond() > 0) {
+      parts.add(limits.getCallsPerSecond() + " calls/s");
+    }
+    if (limits.getBytesPerSecond() > 0) {
+      parts.add(ByteSize.text(limits.getBytesPerSecond()) + "/s");
+    }
+    return parts.toString();
   }
 
   static String text(List<PrefixGrant> grants) {

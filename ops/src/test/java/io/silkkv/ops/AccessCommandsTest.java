@@ -15,7 +15,9 @@ import io.silkkv.router.tls.TestAuthority;
 import io.silkkv.v1.AccessRules;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -26,15 +28,20 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The commands user, role, token and auth against one node in this JVM. */
+/**
+ * The commands user, role, token and auth, and the priorities of others, against one node in this
+ * JVM.
+ */
 class AccessCommandsTest {
   @TempDir private Path dir;
   private String endpoint = "";
+  private String httpEndpoint = "";
   private List<String> credentials = List.of();
 
   private KvNode start(String... settings) throws Exception {
     int port = TestPorts.inARow(3);
     endpoint = "127.0.0.1:" + port;
+    httpEndpoint = "127.0.0.1:" + (port + 2);
     String config =
         """
         cluster:
@@ -95,14 +102,17 @@ class AccessCommandsTest {
       credentials = root;
       run(0, "auth enable");
       run(0, "role add orders");
+      assertThat(run(0, "role limit orders --calls 500 --bytes 2MB --background"))
+          .contains("background, 500 calls/s, 2MB/s");
       run(0, "role grant orders readwrite orders/");
+      assertThat(run(0, "role list")).contains("readwrite on \"orders/\"; limits: background, 500");
       run(0, "user add shop --role orders");
       run(0, "token create shop --ttl 90d", "--out=" + dir.resolve("shop"));
       assertThat(Files.getPosixFilePermissions(dir.resolve("shop")))
           .isEqualTo(PosixFilePermissions.fromString("rw-------"));
 
       credentials = shop;
-      assertThat(run(0, "auth status")).contains("shop", "readwrite on \"orders/\"");
+      assertThat(run(0, "auth status")).contains("shop", "readwrite on \"orders/\"", "500 calls/s");
       run(0, "kv put orders/1 paid");
       assertThat(run(0, "kv scan --prefix orders/")).contains("paid");
       assertThat(run(77, "kv get other")).contains("user shop needs read on key \"other\"");
@@ -125,16 +135,52 @@ class AccessCommandsTest {
       AccessClient access = new AccessClient(admin);
       assertThat(access.restore(access.export())).isEmpty();
       run(0, "user add ann --role monitor");
+      run(0, "role add slow");
+      run(0, "role limit slow --calls 7");
       ByteString export =
           AccessRules.parseFrom(access.export()).toBuilder()
               .setEnabled(true)
               .build()
               .toByteString();
       run(0, "user remove ann");
+      run(0, "role limit slow --none");
+      assertThat(run(0, "role list")).doesNotContain("limits");
 
       assertThat(access.compare(export)).contains("WARNING", "everyone can read");
       assertThat(access.restore(export)).contains("WARNING", "n1 accepts plaintext");
       assertThat(run(0, "user list")).containsPattern("ann +monitor");
+      assertThat(run(0, "role list")).contains("7 calls/s");
+    }
+  }
+
+  @Test
+  void bulkCommandsRunInTheBackgroundUnlessToldOtherwise() throws Exception {
+    String load = "load " + Files.writeString(dir.resolve("records.tsv"), "a\t1\n");
+    KvNode node = start();
+    try (node) {
+      for (String command :
+          List.of(load, "digest", "kv scan", "kv scan --count", "kv scan --limit 1001")) {
+        assertThat(makesBackgroundCalls(command)).as(command).isTrue();
+        assertThat(makesBackgroundCalls(command + " --foreground")).as(command).isFalse();
+      }
+      assertThat(makesBackgroundCalls("kv scan --limit 1000")).isFalse();
+    }
+  }
+
+  private boolean makesBackgroundCalls(String command) throws IOException {
+    String before = backgroundCalls();
+    run(0, command);
+    return !backgroundCalls().equals(before);
+  }
+
+  private String backgroundCalls() throws IOException {
+    try (InputStream metrics =
+        URI.create("http://" + httpEndpoint + "/metrics").toURL().openStream()) {
+      return new String(metrics.readAllBytes(), UTF_8)
+          .lines()
+          .filter(line -> line.startsWith("silkkv_background_calls_total"))
+          .findAny()
+          .orElseThrow();
     }
   }
 
@@ -143,6 +189,10 @@ class AccessCommandsTest {
     endpoint = "127.0.0.1:" + TestPorts.inARow(1);
     assertThat(run(2, "role grant r all a/")).contains("read, write or readwrite");
     assertThat(run(2, "role grant r read", "")).contains("--all-keys");
+    assertThat(run(2, "role limit r")).contains("--none");
+    assertThat(run(2, "role limit r --none --background")).contains("or else");
+    assertThat(run(2, "role limit r --calls 0")).contains("--calls is 0");
+    assertThat(run(2, "role limit r --bytes fast")).contains("is not a rate");
     assertThat(run(2, "token create u --ttl 90")).contains("with a unit");
     assertThat(run(2, "token create u", "--out=" + dir)).contains("exists");
   }

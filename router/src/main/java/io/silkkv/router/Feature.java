@@ -38,7 +38,9 @@ public enum Feature {
   /** Blob files: in the engines, and so in checkpoints and backups. */
   BLOB_FILES(5),
   /** Log entries with steps of transactions, and votes in the shard's state. */
-  TRANSACTIONS(6);
+  TRANSACTIONS(6),
+  /** Limits of roles. An older node would not enforce them, and drop them with a grant. */
+  ROLE_LIMITS(6);
 
   /** The highest level that this build understands. */
   public static final int SUPPORTED_LEVEL = 6;

@@ -79,6 +79,11 @@ public interface StorageEngine extends AutoCloseable {
     return acceptsWrites();
   }
 
+  /** Whether {@link #admitWrite} refuses any writes now. */
+  default boolean nearsStall() {
+    return !acceptsWrites();
+  }
+
   /**
    * Whether values keep the version that wrote them. Readers of an engine that does not are told
    * version 0 for every value, on every replica alike.

@@ -13,6 +13,7 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.tls.TlsMode;
 import io.silkkv.v1.AccessGrpc;
+import io.silkkv.v1.AccessRole;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
 import io.silkkv.v1.Applied;
@@ -70,6 +71,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     User user = caller.user();
     if (user != null) {
       answer.setUser(user.name()).addAllRoles(user.roles()).addAllGrants(user.grants());
+      user.allowances().forEach(each -> answer.putLimits(each.role(), each.limits()));
     }
     out.onNext(answer.build());
     out.onCompleted();
@@ -192,20 +194,29 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
     if (!store.meta().ledHere()) {
       throw KvErrors.toStatus(KvErrors.notLeader(ShardMap.META_SHARD_ID, store.leaderNode()));
     }
-    if (!store.maps().map().allows(Feature.ACCESS_CONTROL)) {
-      throw notNow(
-          "users and roles need feature level "
-              + Feature.ACCESS_CONTROL.level()
-              + "; the cluster reaches it once all its nodes are upgraded and up");
-    }
+    require(Feature.ACCESS_CONTROL, "users and roles");
     AccessRules rules = RulesStore.await(cache.refresh()).rules();
     // An earlier change in the queue may have removed the caller.
     ErrorDetail refusal = caller.refusal(Right.ADMIN);
     if (refusal != null) {
       throw KvErrors.toStatus(refusal);
     }
-    if (!store.compareAndSet(rules.getVersion(), change.apply(rules))) {
+    AccessRules next = change.apply(rules);
+    if (next.getRolesMap().values().stream().anyMatch(AccessRole::hasLimits)) {
+      require(Feature.ROLE_LIMITS, "limits of roles");
+    }
+    if (!store.compareAndSet(rules.getVersion(), next)) {
       throw notNow("another change of users and roles came first; retry");
+    }
+  }
+
+  private void require(Feature feature, String what) {
+    if (!store.maps().map().allows(feature)) {
+      throw notNow(
+          what
+              + " need feature level "
+              + feature.level()
+              + "; the cluster reaches it once all its nodes are upgraded and up");
     }
   }
 

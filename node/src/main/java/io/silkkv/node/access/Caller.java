@@ -10,9 +10,11 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
 import java.net.SocketAddress;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -140,6 +142,44 @@ public final class Caller {
     }
     User user = validUser(identity);
     return user == null ? unauthenticated(identity) : lacking(user, user.lacks(request));
+  }
+
+  /** Whether a role makes its calls background. */
+  public boolean isBackground() {
+    for (Allowance allowance : allowances()) {
+      if (allowance.limits().getBackground()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Counts a call against the limits of its roles, or tells why it must wait. */
+  public @Nullable ErrorDetail admit(StreamCall request) {
+    List<Allowance> allowances = allowances();
+    for (Allowance allowance : allowances) {
+      ErrorDetail refusal = allowance.refusal(checks.clock().millis());
+      if (refusal != null) {
+        return refusal;
+      }
+    }
+    for (Allowance allowance : allowances) {
+      allowance.spend(1, request.getSerializedSize());
+    }
+    return null;
+  }
+
+  /** Counts a reply against the same limits. */
+  public void charge(StreamReply reply) {
+    for (Allowance allowance : allowances()) {
+      allowance.spend(0, reply.getSerializedSize());
+    }
+  }
+
+  private List<Allowance> allowances() {
+    Identity identity = identity();
+    User user = identity.user();
+    return user != null && identity.policy().enforced() ? user.allowances() : List.of();
   }
 
   /** Refuses with PERMISSION_DENIED. */

@@ -2,6 +2,7 @@ package io.silkkv.node.access;
 
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessUser;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -21,10 +22,21 @@ final class Policy {
   /** Those users of the rules that have called. */
   private final Map<String, User> users = new ConcurrentHashMap<>();
 
+  /** Of the roles that have limits. Filled by the constructor. */
+  private final Map<String, Allowance> allowances = new HashMap<>();
+
   Policy(AccessRules rules, boolean enforced, boolean confirmed) {
     this.rules = rules;
     this.enforced = enforced;
     this.confirmed = confirmed;
+    rules
+        .getRolesMap()
+        .forEach(
+            (name, role) -> {
+              if (role.hasLimits()) {
+                allowances.put(name, new Allowance(name, role.getLimits()));
+              }
+            });
   }
 
   AccessRules rules() {
@@ -42,7 +54,7 @@ final class Policy {
 
   @Nullable User user(String name) {
     return rules.containsUsers(name)
-        ? users.computeIfAbsent(name, known -> User.of(rules, known))
+        ? users.computeIfAbsent(name, known -> User.of(rules, known, allowances))
         : null;
   }
 }

@@ -9,6 +9,7 @@ import io.silkkv.v1.AccessToken;
 import io.silkkv.v1.AccessUser;
 import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.PrefixGrant;
+import io.silkkv.v1.RoleLimits;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,6 +74,8 @@ final class RuleChanges {
       case REMOVE_ROLE -> removeRole(request.getRemoveRole());
       case GRANT_PREFIX -> setPrefix(request.getGrantPrefix(), true);
       case REVOKE_PREFIX -> setPrefix(request.getRevokePrefix(), false);
+      case LIMIT_ROLE ->
+          limitRole(request.getLimitRole().getRole(), request.getLimitRole().getLimits());
       case REVOKE_TOKEN -> revokeToken(request.getRevokeToken());
       case MERGE ->
           rules
@@ -153,7 +156,21 @@ final class RuleChanges {
         KeyText.format(named.getPrefix()));
     grants.put(named.getPrefix(), after);
     grants.values().removeIf(each -> !each.getRead() && !each.getWrite());
-    rules.putRoles(role, AccessRole.newBuilder().addAllGrants(grants.values()).build());
+    rules.putRoles(
+        role,
+        rules.getRolesOrThrow(role).toBuilder()
+            .clearGrants()
+            .addAllGrants(grants.values())
+            .build());
+  }
+
+  private void limitRole(String role, RoleLimits limits) {
+    requireRole(role);
+    AccessRole.Builder changed = rules.getRolesOrThrow(role).toBuilder().clearLimits();
+    if (!limits.equals(RoleLimits.getDefaultInstance())) {
+      changed.setLimits(limits);
+    }
+    rules.putRoles(role, changed.build());
   }
 
   private void revokeToken(String id) {
@@ -178,6 +195,11 @@ final class RuleChanges {
     for (String role : next.getRolesMap().keySet()) {
       requireName(role);
       requireRole(role);
+      RoleLimits limits = next.getRolesOrThrow(role).getLimits();
+      require(
+          limits.getCallsPerSecond() >= 0 && limits.getBytesPerSecond() >= 0,
+          "role %s has a negative limit; 0 means none",
+          role);
     }
     next.getUsersMap().keySet().forEach(this::checkUser);
     next.getTokensMap()

@@ -10,24 +10,34 @@ import io.silkkv.v1.PrefixGrant;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A user with what its roles allow. */
+/**
+ * A user with what its roles allow.
+ *
+ * @param allowances of those roles that have limits
+ */
 record User(
     String name,
     List<String> roles,
     List<PrefixGrant> grants,
     KeyRanges readable,
-    KeyRanges writable) {
+    KeyRanges writable,
+    List<Allowance> allowances) {
   static final String ADMIN = "admin";
   static final String MONITOR = "monitor";
 
   private static final PrefixGrant ALL_KEYS =
       PrefixGrant.newBuilder().setRead(true).setWrite(true).build();
 
-  static User of(AccessRules rules, String name) {
+  /**
+   * @param limited by role
+   */
+  static User of(AccessRules rules, String name, Map<String, Allowance> limited) {
     List<String> roles = List.copyOf(rules.getUsersOrThrow(name).getRolesList());
     List<PrefixGrant> grants =
         roles.contains(ADMIN)
@@ -41,7 +51,8 @@ record User(
         roles,
         grants,
         ranges(grants, PrefixGrant::getRead),
-        ranges(grants, PrefixGrant::getWrite));
+        ranges(grants, PrefixGrant::getWrite),
+        roles.stream().map(limited::get).filter(Objects::nonNull).toList());
   }
 
   private static KeyRanges ranges(List<PrefixGrant> grants, Predicate<PrefixGrant> which) {

@@ -111,7 +111,7 @@ public final class BackgroundCalls {
   }
 
   /** Not what nodes ask for themselves, and not what frees something. */
-  private static boolean isWork(StreamCall call, RequestHeader header) {
+  static boolean isWork(StreamCall call, RequestHeader header) {
     return header.getShardId() != ShardMap.META_SHARD_ID
         && !call.hasReadIndex()
         && !call.hasPart()

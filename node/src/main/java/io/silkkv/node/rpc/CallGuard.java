@@ -7,12 +7,14 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the calls that arrive from one caller, and binds their sessions and views to its user.
- * What a node forwards was checked and bound where it arrived. Thread-safe.
+ * Checks the calls that arrive from one caller, counts them against the limits of its roles, and
+ * binds their sessions and views to its user. What a node forwards was checked and bound where it
+ * arrived. Thread-safe.
  *
  * @param caller null in a server without access control
  */
@@ -24,23 +26,46 @@ record CallGuard(@Nullable Caller caller, PinnedViews views) {
     }
     RequestHeader header = PendingCall.header(call);
     ErrorDetail refusal = caller.refusal(call, header);
+    if (refusal == null) {
+      refusal = foreignView(caller, call, header);
+    }
+    return refusal == null && BackgroundCalls.isWork(call, header) ? caller.admit(call) : refusal;
+  }
+
+  private @Nullable ErrorDetail foreignView(Caller asking, StreamCall call, RequestHeader header) {
     long view =
         (call.hasScan() ? call.getScan().getView() : call.getReleaseView().getView()).getId();
-    if (refusal != null || view == 0) {
-      return refusal;
+    if (view == 0) {
+      return null;
     }
-    String user = caller.name().isEmpty() ? header.getUser() : caller.name();
+    String user = asking.name().isEmpty() ? header.getUser() : asking.name();
     return views.belongsToAnother(view, user)
-        ? caller.deny("permission denied: the view does not belong to user " + user)
+        ? asking.deny("permission denied: the view does not belong to user " + user)
         : null;
+  }
+
+  /** Counts a reply against the limits of the caller's roles. */
+  void charge(StreamReply reply) {
+    if (caller != null && !reply.hasError()) {
+      caller.charge(reply);
+    }
   }
 
   /** The call as it is served or forwarded. After {@link #refusal}, which settles who calls. */
   StreamCall bind(StreamCall call) {
     String user = caller == null ? "" : caller.name();
-    if (user.isEmpty()) {
+    if (caller == null || user.isEmpty()) {
       return call;
     }
+    StreamCall bound = bind(call, user);
+    return caller.isBackground()
+        ? PendingCall.withHeader(
+                bound, PendingCall.header(bound).toBuilder().setBackground(true).build())
+            .build()
+        : bound;
+  }
+
+  private static StreamCall bind(StreamCall call, String user) {
     return switch (call.getCallCase()) {
       case WRITE -> call.toBuilder().setWrite(bind(call.getWrite(), user)).build();
       case COMMIT -> call.toBuilder().setCommit(bind(call.getCommit(), user)).build();

@@ -52,8 +52,8 @@ final class InFlight {
     int calls = held.incrementAndGet();
     long total = bytes.addAndGet(size);
     boolean modest = call.account().waitingCalls().incrementAndGet() <= maxCalls / MODEST_PART;
-    // Background calls are refused first: half of the room is kept from them.
-    int parts = call.header().getBackground() ? 2 : 1;
+    // Background calls are refused first. Not their parts: held calls would keep them from ending.
+    int parts = call.header().getBackground() && !call.isPart() ? 2 : 1;
     boolean tooMany = calls > maxCalls / parts;
     boolean finishes = call.finishes() && calls <= 2L * maxCalls && total <= 2 * maxBytes;
     if (!modest && !finishes && (tooMany || total > maxBytes / parts)) {

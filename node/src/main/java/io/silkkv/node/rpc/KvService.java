@@ -123,7 +123,7 @@ final class KvService extends KvGrpc.KvImplBase {
   }
 
   private ReplyMemory replies() {
-    return new ReplyMemory(InboundCall.current().account(), threads.current(), counters);
+    return new ReplyMemory(InboundCall.current().account(), threads.current(), counters, guard());
   }
 
   private static LongSupplier constant(long value) {

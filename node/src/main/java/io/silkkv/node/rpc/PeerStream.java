@@ -120,28 +120,12 @@ final class PeerStream implements AutoCloseable {
 
   /** The call as the other node gets it: one hop further, with the time that is left. */
   private static StreamCall message(PendingCall pending, long id, int timeoutMillis) {
-    StreamCall call = pending.call();
     RequestHeader header =
         pending.header().toBuilder()
             .setHops(pending.header().getHops() + 1)
             .setTimeoutMillis(timeoutMillis)
             .build();
-    StreamCall.Builder message = StreamCall.newBuilder().setCallId(id);
-    switch (call.getCallCase()) {
-      case GET -> message.setGet(call.getGet().toBuilder().setHeader(header));
-      case BATCH_GET -> message.setBatchGet(call.getBatchGet().toBuilder().setHeader(header));
-      case WRITE -> message.setWrite(call.getWrite().toBuilder().setHeader(header));
-      case SCAN -> message.setScan(call.getScan().toBuilder().setHeader(header));
-      case RELEASE_VIEW ->
-          message.setReleaseView(call.getReleaseView().toBuilder().setHeader(header));
-      case READ_INDEX -> message.setReadIndex(call.getReadIndex().toBuilder().setHeader(header));
-      case COMMIT -> message.setCommit(call.getCommit().toBuilder().setHeader(header));
-      case SNAPSHOT_GET ->
-          message.setSnapshotGet(call.getSnapshotGet().toBuilder().setHeader(header));
-      case PART -> message.setPart(call.getPart().toBuilder().setHeader(header));
-      case CALL_NOT_SET -> throw new IllegalArgumentException("a call without content");
-    }
-    return message.build();
+    return PendingCall.withHeader(pending.call(), header).setCallId(id).build();
   }
 
   /** A call on its way. */

@@ -42,6 +42,9 @@ abstract class PendingCall {
   /** Written by the one thread that works on the call. */
   private volatile long arrivalNanos;
 
+  /** Written by the one thread that works on the call. */
+  private volatile boolean givesWay;
+
   /** 0 until answered. Written only through {@link #ANSWERED}. */
   @SuppressWarnings("UnusedVariable")
   private volatile int answered;
@@ -167,6 +170,11 @@ abstract class PendingCall {
     return retries == 0 ? arrivalNanos : routedNanos;
   }
 
+  /** Whether it is made for another call, here or at the coordinator of a transaction. */
+  final boolean isPart() {
+    return whole != null || call.hasPart();
+  }
+
   /** Whether this node makes it for itself. */
   final boolean isOwn() {
     return account.equals(OWN);
@@ -179,6 +187,12 @@ abstract class PendingCall {
   /** Its turn has come. The wait for that was asked for, so it is no part of its latency. */
   final void arrivesAgain(long nowNanos) {
     arrivalNanos = nowNanos;
+    givesWay = true;
+  }
+
+  /** Whether it is background, and there was foreground when it came. */
+  final boolean givesWay() {
+    return givesWay;
   }
 
   final Timeline timeline() {
@@ -242,6 +256,26 @@ abstract class PendingCall {
       case PART -> call.getPart().getHeader();
       case CALL_NOT_SET -> RequestHeader.getDefaultInstance();
     };
+  }
+
+  /** The same call with another header. */
+  static StreamCall.Builder withHeader(StreamCall call, RequestHeader header) {
+    StreamCall.Builder message = call.toBuilder();
+    switch (call.getCallCase()) {
+      case GET -> message.setGet(call.getGet().toBuilder().setHeader(header));
+      case BATCH_GET -> message.setBatchGet(call.getBatchGet().toBuilder().setHeader(header));
+      case WRITE -> message.setWrite(call.getWrite().toBuilder().setHeader(header));
+      case SCAN -> message.setScan(call.getScan().toBuilder().setHeader(header));
+      case RELEASE_VIEW ->
+          message.setReleaseView(call.getReleaseView().toBuilder().setHeader(header));
+      case READ_INDEX -> message.setReadIndex(call.getReadIndex().toBuilder().setHeader(header));
+      case COMMIT -> message.setCommit(call.getCommit().toBuilder().setHeader(header));
+      case SNAPSHOT_GET ->
+          message.setSnapshotGet(call.getSnapshotGet().toBuilder().setHeader(header));
+      case PART -> message.setPart(call.getPart().toBuilder().setHeader(header));
+      case CALL_NOT_SET -> {}
+    }
+    return message;
   }
 
   final boolean isWrite() {

@@ -19,14 +19,16 @@ final class ReplyMemory {
   private final Account account;
   private final Executor loop;
   private final CallCounters counters;
+  private final CallGuard guard;
 
   /**
    * @param loop of the connection
    */
-  ReplyMemory(Account account, Executor loop, CallCounters counters) {
+  ReplyMemory(Account account, Executor loop, CallCounters counters, CallGuard guard) {
     this.account = account;
     this.loop = loop;
     this.counters = counters;
+    this.guard = guard;
   }
 
   Account account() {
@@ -60,6 +62,7 @@ final class ReplyMemory {
       afterThisTurn(() -> account.wastedBytes().addAndGet(-read));
     }
     counters.count(call, answer);
+    guard.charge(reply);
     return new Reserved(reply, memory);
   }
 

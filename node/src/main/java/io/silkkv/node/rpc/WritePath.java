@@ -147,10 +147,27 @@ final class WritePath {
       loads.written(shard, Routing.key(request.getMutations(0)));
     }
     List<ByteString> keys = Commands.keysRead(request);
-    if (keys.isEmpty()) {
+    if (keys.isEmpty() && !call.givesWay()) {
       submit(call, shard, replica);
     } else {
-      work.run(call, shard.shardId(), () -> prefetch(call, shard, replica, keys));
+      work.run(
+          call,
+          shard.shardId(),
+          () -> {
+            refuseNearStall(call, replica);
+            prefetch(call, shard, replica, keys);
+          });
+    }
+  }
+
+  /** What an engine can still take is for foreground writes. */
+  private static void refuseNearStall(PendingCall call, Replica replica) {
+    if (call.givesWay() && replica.engine().nearsStall()) {
+      throw new CallRefusedException(
+          Failures.overloaded(
+              "shard "
+                  + replica.shardId()
+                  + ": flushes or compactions are behind, so background writes wait; retry later"));
     }
   }
 

@@ -31,6 +31,11 @@ final class TrialLoad implements AutoCloseable {
   /** Each entry runs on two replicas, so this takes hot code past the JIT's thresholds. */
   private static final int MESSAGES = 4_000;
 
+  /**
+   * One message in so many is background: code that never saw one is compiled anew at the first.
+   */
+  private static final int BACKGROUND_PART = 65;
+
   private static final int KEYS = 512;
   private static final int PACKED = 16;
   private static final int SMALL_BYTES = 1 << 10;
@@ -87,14 +92,15 @@ final class TrialLoad implements AutoCloseable {
     boolean put = number % 2 == 0;
     int kind = number / 2 % 8;
     long acknowledged = lastWrite + 1;
+    RequestHeader sent = header.toBuilder().setBackground(number % BACKGROUND_PART == 0).build();
     StreamRequest.Builder message = StreamRequest.newBuilder();
     for (int i = 0; i < (kind == 0 ? PACKED : 1); i++) {
       ByteString key = ByteString.copyFromUtf8("key" + random.nextInt(KEYS));
       StreamCall.Builder call = message.addCallsBuilder().setCallId(++lastCall);
       if (put) {
-        call.setWrite(put(key, kind > 5 ? LARGE_BYTES : SMALL_BYTES, acknowledged));
+        call.setWrite(put(key, kind > 5 ? LARGE_BYTES : SMALL_BYTES, acknowledged).setHeader(sent));
       } else {
-        call.setGet(GetRequest.newBuilder().setHeader(header).setKey(key));
+        call.setGet(GetRequest.newBuilder().setHeader(sent).setKey(key));
       }
     }
     return message.build();
@@ -104,7 +110,6 @@ final class TrialLoad implements AutoCloseable {
     byte[] value = new byte[bytes];
     random.nextBytes(value);
     return WriteRequest.newBuilder()
-        .setHeader(header)
         .setSession(
             Session.newBuilder()
                 .setClientId(CLIENT)

@@ -6,6 +6,7 @@ import static io.silkkv.node.access.SecureNodes.patiently;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -28,10 +29,12 @@ import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.CreateTokenRequest;
 import io.silkkv.v1.CreateTokenResponse;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetRulesRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.PinnedView;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
@@ -52,6 +55,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -254,11 +258,7 @@ class AccessControlTest {
         AdminHttp.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 4096, NodeTls.OFF)) {
       for (String caller : CALLERS) {
-        HttpClient http =
-            HttpClient.newBuilder()
-                .proxy(HttpClient.Builder.NO_PROXY)
-                .sslContext(nodes.tls(caller).sslContext())
-                .build();
+        HttpClient http = http(caller);
         for (String route : alike.routes()) {
           HttpRequest request =
               HttpRequest.newBuilder(URI.create("https://" + nodes.address(0, 2) + route)).build();
@@ -341,6 +341,37 @@ class AccessControlTest {
   }
 
   @Test
+  void theLimitsOfARoleBindEveryKindOfCallWhereItArrives() throws Exception {
+    nodes.change(
+        """
+        merge {
+          roles {key: 'slow' value {limits {background: true bytes_per_second: 100}}}
+          users {key: 'batch' value {roles: ['reader', 'slow']}}}
+        """);
+    streamed(
+        "root",
+        0,
+        Protos.call("write {mutations {put {key: 'r/big' value: '" + "v".repeat(60_000) + "'}}}"));
+    StreamCall get = Protos.call("get {key: 'r/big'}");
+    StreamCall scan = Protos.call("scan {start: 'r/' end: 'r0'}");
+
+    for (int node : List.of(0, 1)) {
+      assertThat(streamed("batch", node, get).getGet().getValue()).hasSize(60_000);
+      assertThat(metrics(node)).containsPattern("silkkv_background_calls_total [1-9]");
+    }
+    for (ThrowingCallable call :
+        List.<ThrowingCallable>of(
+            () -> streamed("batch", 1, get),
+            () -> alone("batch", get),
+            () -> alone("batch", scan))) {
+      ErrorDetail refusal = KvErrors.fromStatus(catchThrowable(call));
+      assertThat(refusal.getReason()).isEqualTo(Reason.OVERLOADED);
+      assertThat(refusal.getRetryAfterMillis()).isBetween(1, 610_000);
+    }
+    streamed("ann", 0, get);
+  }
+
+  @Test
   void aViewIsItsUsersOnEveryNode() {
     for (int i = 0; i < 4; i++) {
       streamed("root", 0, Protos.call("write {mutations {put {key: 'r/v" + i + "'}}}"));
@@ -359,6 +390,20 @@ class AccessControlTest {
       assertThatThrownBy(() -> streamed("bob", node, page)).hasMessageContaining("is gone");
       assertThat(patiently(() -> pages(node, first))).flatMap(ScanPage::getEntriesList).hasSize(4);
     }
+  }
+
+  private static String metrics(int node) throws Exception {
+    HttpRequest request =
+        HttpRequest.newBuilder(URI.create("https://" + nodes.address(node, 2) + "/metrics"))
+            .build();
+    return http("root").send(request, HttpResponse.BodyHandlers.ofString()).body();
+  }
+
+  private static HttpClient http(String caller) {
+    return HttpClient.newBuilder()
+        .proxy(HttpClient.Builder.NO_PROXY)
+        .sslContext(nodes.tls(caller).sslContext())
+        .build();
   }
 
   private static List<ScanPage> pages(int node, StreamCall scan) {

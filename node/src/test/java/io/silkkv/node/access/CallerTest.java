@@ -2,16 +2,21 @@ package io.silkkv.node.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.silkkv.router.tls.Peer;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
+import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamReply;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -84,6 +89,78 @@ class CallerTest {
     assertThat(root.refusal(Right.MONITOR)).isNull();
     assertThat(root.refusal(Right.ADMIN).getReason()).isEqualTo(Reason.UNAVAILABLE);
     assertThat(get(root).getReason()).isEqualTo(Reason.UNAVAILABLE);
+  }
+
+  /** Ann and Bob share the role r, and Bob also has s. */
+  private void limit(String ofR, String ofS) {
+    millis = 1_000_000;
+    policy =
+        new Policy(
+            Protos.rules(
+                "add_role: 'r'",
+                "add_role: 's'",
+                "add_user {user: 'ann' roles: 'r'}",
+                "add_user {user: 'bob' roles: ['r', 's']}",
+                "limit_role {role: 'r' limits {" + ofR + "}}",
+                "limit_role {role: 's' limits {" + ofS + "}}"),
+            true,
+            true);
+  }
+
+  /** Of so many calls at once, each on a connection of its own. */
+  private long admitted(String user, int calls) {
+    return IntStream.range(0, calls).filter(i -> admit(user) == null).count();
+  }
+
+  private @Nullable ErrorDetail admit(String user) {
+    return caller(new Peer.Client(user), null).admit(Protos.call("get {key: 'k'}"));
+  }
+
+  @Test
+  void theUsersOfARoleShareItsCallsAndEachRoleBinds() {
+    limit("calls_per_second: 100", "calls_per_second: 10");
+    assertThat(admitted("bob", 500)).isEqualTo(10);
+    assertThat(admitted("ann", 500)).isEqualTo(90);
+    assertThat(admitted("root", 500)).isEqualTo(500);
+
+    ErrorDetail refusal = admit("ann");
+    assertThat(refusal.getReason()).isEqualTo(Reason.OVERLOADED);
+    assertThat(refusal.getApplied()).isEqualTo(Applied.NEVER);
+    assertThat(refusal.getMessage()).contains("role r is limited to 100 calls");
+    millis += refusal.getRetryAfterMillis();
+    assertThat(admitted("ann", 500)).isOne();
+
+    millis += 60_000;
+    assertThat(admitted("ann", 500)).as("a second's worth").isEqualTo(100);
+    millis -= 500_000;
+    assertThat(admitted("ann", 500)).isZero();
+    millis += 500;
+    assertThat(admitted("ann", 500)).as("after the clock was set back").isEqualTo(50);
+  }
+
+  @Test
+  void aLargeReplyIsPaidForAfterwards() {
+    limit("bytes_per_second: 1000", "");
+    assertThat(admit("ann")).isNull();
+    GetResponse.Builder large =
+        GetResponse.newBuilder().setValue(ByteString.copyFrom(new byte[3000]));
+    caller(new Peer.Client("ann"), null).charge(StreamReply.newBuilder().setGet(large).build());
+
+    int delay = admit("ann").getRetryAfterMillis();
+    assertThat(delay).isBetween(2_000, 2_050);
+    millis += delay;
+    assertThat(admit("ann")).isNull();
+  }
+
+  @Test
+  void oneRoleMakesAUserBackgroundOnceRulesAreEnforced() {
+    limit("", "background: true");
+    assertThat(caller(new Peer.Client("ann"), null).isBackground()).isFalse();
+    assertThat(caller(new Peer.Client("bob"), null).isBackground()).isTrue();
+    assertThat(admitted("bob", 500)).isEqualTo(500);
+
+    policy = new Policy(policy.rules(), false, true);
+    assertThat(caller(new Peer.Client("bob"), null).isBackground()).isFalse();
   }
 
   @Test

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -34,6 +35,8 @@ class RuleChangesTest {
           revoke_roles {user: 'ann' roles: 'admin'}                | has no role
           revoke_prefix {role: 'r' grant {prefix: 'a' read: true}} | no such grant
           grant_prefix {role: 'r'}                                 | read, write or both
+          limit_role {role: 'admin' limits {background: true}}     | built in
+          limit_role {role: 'r' limits {calls_per_second: -1}}     | negative
           revoke_token: 'silkkv_0123456789ab_cdef'                 | id 'silkkv_0123456789ab_...'
           merge {tokens {key: 'x' value {user: 'ann'}}}            | malformed
           """)
@@ -55,14 +58,16 @@ class RuleChangesTest {
     User ann =
         User.of(
             rules(ROLE, GRANT, USER, "revoke_prefix {role: 'r' grant {prefix: 'a/' write: true}}"),
-            "ann");
+            "ann",
+            Map.of());
     assertThat(ann.writable().isEmpty()).isTrue();
     assertThat(ann.readable().isEmpty()).isFalse();
   }
 
   @Test
   void aReusedNameInheritsNothing() {
-    assertThat(User.of(rules(ROLE, USER, "remove_role: 'r'", ROLE, GRANT), "ann").grants())
+    assertThat(
+            User.of(rules(ROLE, USER, "remove_role: 'r'", ROLE, GRANT), "ann", Map.of()).grants())
         .isEmpty();
     AccessToken token =
         AccessToken.newBuilder().setUser("ann").setSha256(Token.of("").sha256()).build();
@@ -75,7 +80,7 @@ class RuleChangesTest {
   void aMergeKeepsItsCallerAnAdminAndTheSwitchOn() {
     AccessRules merged =
         rules("set_enabled: true", "merge {users {key: 'root' value {roles: 'monitor'}}}");
-    assertThat(User.of(merged, "root").roles()).containsExactly("admin", "monitor");
+    assertThat(User.of(merged, "root", Map.of()).roles()).containsExactly("admin", "monitor");
     assertThat(merged.getEnabled()).isTrue();
   }
 

@@ -26,6 +26,8 @@ public final class MemoryEngine implements StorageEngine {
   private long sequence;
 
   public volatile boolean inFiles;
+
+  public volatile boolean stalled;
   public volatile @Nullable EngineException readFailure;
 
   /** When set, cursors of views cannot be opened any more. */
@@ -72,7 +74,7 @@ public final class MemoryEngine implements StorageEngine {
 
   @Override
   public boolean acceptsWrites() {
-    return true;
+    return !stalled;
   }
 
   @Override

@@ -70,6 +70,11 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public boolean nearsStall() {
+    return ask(StorageEngine::nearsStall);
+  }
+
+  @Override
   public boolean admitWrite() {
     return ask(StorageEngine::admitWrite);
   }

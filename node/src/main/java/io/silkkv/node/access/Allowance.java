@@ -1,0 +1,89 @@
+package io.silkkv.node.access;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.router.KvErrors;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.RoleLimits;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the users of one role may still ask of this node: a token bucket for calls and one for
+ * bytes, each of which holds a second's worth. A call passes while neither is empty. Its bytes may
+ * leave a debt, because those of a reply are known only afterwards.
+ *
+ * <p>Thread-safe. The lock is a leaf.
+ */
+final class Allowance {
+  private final String role;
+  private final RoleLimits limits;
+
+  @GuardedBy("this")
+  private double calls;
+
+  @GuardedBy("this")
+  private double bytes;
+
+  @GuardedBy("this")
+  private long filledMillis;
+
+  Allowance(String role, RoleLimits limits) {
+    this.role = role;
+    this.limits = limits;
+    this.calls = (double) limits.getCallsPerSecond();
+    this.bytes = (double) limits.getBytesPerSecond();
+  }
+
+  String role() {
+    return role;
+  }
+
+  RoleLimits limits() {
+    return limits;
+  }
+
+  /** Why no call may pass now, and when one will; null when it may. */
+  synchronized @Nullable ErrorDetail refusal(long nowMillis) {
+    fill(nowMillis);
+    int forCalls = millisUntilOne(calls, limits.getCallsPerSecond());
+    int forBytes = millisUntilOne(bytes, limits.getBytesPerSecond());
+    if (forCalls == 0 && forBytes == 0) {
+      return null;
+    }
+    String limit =
+        forCalls > forBytes
+            ? limits.getCallsPerSecond() + " calls"
+            : limits.getBytesPerSecond() + " bytes";
+    return KvErrors.retryLater(
+        Reason.OVERLOADED,
+        Math.max(forCalls, forBytes),
+        "role "
+            + role
+            + " is limited to "
+            + limit
+            + " per second and node; send less, or see 'silkkv role limit'");
+  }
+
+  synchronized void spend(int spentCalls, long spentBytes) {
+    calls -= spentCalls;
+    bytes -= (double) spentBytes;
+  }
+
+  /** A wall clock that is set back must not stop the filling. */
+  @GuardedBy("this")
+  private void fill(long nowMillis) {
+    double seconds = Math.max(0, nowMillis - filledMillis) / 1000.0;
+    // Threads read the clock before they get the lock, so their times come slightly out of order.
+    filledMillis = filledMillis - nowMillis > 1000 ? nowMillis : Math.max(filledMillis, nowMillis);
+    calls = filled(calls, limits.getCallsPerSecond(), seconds);
+    bytes = filled(bytes, limits.getBytesPerSecond(), seconds);
+  }
+
+  private static double filled(double level, long rate, double seconds) {
+    return Math.min((double) rate, level + rate * seconds);
+  }
+
+  private static int millisUntilOne(double level, long rate) {
+    return rate == 0 || level >= 1 ? 0 : (int) Math.ceil((1 - level) * 1000 / rate);
+  }
+}

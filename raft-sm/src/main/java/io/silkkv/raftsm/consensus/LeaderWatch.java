@@ -67,6 +67,9 @@ public final class LeaderWatch {
 
   private volatile long supportedAt;
 
+  /** The term of the last candidate that was refused because of the promise. */
+  private volatile long refusedTerm = -1;
+
   /**
    * @param promise the shortest election timeout
    * @param timer may wait for the library's lock
@@ -102,6 +105,14 @@ public final class LeaderWatch {
     supportedAt = nanoTime.getAsLong();
   }
 
+  /**
+   * A candidate has asked for a real vote while the promise held. So the leader hands over, and
+   * hangs up for that reason; its successor gets the usual time, however slow it is.
+   */
+  public void refused(long candidateTerm) {
+    refusedTerm = candidateTerm;
+  }
+
   /** A stream has ended that brought requests of this peer. Never waits. */
   public void hungUp(String peerId) {
     Heard heard = last.get();
@@ -127,7 +138,7 @@ public final class LeaderWatch {
     }
     Runnable attempt =
         () -> {
-          if (heard.equals(last.get())) {
+          if (heard.equals(last.get()) && refusedTerm <= heard.term) {
             follower.stand(
                 () ->
                     heard.equals(last.get())

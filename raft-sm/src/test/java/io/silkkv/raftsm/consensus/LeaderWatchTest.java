@@ -93,6 +93,21 @@ class LeaderWatchTest {
   }
 
   @Test
+  void aSlowSuccessorIsNotOvertakenUntilItHangsUpItself() {
+    LeaderWatch watch = follower("n3", 2);
+    watch.hungUp("n1");
+    watch.refused(6);
+    pass(3_000);
+    assertThat(stood).isEmpty();
+
+    watch.heard("n2", 6);
+    watch.hungUp("n2");
+    pass(1_100);
+
+    assertThat(stood).containsExactly("n3@4070");
+  }
+
+  @Test
   void aVoterLetsItsCandidateFinish() {
     LeaderWatch watch = follower("n3", 2);
     watch.hungUp("n1");

@@ -262,7 +262,8 @@ final class VoteGuard implements ServerInterceptor {
     if (request.getPreVote()) {
       return null;
     }
-    LeaderWatch.Heard last = groups.watch().apply(group).last();
+    LeaderWatch watch = groups.watch().apply(group);
+    LeaderWatch.Heard last = watch.last();
     // Who was elected after the leader that it heard owes that one nothing: a majority found its
     // lease ended, or it gave it up itself.
     if (last == null
@@ -281,6 +282,7 @@ final class VoteGuard implements ServerInterceptor {
             + " "
             + TimeUnit.NANOSECONDS.toMillis(ago)
             + " ms ago";
+    watch.refused(request.getCandidateTerm());
     LOG.info("{}: no vote for term {}: {}", group, request.getCandidateTerm(), reason);
     return reason;
   }

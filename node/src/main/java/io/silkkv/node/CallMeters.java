@@ -12,6 +12,7 @@ import io.silkkv.node.rpc.CallCounters;
 import io.silkkv.node.rpc.CallKind;
 import io.silkkv.node.rpc.CallWaits;
 import io.silkkv.node.rpc.LatencyHistogram;
+import io.silkkv.node.transaction.Transactions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +57,26 @@ final class CallMeters {
     Gauge.builder("silkkv.background.pressure", foreground::pressure)
         .description("How far background calls give way, from 0 to 1")
         .register(metrics.registry());
+  }
+
+  static void add(NodeMetrics metrics, Transactions transactions) {
+    Transactions.Counts counts = transactions.counts();
+    metrics.counter(
+        "silkkv.transactions.committed",
+        "Commits across shards that this node coordinated",
+        counts.commits()::sum);
+    metrics.counter(
+        "silkkv.transactions.conflicts",
+        "Parts of transactions that met a lock, and caused another attempt",
+        counts.conflicts()::sum);
+    metrics.counter(
+        "silkkv.transactions.finished",
+        "Transactions whose locks lingered until this node ended them",
+        counts.finished()::sum);
+    metrics.gauge(
+        "silkkv.transactions.locked.keys",
+        "Keys that are locked in the shards that this node leads",
+        transactions::lockedKeys);
   }
 
   /** Most pairs of kind and stage never occur, and each would be 34 series. */

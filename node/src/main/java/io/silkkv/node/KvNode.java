@@ -266,7 +266,9 @@ public final class KvNode implements AutoCloseable {
     Limits limits = Options.rpc(config).limits();
     return List.of(
         closers.add(
-            "ingest", new IngestService(peerId, server, maps, limits, plane.state()::noRoom)),
+            "ingest",
+            new IngestService(
+                peerId, server, maps, limits, plane.state()::noRoom, plane.services().lockQueue())),
         closers.add(
             "backups",
             new BackupService(

@@ -340,6 +340,7 @@ final class Meters {
   static void add(NodeMetrics metrics, NodeServices services) {
     CallMeters.add(metrics, services.counters());
     CallMeters.add(metrics, services.background());
+    CallMeters.add(metrics, services.transactions());
     metrics.counter(
         "silkkv.calls.served", "Calls that were answered", () -> services.counters().served());
     metrics.counter(

@@ -156,7 +156,9 @@ public final class ControlPlane implements AutoCloseable {
     services =
         new NodeServices(
             identity(events), replicas, maps, channels, settings.requests(), state, loop);
-    var node = new WatchService.Node(nodeId, storage.server(), maps, channels, this::refreshMap);
+    var node =
+        new WatchService.Node(
+            nodeId, storage.server(), maps, channels, services.lockQueue(), this::refreshMap);
     watches = WatchService.start(node, settings.maxWatches(), loop.platform());
   }
 

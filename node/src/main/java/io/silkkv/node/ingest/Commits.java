@@ -5,10 +5,12 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.transaction.LockQueue;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Ingest;
+import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Shard;
@@ -19,13 +21,17 @@ import io.silkkv.v1.CommitTableResponse.Outcome;
 import io.silkkv.v1.Reason;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
  * Proposes ingests, after the checks that apply cannot make: the range in the shard map, and how
  * many disks have the table. Thread-safe.
  */
-record Commits(ReplicaServer server, ShardMapHolder maps, Function<Shard, String> noRoom) {
+record Commits(
+    ReplicaServer server, ShardMapHolder maps, Function<Shard, String> noRoom, LockQueue locks) {
+  private static final long LOCK_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   CompletableFuture<CommitTableResponse> commit(long shardId, Ingest ingest, Set<String> holders) {
     if (shardId <= ShardMap.META_SHARD_ID) {
       throw new IllegalArgumentException("shard_id must name a data shard");
@@ -51,7 +57,9 @@ record Commits(ReplicaServer server, ShardMapHolder maps, Function<Shard, String
         return CompletableFuture.completedFuture(outcome(Outcome.NOT_STAGED).build());
       }
     }
-    return replica.ingest(ingest).thenApply(result -> response(shardId, result).build());
+    return locks
+        .inTurn(replica, Access.of(ingest), false, LOCK_WAIT_NANOS, () -> replica.ingest(ingest))
+        .thenApply(result -> response(shardId, result).build());
   }
 
   /** Past the end of a split, the replica decides: only it knows whether this is a repeat. */
@@ -81,6 +89,12 @@ record Commits(ReplicaServer server, ShardMapHolder maps, Function<Shard, String
       return outcome(Outcome.NOT_STAGED);
     } else if (result instanceof CommandResult.Moved) {
       return outcome(Outcome.SPLIT);
+    } else if (result instanceof CommandResult.Locked) {
+      throw KvErrors.toStatus(
+          KvErrors.overloaded(
+              "a transaction keeps a key locked in this range of shard "
+                  + shardId
+                  + "; retry later"));
     }
     throw KvErrors.toStatus(
         KvErrors.detail(

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.ingest.TableSummary;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.transaction.LockQueue;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.command.Ingest;
@@ -59,13 +60,14 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
       ReplicaServer server,
       ShardMapHolder maps,
       Limits limits,
-      Function<Shard, String> noRoom) {
+      Function<Shard, String> noRoom,
+      LockQueue locks) {
     this.peerId = peerId;
     this.maps = maps;
     this.limits = limits;
     this.staged = server.staged();
     this.uploads = new Uploads(staged, limits);
-    this.commits = new Commits(server, maps, noRoom);
+    this.commits = new Commits(server, maps, noRoom, locks);
   }
 
   @Override

@@ -133,13 +133,15 @@ final class Decisions {
             });
   }
 
-  /** Completes with whether all parts had their locks until then. */
-  CompletableFuture<Boolean> abort(Attempt attempt, List<Span> spans) {
+  /** Completes with how many keys that the attempt had read were locked until then, at least. */
+  CompletableFuture<Long> abort(Attempt attempt, List<Span> spans) {
     return tell(spans, key -> new Abort(attempt, key, null))
         .thenApply(
             answers ->
                 answers.stream()
-                    .allMatch(answer -> new Ended(true).equals(answer.as(Ended.class))));
+                    .map(answer -> answer.as(Ended.class))
+                    .mapToLong(ended -> ended == null ? 0 : ended.reads())
+                    .sum());
   }
 
   /** The answers of all shards that have keys of the spans. */

@@ -56,8 +56,8 @@ public final class LockQueue {
             over.complete(true);
           }
         };
-    Future<?> timer =
-        threads.loops().schedule(() -> over.complete(false), limitNanos, TimeUnit.NANOSECONDS);
+    Runnable expired = () -> over.complete(false);
+    Future<?> timer = threads.loops().schedule(expired, limitNanos, TimeUnit.NANOSECONDS);
     latches.forEach(latch -> latch.whenOpen(opened));
     opened.run();
     return over.whenCompleteAsync(

@@ -85,6 +85,11 @@ record Plan(
     return drafts.plan(false, null, keys.get(0));
   }
 
+  /** How many keys are only to be locked. */
+  long reads() {
+    return parts.stream().mapToLong(part -> part.reads().size()).sum();
+  }
+
   static Slice slice(ByteString key) {
     return Slice.wrap(key.toByteArray());
   }

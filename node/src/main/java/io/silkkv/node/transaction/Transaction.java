@@ -175,11 +175,11 @@ final class Transaction {
         values ->
             then(
                 node.decisions().abort(attempt, plan.spans()),
-                held -> {
+                locked -> {
                   if (values instanceof Answer.Failed failed) {
                     return fail(failed.error());
                   }
-                  return held ? CompletableFuture.completedFuture(values) : run();
+                  return locked == plan.reads() ? CompletableFuture.completedFuture(values) : run();
                 }));
   }
 

@@ -11,7 +11,10 @@ import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.transaction.Access;
+import io.silkkv.raftsm.transaction.Latch;
 import io.silkkv.router.Feature;
+import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -29,11 +32,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** The real {@link Cluster}: this node directly, the others through {@code silkkv.v1.History}. */
 final class ClusterNodes implements Cluster {
   /** A read waits for a second by itself. */
   private static final int CALL_SECONDS = 3;
+
+  private static final long LOCK_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final WatchService.Node node;
   private final LocalHistory local;
@@ -84,11 +90,14 @@ final class ClusterNodes implements Cluster {
   }
 
   @Override
-  public CompletableFuture<KeepHistoryResponse> keep(Shard shard) {
+  public CompletableFuture<KeepHistoryResponse> keep(Shard shard, @Nullable WatchedKeys opening) {
     ShardReplica own = node.server().replica(shard.shardId());
     String leader = own == null ? null : own.leaderPeerId();
-    KeepHistoryRequest request =
-        KeepHistoryRequest.newBuilder().setShardId(shard.shardId()).build();
+    KeepHistoryRequest.Builder wanted = KeepHistoryRequest.newBuilder().setShardId(shard.shardId());
+    if (opening != null) {
+      wanted.getOpeningBuilder().setStart(opening.start()).setEnd(opening.end());
+    }
+    KeepHistoryRequest request = wanted.build();
     List<ReplicaRef> replicas = shard.replicas();
     List<ReplicaRef> leading =
         replicas.stream().filter(each -> each.peerId().equals(leader)).toList();
@@ -99,7 +108,7 @@ final class ClusterNodes implements Cluster {
     for (ReplicaRef replica : asked) {
       var answer =
           replica.nodeId().equals(self())
-              ? keepHere(shard.shardId())
+              ? keepHere(request)
               : call(replica.nodeId(), Link.SHORT, HistoryGrpc.getKeepMethod(), request);
       var unused =
           answer.whenCompleteAsync(
@@ -116,26 +125,52 @@ final class ClusterNodes implements Cluster {
   }
 
   /** For any thread; completes on any. */
-  CompletableFuture<KeepHistoryResponse> keepHere(long shardId) {
+  CompletableFuture<KeepHistoryResponse> keepHere(KeepHistoryRequest request) {
+    long shardId = request.getShardId();
     ShardReplica replica = node.server().replica(shardId);
     if (replica == null || shardId == ShardMap.META_SHARD_ID || !map().allows(Feature.WATCH)) {
       return CompletableFuture.failedFuture(notHere(shardId));
     }
     var kept =
-        replica
-            .propose(Command.watching(lease.toMillis()))
-            .thenApply(
-                result -> {
-                  if (!(result instanceof CommandResult.Applied applied)) {
-                    throw notHere(shardId);
-                  }
-                  Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
-                  return KeepHistoryResponse.newBuilder()
-                      .setSequence(applied.version())
-                      .setEnd(ByteString.copyFrom(end.toByteBuffer()))
-                      .build();
+        mark(replica)
+            .thenCompose(
+                first -> {
+                  List<Latch> locks =
+                      request.hasOpening()
+                          ? replica.locks().inTheWayOf(reading(request.getOpening()))
+                          : List.of();
+                  return locks.isEmpty()
+                      ? CompletableFuture.completedFuture(first)
+                      : node.locks()
+                          .await(locks, LOCK_WAIT_NANOS)
+                          .thenCompose(
+                              ended ->
+                                  ended
+                                      ? mark(replica)
+                                      : CompletableFuture.failedFuture(notHere(shardId)));
                 });
     return Threads.within(Duration.ofSeconds(CALL_SECONDS), kept, timer);
+  }
+
+  private static Access reading(KeepHistoryRequest.Keys keys) {
+    ByteString end = keys.getEnd().isEmpty() ? Limits.BEHIND_ALL_KEYS : keys.getEnd();
+    return Access.reading(Slice.wrap(keys.getStart().toByteArray()), Slice.wrap(end.toByteArray()));
+  }
+
+  private CompletableFuture<KeepHistoryResponse> mark(ShardReplica replica) {
+    return replica
+        .propose(Command.watching(lease.toMillis()))
+        .thenApply(
+            result -> {
+              if (!(result instanceof CommandResult.Applied applied)) {
+                throw notHere(replica.shardId());
+              }
+              Slice end = Objects.requireNonNullElse(replica.end(), Slice.EMPTY);
+              return KeepHistoryResponse.newBuilder()
+                  .setSequence(applied.version())
+                  .setEnd(ByteString.copyFrom(end.toByteBuffer()))
+                  .build();
+            });
   }
 
   private RuntimeException notHere(long shardId) {

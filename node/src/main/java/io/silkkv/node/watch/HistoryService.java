@@ -25,7 +25,7 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
 
   @Override
   public void keep(KeepHistoryRequest request, StreamObserver<KeepHistoryResponse> out) {
-    serve(out, () -> nodes.keepHere(request.getShardId()));
+    serve(out, () -> nodes.keepHere(request));
   }
 
   @Override

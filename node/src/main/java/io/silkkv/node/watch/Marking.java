@@ -33,6 +33,7 @@ final class Marking {
 
   private final Cluster cluster;
   private final Function<ShardMap, List<Shard>> wanted;
+  private final @Nullable WatchedKeys opening;
   private final LongSupplier nanoTime;
   private final Map<Long, Mark> marks = new HashMap<>();
   private final Deque<Shard> unasked = new ArrayDeque<>();
@@ -46,7 +47,15 @@ final class Marking {
 
   private ErrorDetail problem;
 
-  Marking(Cluster cluster, Function<ShardMap, List<Shard>> wanted, LongSupplier nanoTime) {
+  /**
+   * @param opening see {@link Cluster#keep}
+   */
+  Marking(
+      Cluster cluster,
+      Function<ShardMap, List<Shard>> wanted,
+      @Nullable WatchedKeys opening,
+      LongSupplier nanoTime) {
+    this.opening = opening;
     this.cluster = cluster;
     this.wanted = wanted;
     this.nanoTime = nanoTime;
@@ -106,14 +115,19 @@ final class Marking {
     }
     complete = asking == 0 && shards.stream().allMatch(this::isMarked);
     for (Shard shard : next) {
-      var unused = cluster.keep(shard).whenComplete((kept, failure) -> answered(shard, kept));
+      var unused =
+          cluster.keep(shard, opening).whenComplete((kept, failure) -> answered(shard, kept));
     }
   }
 
   private void answered(Shard shard, @Nullable KeepHistoryResponse kept) {
     asking--;
     if (kept == null) {
-      retryLater(Reason.UNAVAILABLE, "no leader of shard " + shard.shardId() + " answers");
+      retryLater(
+          Reason.UNAVAILABLE,
+          "no leader of shard "
+              + shard.shardId()
+              + " answers, or a transaction keeps a watched key locked");
     } else if (!kept.getEnd().isEmpty() && KeyOrder.isBefore(kept.getEnd(), shard.end())) {
       retryLater(Reason.UNAVAILABLE, "shard " + shard.shardId() + " is being split");
     } else {

@@ -9,6 +9,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.transaction.LockQueue;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.history.NodeHistory;
@@ -68,6 +69,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       ReplicaServer server,
       ShardMapHolder maps,
       NodeChannels channels,
+      LockQueue locks,
       Runnable refreshMap) {}
 
   private WatchService(Node node, int maxWatches, Platform platform) {

@@ -89,7 +89,7 @@ final class Watches {
   Watch open(long id, WatchCursor cursor, Watch.Client client) {
     Watch watch = new Watch(id, cursor, client, feeds);
     count.incrementAndGet();
-    Marking marking = new Marking(cluster, watch.keys()::shards, nanoTime);
+    Marking marking = new Marking(cluster, watch.keys()::shards, watch.keys(), nanoTime);
     opening.put(watch, marking);
     marking.tick();
     return watch;
@@ -130,7 +130,7 @@ final class Watches {
   private void renew(long now) {
     if (renewal == null && now - renewedNanos >= renewalNanos) {
       renewedNanos = now;
-      renewal = new Marking(cluster, this::watchedShards, nanoTime);
+      renewal = new Marking(cluster, this::watchedShards, null, nanoTime);
     }
     Marking marking = renewal;
     if (marking == null) {

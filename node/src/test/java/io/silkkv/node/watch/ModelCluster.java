@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Four nodes with real histories and watches, whose shards are a model: it writes, splits, merges
@@ -266,7 +267,7 @@ final class ModelCluster {
     }
 
     @Override
-    public CompletableFuture<KeepHistoryResponse> keep(Shard asked) {
+    public CompletableFuture<KeepHistoryResponse> keep(Shard asked, @Nullable WatchedKeys opening) {
       Model shard = byId(asked.shardId()).orElse(null);
       if (shard == null || cutOff.contains(id)) {
         return CompletableFuture.failedFuture(new IOException("no leader"));

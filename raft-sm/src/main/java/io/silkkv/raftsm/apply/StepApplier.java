@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * guarded by the mutex of the shard's store.
  */
 record StepApplier(Intents intents, SessionTable sessions) {
+  private static final CommandResult ENDED = new CommandResult.Ended(0);
 
   /** The yes that a part has given; null when it has not. */
   @Nullable CommandResult vote(Attempt attempt, int part) {
@@ -111,11 +112,12 @@ record StepApplier(Intents intents, SessionTable sessions) {
       return abort(abort, session);
     }
     for (Attempt attempt : ((Forget) step).attempts()) {
-      if (!isPrepared(attempt)) {
+      Intent intent = intents.get(attempt);
+      if (intent != null && intent.committed()) {
         intents.remove(attempt);
       }
     }
-    return new CommandResult.Ended(false);
+    return ENDED;
   }
 
   private CommandResult inquire(Attempt attempt, int part) {
@@ -130,7 +132,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
   private CommandResult commit(Commit step, PendingWrites pending) {
     Intent intent = intents.get(step.attempt());
     if (intent == null || intent.committed()) {
-      return new CommandResult.Ended(false);
+      return ENDED;
     }
     intent.writes().forEach(pending::add);
     intents.put(intent.mark());
@@ -139,25 +141,20 @@ record StepApplier(Intents intents, SessionTable sessions) {
       // The session may be gone, or have the outcome from the other half of a split.
       var unused = conclude(session, step.outcome());
     }
-    return new CommandResult.Ended(true);
+    return ENDED;
   }
 
   /** A mark goes too: no part says no to a committed attempt until all have applied it. */
   private CommandResult abort(Abort step, @Nullable SessionStamp session) {
-    boolean held = isPrepared(step.attempt());
+    Intent intent = intents.get(step.attempt());
     intents.remove(step.attempt());
     CommandResult outcome = step.outcome();
     if (outcome == null || session == null) {
-      return new CommandResult.Ended(held);
+      return new CommandResult.Ended(intent == null ? 0 : intent.reads().size());
     }
     return intents.locks().heldBy(session, step.key())
         ? new CommandResult.Locked()
         : conclude(session, outcome);
-  }
-
-  private boolean isPrepared(Attempt attempt) {
-    Intent intent = intents.get(attempt);
-    return intent != null && !intent.committed();
   }
 
   /** Returns the outcome that stands. */

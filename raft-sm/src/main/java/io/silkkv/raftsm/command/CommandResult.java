@@ -118,7 +118,7 @@ public sealed interface CommandResult {
   /**
    * The shard has taken a commit, abort or forget.
    *
-   * @param held whether the attempt had locks here until now
+   * @param reads how many keys that the attempt had read were locked here until an abort
    */
-  record Ended(boolean held) implements CommandResult {}
+  record Ended(long reads) implements CommandResult {}
 }

@@ -26,7 +26,7 @@ import java.util.TreeMap;
  *          | 4:u8 index:varint fault:u8                   (rejected; feature level 4)
  * result   = outcome
  *          | 5:u8 counters (prepared) | 6:u8 floor:varint (refused) | 7:u8 outcome (repeated)
- *          | 8:u8 held:u8 (ended) | 9:u8 (locked) | 10:u8 (moved) | 11:u8 (session expired)
+ *          | 8:u8 reads:varint (ended) | 9:u8 (locked) | 10:u8 (moved) | 11:u8 (session expired)
  * counters = count:varint  (place:u8 value:u64)*
  * </pre>
  */
@@ -42,7 +42,7 @@ public final class ResultCodec {
     } else if (result instanceof Repeated repeated) {
       writeOutcome(repeated.outcome(), out.u8(7));
     } else if (result instanceof Ended ended) {
-      out.u8(8).u8(ended.held() ? 1 : 0);
+      out.u8(8).varint(ended.reads());
     } else if (result instanceof Locked) {
       out.u8(9);
     } else if (result instanceof Moved) {
@@ -66,7 +66,7 @@ public final class ResultCodec {
           case 5 -> new Prepared(readCounters(in));
           case 6 -> new Refused(in.varint());
           case 7 -> new Repeated(readOutcome(in));
-          case 8 -> new Ended(in.u8() != 0);
+          case 8 -> new Ended(in.varint());
           case 9 -> new Locked();
           case 10 -> new Moved();
           case 11 -> new SessionExpired();

@@ -2,7 +2,12 @@ package io.silkkv.raftsm.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalOptions;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.TransactionStep;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -12,6 +17,8 @@ import org.junit.jupiter.api.Test;
 class LightLoadTest extends BatcherFixture {
   private static final ProposalOptions WAITING =
       new ProposalOptions(4, 1, ALL_SMALL, 1_000, 3_000, 20, 6_000, 8_000, 7);
+
+  private static final Attempt ATTEMPT = new Attempt(1, 1, 1);
 
   private final ProposalBatcher waiting = batcher(WAITING, log::add);
 
@@ -61,6 +68,69 @@ class LightLoadTest extends BatcherFixture {
 
     assertThat(keys(log)).containsExactly(List.of("a", "b"));
     assertThat(loop).isEmpty();
+  }
+
+  @Test
+  void theEndOfALoneCallersTransactionSharesAnEntryWithItsNext() {
+    loneCallers(waiting);
+    prepareTwo(waiting);
+    drainLog();
+
+    commit(waiting, "ends");
+    assertThat(log).isEmpty();
+    propose(waiting, "next");
+    assertThat(keys(log)).containsExactly(List.of("ends", "next"));
+  }
+
+  @Test
+  void theEndOfATransactionLeavesAloneWhenItsCallerStaysAway() {
+    loneCallers(waiting);
+    prepareTwo(waiting);
+    drainLog();
+
+    commit(waiting, "ends");
+    timer.remove().run();
+    assertThat(keys(log)).containsExactly(List.of("ends"));
+  }
+
+  @Test
+  void onlyStepsThatFinishPassAnOverloadAndTheirRepeatsShareAnEntry() {
+    var overloaded =
+        new ProposalBatcher(
+            7,
+            WAITING,
+            shardId -> ProposalException.of(ProposalException.Reason.OVERLOADED, "behind"),
+            log::add,
+            () -> Instant.EPOCH,
+            now());
+    prepareTwo(overloaded);
+    commit(overloaded, "ends");
+    commit(overloaded, "ends");
+
+    drainLog();
+    assertThat(drained).containsExactly(List.of("ends"));
+  }
+
+  /** Leaves both in one entry, as the turn of an event loop does. */
+  private void prepareTwo(ProposalBatcher through) {
+    propose(through, "1", "2", "3");
+    Span span = new Span(Slice.utf8("a"), Slice.utf8("a"));
+    for (int part = 0; part < 2; part++) {
+      var unused =
+          through.propose(
+              7,
+              command("part", 1)
+                  .as(
+                      new TransactionStep.Prepare(
+                          ATTEMPT, List.of(span, span), part, 0, List.of())));
+    }
+  }
+
+  private static void commit(ProposalBatcher through, String name) {
+    var unused =
+        through.propose(
+            7,
+            command(name, 1).as(new TransactionStep.Commit(ATTEMPT, Slice.utf8(name), List.of())));
   }
 
   private void loneCallers(ProposalBatcher through) {

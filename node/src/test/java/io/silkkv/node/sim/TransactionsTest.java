@@ -1,0 +1,486 @@
+package io.silkkv.node.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.node.latency.Stage;
+import io.silkkv.node.rpc.CallKind;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.ResultCodec;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionStep;
+import io.silkkv.raftsm.sim.World;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Limits;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.BatchGetRequest;
+import io.silkkv.v1.Condition;
+import io.silkkv.v1.Entry;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GetRequest;
+import io.silkkv.v1.GetResponse;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.MergeShardsRequest;
+import io.silkkv.v1.Mutation;
+import io.silkkv.v1.PartRequest;
+import io.silkkv.v1.ReadMode;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.ScanRequest;
+import io.silkkv.v1.Session;
+import io.silkkv.v1.SplitShardRequest;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.StreamRequest;
+import io.silkkv.v1.WatchChange;
+import io.silkkv.v1.WatchCursor;
+import io.silkkv.v1.WatchGrpc;
+import io.silkkv.v1.WatchRequest;
+import io.silkkv.v1.WatchUpdate;
+import io.silkkv.v1.WriteRequest;
+import io.silkkv.v1.WriteResponse;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/**
+ * The request path of transactions, on three simulated nodes. Keys from a and z never share a
+ * shard.
+ */
+class TransactionsTest {
+  private static final Attempt ABANDONED = new Attempt(1, 1, 1);
+  private static final List<Span> SPANS = List.of(span("a"), span("z"));
+  private static final Duration HALF_A_SECOND = Duration.ofMillis(500);
+
+  @RegisterExtension final Seeded seeded = new Seeded();
+
+  private World world;
+  private SimulatedCluster cluster;
+  private ProductLog log;
+  private boolean repeating = true;
+
+  @BeforeEach
+  void start() {
+    world = new World(seeded.random().nextLong(), line -> {});
+    log = new ProductLog(world, false);
+    cluster = new SimulatedCluster(world, 3);
+    Invariants invariants = new Invariants(cluster, List.of());
+    do {
+      world.run(Duration.ofSeconds(5));
+    } while (world.findings().isEmpty()
+        && (!cluster.map().allows(Feature.TRANSACTIONS) || invariants.unrest().isPresent()));
+    world.run(Duration.ofSeconds(5));
+  }
+
+  @AfterEach
+  void nothingIsLeftBehind() {
+    try {
+      assertThat(world.runUntil(() -> intents() == 0, Duration.ofSeconds(5))).isTrue();
+      assertThat(world.findings()).isEmpty();
+    } finally {
+      log.close();
+    }
+  }
+
+  @Test
+  void aCommitHasOneOutcomeHoweverOftenAndWhereverItIsSent() {
+    WriteRequest.Builder request =
+        write(add("z", 1), add("a", 2), add("z", 3)).setSession(session(1));
+    List<CompletableFuture<StreamReply>> copies =
+        Stream.generate(() -> send(commit(request))).limit(4).toList();
+    for (var copy : copies) {
+      assertThat(await(copy).getWrite().getCountersList()).containsExactly(1L, 2L, 4L);
+    }
+    assertThat(snapshot("z", "b", "a")).containsExactly("4", "", "2");
+
+    WriteRequest.Builder guarded =
+        write(put("a", "x"))
+            .addConditions(absent("b"))
+            .addConditions(absent("z"))
+            .setSession(session(2));
+    WriteResponse failed = call(commit(guarded)).getWrite();
+    assertThat(failed.getFailedCondition()).isEqualTo(1);
+    call(
+        StreamCall.newBuilder()
+            .setWrite(
+                write(
+                    Mutation.newBuilder()
+                        .setDelete(Mutation.Delete.newBuilder().setKey(bytes("z"))))));
+    assertThat(call(commit(guarded)).getWrite()).isEqualTo(failed);
+    assertThat(snapshot("a")).containsExactly("2");
+    assertThat(call(commit(guarded.clearMutations())).getWrite().getApplied())
+        .as("conditions alone, whose session is ignored")
+        .isTrue();
+  }
+
+  @Test
+  void aCommitThatIsRefusedNamesItsFaultAndChangesNothing() {
+    call(commit(write(put("z", "text"))));
+    WriteRequest.Builder many = write();
+    IntStream.rangeClosed(0, Limits.TRANSACTION_KEYS)
+        .forEach(i -> many.addMutations(put("a" + i, "")));
+
+    assertRefused(commit(write(put("a", "1"), add("z", 1))), Reason.NOT_A_NUMBER, "mutations[1]");
+    assertRefused(commit(write()), Reason.INVALID_ARGUMENT, "mutations");
+    assertRefused(commit(many), Reason.BATCH_TOO_LARGE, "mutations");
+    assertRefused(
+        commit(write(put("a", "x".repeat(Limits.TRANSACTION_BYTES)))),
+        Reason.BATCH_TOO_LARGE,
+        "mutations");
+    assertRefused(
+        commit(
+            write(Mutation.newBuilder().setDeleteRange(Mutation.DeleteRange.getDefaultInstance()))),
+        Reason.INVALID_ARGUMENT,
+        "mutations[0].delete_range");
+    assertRefused(
+        StreamCall.newBuilder().setPart(PartRequest.newBuilder().setStep(bytes("junk"))),
+        Reason.INVALID_ARGUMENT,
+        "step");
+    assertThat(snapshot("a", "a0", "z")).containsExactly("", "", "text");
+  }
+
+  private void assertRefused(StreamCall.Builder call, Reason reason, String field) {
+    assertThat(call(call).getError())
+        .extracting(ErrorDetail::getReason, ErrorDetail::getField, ErrorDetail::getApplied)
+        .containsExactly(reason, field, Applied.NEVER);
+  }
+
+  @Test
+  void everyKindOfReadSeesACommitWhoseCoordinatorDiedAfterTheVotes() {
+    prepareAll();
+    long voted = world.now();
+
+    var leader = send(get("a", ReadMode.READ_LEADER));
+    var follower = send(get("z", ReadMode.READ_ANY_REPLICA));
+    var batch = send(StreamCall.newBuilder().setBatchGet(keys("a", "z")));
+    var scan = send(StreamCall.newBuilder().setScan(ScanRequest.newBuilder().setStart(bytes("y"))));
+    var after =
+        send(StreamCall.newBuilder().setWrite(write(put("b", "")).addConditions(absent("a"))));
+
+    assertThat(world.runUntil(() -> lockedKeys() == 0, Duration.ofSeconds(5))).isTrue();
+    assertThat(world.since(voted)).isLessThan(HALF_A_SECOND);
+    assertThat(await(leader).getGet().getFound()).isTrue();
+    assertThat(await(follower).getGet().getFound()).isTrue();
+    assertThat(await(batch).getBatchGet().getValuesList())
+        .hasSize(2)
+        .allMatch(GetResponse::getFound);
+    assertThat(await(scan).getScan().getEntriesList())
+        .extracting(Entry::getKey)
+        .containsExactly(bytes("z"));
+    assertThat(await(after).getWrite().getFoundVersion()).isPositive();
+    assertThat(
+            cluster.running().stream()
+                .mapToLong(
+                    up ->
+                        up
+                            .plane()
+                            .services()
+                            .counters()
+                            .waits()
+                            .histogram(CallKind.SHORT_READ, Stage.LOCK)
+                            .counts()
+                            .stream()
+                            .mapToLong(count -> count)
+                            .sum())
+                .sum())
+        .isPositive();
+  }
+
+  @Test
+  void anAttemptThatLacksAVoteIsAbortedAndItsLatePartRefused() {
+    assertThat(await(prepare(0))).isInstanceOf(CommandResult.Prepared.class);
+
+    assertThat(call(commit(write(add("a", 1), add("y", 1)))).getWrite().getCountersList())
+        .containsExactly(1L, 1L);
+
+    assertThat(await(prepare(1))).isInstanceOf(CommandResult.Refused.class);
+    assertThat(snapshot("a", "z")).containsExactly("1", "");
+  }
+
+  @Test
+  void votesOutliveAPowerCutOfAllNodes() {
+    prepareAll();
+    cluster.nodes.forEach(node -> node.stop(true, Duration.ZERO));
+    world.run(Duration.ofSeconds(20));
+
+    assertThat(snapshot("a", "z")).containsExactly("voted", "voted");
+  }
+
+  @Test
+  void fullDisksRefuseNewCommitsButLetOldOnesEnd() {
+    prepareAll();
+    cluster.nodes.forEach(node -> node.leave(SimulatedNode.Room.RESERVE));
+
+    assertThat(snapshot("a", "z")).containsExactly("voted", "voted");
+    assertRefused(commit(write(put("a", "1"), put("z", "1"))), Reason.DISK_FULL, "");
+  }
+
+  @Test
+  void callersWhoCannotWaitForALockHearThatNothingChanged() {
+    prepareAll();
+    RequestHeader.Builder hurry = RequestHeader.newBuilder().setTimeoutMillis(120);
+
+    var commit = send(commit(write(put("a", "1"), put("z", "1")).setHeader(hurry)));
+    var write = send(StreamCall.newBuilder().setWrite(write(put("a", "2")).setHeader(hurry)));
+
+    assertThat(await(commit).getError().getReason())
+        .isIn(Reason.CONFLICT, Reason.DEADLINE_EXCEEDED);
+    assertThat(await(write).getError().getReason()).isEqualTo(Reason.DEADLINE_EXCEEDED);
+    assertThat(snapshot("a", "z")).containsExactly("voted", "voted");
+  }
+
+  @Test
+  void aWatchBeginsAfterTheCommitsThatWereOnlyVotesWhenItOpened() {
+    prepareAll();
+    List<WatchUpdate> updates = new ArrayList<>();
+    stream(
+        WatchGrpc.getStreamMethod(),
+        WatchRequest.newBuilder()
+            .setOpen(WatchCursor.newBuilder().setPrefix(true))
+            .setCreditBytes(1 << 20)
+            .build(),
+        response -> updates.addAll(response.getUpdatesList()));
+    assertThat(world.runUntil(() -> !updates.isEmpty(), Duration.ofSeconds(5))).isTrue();
+
+    call(commit(write(put("b", "1"), put("y", "1"))));
+    world.run(Duration.ofSeconds(3));
+
+    assertThat(updates)
+        .flatExtracting(WatchUpdate::getChangesList)
+        .extracting(WatchChange::getKey)
+        .containsExactlyInAnyOrder(bytes("b"), bytes("y"));
+  }
+
+  @Test
+  void nobodyStarvesOnHotKeysWhileTheirShardSplitsAndMerges() {
+    List<String> accounts = List.of("a", "c", "y", "z");
+    List<List<StreamReply>> clients = new ArrayList<>();
+    for (int i = 0; i < 6; i++) {
+      clients.add(
+          repeat(
+              () ->
+                  commit(
+                      write(
+                          add(world.any(accounts), -1),
+                          add("a", 0),
+                          add(world.any(accounts), 1),
+                          add("c", 0)))));
+    }
+    clients.add(repeat(() -> StreamCall.newBuilder().setWrite(write(add("a", 0)))));
+    List<StreamReply> snapshots =
+        repeat(() -> StreamCall.newBuilder().setSnapshotGet(keys("a", "c", "y", "z")));
+    clients.add(snapshots);
+
+    long left = cluster.map().find(bytes("a")).shardId();
+    cluster.call(
+        cluster.leaderOf(ShardMap.META_SHARD_ID).orElseThrow(),
+        AdminGrpc.getSplitShardMethod(),
+        SplitShardRequest.newBuilder().setShardId(left).setAt(bytes("b")).build(),
+        answer -> {});
+    assertThat(
+            world.runUntil(
+                () -> cluster.map().find(bytes("c")).shardId() != left, Duration.ofSeconds(30)))
+        .isTrue();
+    cluster.call(
+        cluster.leaderOf(ShardMap.META_SHARD_ID).orElseThrow(),
+        AdminGrpc.getMergeShardsMethod(),
+        MergeShardsRequest.newBuilder()
+            .setLeftShardId(left)
+            .setRightShardId(cluster.map().find(bytes("c")).shardId())
+            .build(),
+        answer -> {});
+    assertThat(
+            world.runUntil(
+                () ->
+                    cluster.map().byId(left) == null
+                        && clients.stream()
+                            .allMatch(
+                                replies ->
+                                    replies.stream().filter(reply -> !reply.hasError()).count()
+                                        >= 30),
+                Duration.ofSeconds(30)))
+        .isTrue();
+    repeating = false;
+
+    assertThat(snapshots)
+        .allSatisfy(
+            reply ->
+                assertThat(
+                        values(reply).stream()
+                            .mapToLong(value -> value.isEmpty() ? 0 : Long.parseLong(value))
+                            .sum())
+                    .isZero());
+  }
+
+  private List<StreamReply> repeat(Supplier<StreamCall.Builder> calls) {
+    List<StreamReply> replies = new ArrayList<>();
+    repeat(calls, replies);
+    return replies;
+  }
+
+  private void repeat(Supplier<StreamCall.Builder> calls, List<StreamReply> replies) {
+    var unused =
+        send(calls.get())
+            .thenAccept(
+                reply -> {
+                  replies.add(reply);
+                  if (repeating) {
+                    repeat(calls, replies);
+                  }
+                });
+  }
+
+  /** Plays a coordinator that dies with all votes in hand. */
+  private void prepareAll() {
+    for (var vote : List.of(prepare(0), prepare(1))) {
+      assertThat(await(vote)).isInstanceOf(CommandResult.Prepared.class);
+    }
+  }
+
+  private CompletableFuture<CommandResult> prepare(int part) {
+    byte[] step =
+        StepCodec.encode(new TransactionStep.Prepare(ABANDONED, SPANS, part, 0, List.of()));
+    PartRequest.Builder request =
+        PartRequest.newBuilder()
+            .setStep(ByteString.copyFrom(step))
+            .setWrite(write(put(SPANS.get(part).first().toUtf8(), "voted")));
+    return send(StreamCall.newBuilder().setPart(request))
+        .thenApply(reply -> ResultCodec.decode(reply.getPart().getResult().toByteArray()));
+  }
+
+  private long intents() {
+    return cluster.running().stream()
+        .mapToLong(up -> up.plane().replicas().withIntents().size())
+        .sum();
+  }
+
+  private long lockedKeys() {
+    return cluster.running().stream()
+        .mapToLong(up -> up.plane().services().transactions().lockedKeys())
+        .sum();
+  }
+
+  private List<String> snapshot(String... keys) {
+    return values(call(StreamCall.newBuilder().setSnapshotGet(keys(keys))));
+  }
+
+  private static List<String> values(StreamReply reply) {
+    return reply.getBatchGet().getValuesList().stream()
+        .map(value -> value.getValue().toStringUtf8())
+        .toList();
+  }
+
+  @CanIgnoreReturnValue
+  private StreamReply call(StreamCall.Builder call) {
+    return await(send(call));
+  }
+
+  private <T> T await(CompletableFuture<T> reply) {
+    assertThat(world.runUntil(reply::isDone, Duration.ofSeconds(20)))
+        .as("answered; %s", world.findings())
+        .isTrue();
+    return reply.join();
+  }
+
+  private CompletableFuture<StreamReply> send(StreamCall.Builder call) {
+    CompletableFuture<StreamReply> reply = new CompletableFuture<>();
+    var stream =
+        stream(
+            KvGrpc.getStreamMethod(),
+            StreamRequest.newBuilder().addCalls(call).build(),
+            response -> reply.complete(response.getReplies(0)));
+    stream.halfClose();
+    return reply;
+  }
+
+  /** To any node. */
+  @CanIgnoreReturnValue
+  private <Q, R> ClientCall<Q, R> stream(
+      MethodDescriptor<Q, R> method, Q request, Consumer<R> reader) {
+    ClientCall<Q, R> stream =
+        cluster.to(world.any(cluster.nodes)).newCall(method, CallOptions.DEFAULT);
+    stream.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onMessage(R response) {
+            reader.accept(response);
+          }
+        },
+        new Metadata());
+    stream.request(Integer.MAX_VALUE);
+    stream.sendMessage(request);
+    return stream;
+  }
+
+  private static StreamCall.Builder commit(WriteRequest.Builder request) {
+    return StreamCall.newBuilder().setCommit(request);
+  }
+
+  private static StreamCall.Builder get(String key, ReadMode mode) {
+    return StreamCall.newBuilder()
+        .setGet(
+            GetRequest.newBuilder()
+                .setKey(bytes(key))
+                .setHeader(RequestHeader.newBuilder().setRead(mode)));
+  }
+
+  private static BatchGetRequest.Builder keys(String... keys) {
+    return BatchGetRequest.newBuilder()
+        .addAllKeys(Stream.of(keys).map(TransactionsTest::bytes).toList());
+  }
+
+  private static WriteRequest.Builder write(Mutation.Builder... mutations) {
+    WriteRequest.Builder request = WriteRequest.newBuilder();
+    Stream.of(mutations).forEach(request::addMutations);
+    return request;
+  }
+
+  private static Mutation.Builder put(String key, String value) {
+    return Mutation.newBuilder()
+        .setPut(Mutation.Put.newBuilder().setKey(bytes(key)).setValue(bytes(value)));
+  }
+
+  private static Mutation.Builder add(String key, long delta) {
+    return Mutation.newBuilder()
+        .setIncrement(Mutation.Increment.newBuilder().setKey(bytes(key)).setDelta(delta));
+  }
+
+  private static Condition.Builder absent(String key) {
+    return Condition.newBuilder().setKey(bytes(key)).setAbsent(true);
+  }
+
+  private static Session.Builder session(long sequence) {
+    return Session.newBuilder()
+        .setClientId(bytes("sixteen bytes id"))
+        .setSequence(sequence)
+        .setAcknowledgedBelow(1);
+  }
+
+  private static Span span(String key) {
+    return new Span(Slice.utf8(key), Slice.utf8(key));
+  }
+
+  private static ByteString bytes(String text) {
+    return ByteString.copyFromUtf8(text);
+  }
+}

@@ -1,0 +1,112 @@
+package io.silkkv.raftsm.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.TransactionStep.Abort;
+import io.silkkv.raftsm.command.TransactionStep.Commit;
+import io.silkkv.raftsm.command.TransactionStep.Forget;
+import io.silkkv.raftsm.command.TransactionStep.Inquire;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class StepCodecTest {
+  private static final HexFormat HEX = HexFormat.of();
+  private static final Attempt ATTEMPT = new Attempt(-1, 300, 2);
+  private static final String ATTEMPT_HEX = "ffffffffffffffff" + "ac02" + "0000000000000002";
+  private static final Slice A = Slice.utf8("a");
+  private static final Slice B = Slice.utf8("b");
+  private static final Slice Z = Slice.utf8("z");
+
+  @Test
+  void theFormatsOfStepsDoNotChange() {
+    assertFormat(
+        new Prepare(ATTEMPT, List.of(new Span(A, B), new Span(Z, Z)), 1, 5, List.of(Z)),
+        "01" + ATTEMPT_HEX + "02" + "01610162" + "017a00" + "01" + "0000000000000005" + "01017a");
+    assertFormat(new Inquire(ATTEMPT, 63, A), "02" + ATTEMPT_HEX + "3f" + "0161");
+    assertFormat(
+        new Commit(ATTEMPT, A, List.of(-2L)), "03" + ATTEMPT_HEX + "0161" + "01fffffffffffffffe");
+    assertFormat(new Abort(ATTEMPT, A, null), "04" + ATTEMPT_HEX + "0161");
+    assertFormat(
+        new Abort(ATTEMPT, A, new CommandResult.ConditionFailed(3, 9)),
+        "05" + ATTEMPT_HEX + "0161" + "020309");
+    assertFormat(new Forget(List.of(ATTEMPT), A), "06" + "01" + ATTEMPT_HEX + "0161");
+  }
+
+  private static void assertFormat(TransactionStep step, String hex) {
+    assertThat(HEX.formatHex(StepCodec.encode(step))).isEqualTo(hex);
+    byte[] bytes = HEX.parseHex(hex);
+    assertThat(StepCodec.decode(bytes)).isEqualTo(step);
+    assertThat(StepCodec.finishes(bytes[0]))
+        .isEqualTo(Command.of(new WriteBatch()).as(step).finishes());
+    for (int length = 0; length < bytes.length; length++) {
+      byte[] cut = Arrays.copyOf(bytes, length);
+      assertThatThrownBy(() -> StepCodec.decode(cut)).isInstanceOf(EntryFormatException.class);
+    }
+  }
+
+  @Test
+  void anEntryWithAStepHasVersionEightWhateverFollowsIt() {
+    Command step = Command.of(new WriteBatch().delete(A)).as(new Abort(ATTEMPT, A, null));
+    byte[] entry = Entries.encode(1, 0, List.of(step, Command.watching(5)));
+
+    assertThat(HEX.formatHex(entry, 0, entry.length - 4))
+        .isEqualTo(
+            "08"
+                + "0100"
+                + "02" // version, time, bound, commands
+                + "07"
+                + "28"
+                + "00"
+                + "01020161"
+                + "0000"
+                + "04"
+                + ATTEMPT_HEX
+                + "0161" // the step
+                + "07"
+                + "08"
+                + "0000"
+                + "0500");
+    Command read = Entries.decode(entry).commands().get(0);
+    assertThat(read.step()).isEqualTo(step.step());
+    assertThat(EntryCodec.encodedBytes(read)).isEqualTo(EntryCodec.encode(step).length);
+  }
+
+  @Test
+  void aStepThatNoReplicaCouldApplyIsNotRead() {
+    for (String hex :
+        List.of(
+            "07",
+            "02" + ATTEMPT_HEX + "40" + "0161",
+            "05" + ATTEMPT_HEX + "0161" + "0100",
+            "01" + ATTEMPT_HEX + "0101620161" + "00" + "0000000000000000" + "00")) {
+      assertThatThrownBy(() -> StepCodec.decode(HEX.parseHex(hex)), hex)
+          .isInstanceOf(EntryFormatException.class);
+    }
+  }
+
+  @Test
+  void theFormatsOfResultsDoNotChange() {
+    Map.<CommandResult, String>of(
+            new CommandResult.Prepared(Map.of(2, 1L, 0, 3L)),
+                "0502" + "000000000000000003" + "020000000000000001",
+            new CommandResult.Refused(300), "06ac02",
+            new CommandResult.Repeated(new CommandResult.Applied(4)), "070104",
+            new CommandResult.Ended(2), "0802",
+            new CommandResult.Locked(), "09",
+            new CommandResult.Moved(), "0a",
+            new CommandResult.SessionExpired(), "0b",
+            new CommandResult.Rejected(1, CommandResult.Fault.OVERFLOW), "040102")
+        .forEach(
+            (result, hex) -> {
+              assertThat(HEX.formatHex(ResultCodec.encode(result))).isEqualTo(hex);
+              assertThat(ResultCodec.decode(HEX.parseHex(hex))).isEqualTo(result);
+            });
+  }
+}

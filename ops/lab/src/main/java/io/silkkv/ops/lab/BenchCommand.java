@@ -28,6 +28,7 @@ final class BenchCommand implements Runnable {
         .addSubcommand(new BenchClusterCommand(console))
         .addSubcommand(new BenchBulkCommand(console))
         .addSubcommand(new BenchWatchCommand(console))
+        .addSubcommand(new BenchTransactionsCommand(console))
         .addSubcommand(new BenchAvailabilityCommand(console))
         .addSubcommand(new BenchCompareCommand(console));
   }

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
+import io.silkkv.client.KvLock;
 import io.silkkv.router.tls.TestAuthority;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -48,6 +50,13 @@ class EmbeddedSilkKvIT {
         EmbeddedSilkKv other = EmbeddedSilkKv.start(Map.of("cluster.shards", "3"))) {
       one.client().withDeadline(PATIENT).put("a", "1");
       assertThat(other.client().withDeadline(PATIENT).get("a")).isEmpty();
+      try (KvLock lock = other.client().lock("lock")) {
+        KvBatch acrossShards = KvBatch.create().ifHeld(lock).put("0", "1").put("z", "1");
+        assertThat(other.client().commit(acrossShards).applied()).isTrue();
+      }
+      boolean same =
+          other.client().transact(tx -> tx.get("0").isPresent() == tx.get("z").isPresent());
+      assertThat(same).isTrue();
     }
 
     assertThat(one.dataDirectory().getParent()).doesNotExist();

@@ -1,5 +1,6 @@
 package io.silkkv.ops;
 
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.KvScan;
@@ -10,14 +11,11 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
-import io.silkkv.ops.load.TsvText;
 import io.silkkv.router.Limits;
 import java.io.BufferedOutputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,7 +38,7 @@ import picocli.CommandLine.ParseResult;
     mixinStandardHelpOptions = true,
     preprocessor = DataArgument.LeadingDashes.class,
     footer = {"", "Write -- before a key or value that looks like an option (--word, -h, -V)."},
-    synopsisSubcommandLabel = "(get | put | touch | incr | del | scan | watch)")
+    synopsisSubcommandLabel = "(get | put | touch | incr | del | scan | txn | watch)")
 final class KvCommand {
   private static final int DEADLINE_SECONDS = 5;
 
@@ -54,7 +52,9 @@ final class KvCommand {
   }
 
   static CommandLine commandLine(Console console) {
-    return new CommandLine(new KvCommand(console)).addSubcommand(new KvWatchCommand(console));
+    return new CommandLine(new KvCommand(console))
+        .addSubcommand(new KvTxnCommand(console))
+        .addSubcommand(new KvWatchCommand(console));
   }
 
   @Command(
@@ -117,6 +117,7 @@ final class KvCommand {
           @Nullable Path file,
       @Option(names = "--ttl", paramLabel = "TIME", description = "Lifetime, such as 30s or 7d.")
           @Nullable DataArgument ttl,
+      @Mixin Conditions.Options conditions,
       @Parameters(paramLabel = "KEY") DataArgument key,
       @Parameters(paramLabel = "VALUE", arity = "0..1") @Nullable DataArgument value) {
     if ((value == null) == (file == null)) {
@@ -125,6 +126,16 @@ final class KvCommand {
     byte[] bytes = value == null ? content(Objects.requireNonNull(file)) : value.bytes(hex);
     Duration lifetime = ttl == null ? null : Lifetime.parse(ttl);
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
+      if (conditions.any()) {
+        KvBatch batch =
+            lifetime == null
+                ? KvBatch.create().put(key.bytes(hex), bytes)
+                : KvBatch.create().put(key.bytes(hex), bytes, lifetime);
+        conditions
+            .send(client, batch, key, hex, console)
+            .ifPresent(version -> console.out().println("version " + version));
+        return ExitCode.OK;
+      }
       long version =
           lifetime == null
               ? client.put(key.bytes(hex), bytes)
@@ -195,8 +206,10 @@ final class KvCommand {
     while (parsed.hasSubcommand()) {
       parsed = parsed.subcommand();
     }
-    if (parsed.commandSpec().qualifiedName().equals("silkkv kv put")
-        && parsed.matchedPositionals().size() == 1
+    String command = parsed.commandSpec().qualifiedName();
+    int given = parsed.matchedPositionals().size();
+    if (((command.equals("silkkv kv put") && given == 1)
+            || (command.equals("silkkv kv txn") && given > 0))
         && (parsed.isUsageHelpRequested() || parsed.isVersionHelpRequested())) {
       throw new ParameterException(
           parsed.commandSpec().commandLine(),
@@ -222,6 +235,8 @@ final class KvCommand {
     @Option(names = "--yes", description = "Do not ask or warn before all keys are removed.")
     private boolean yes;
 
+    @Mixin private Conditions.Options conditions = new Conditions.Options();
+
     @Parameters(paramLabel = "KEY", arity = "0..1")
     private @Nullable DataArgument key;
 
@@ -229,6 +244,10 @@ final class KvCommand {
       int given = (key == null ? 0 : 1) + (prefix == null ? 0 : 1) + (range == null ? 0 : 1);
       if (given != 1) {
         throw new OpsException(ExitCode.BAD_INPUT, "give one of KEY, --prefix and --range");
+      }
+      if (key == null && conditions.any()) {
+        throw new OpsException(
+            ExitCode.BAD_INPUT, "a condition needs a KEY, not --prefix or --range");
       }
       if (range != null && range.length > 2) {
         throw new OpsException(ExitCode.BAD_INPUT, "give --range only once");
@@ -247,8 +266,11 @@ final class KvCommand {
       return null;
     }
 
-    private void remove(KvClient client) {
-      if (key != null) {
+    private void remove(KvClient client, Console console) {
+      if (key != null && conditions.any()) {
+        var unused =
+            conditions.send(client, KvBatch.create().delete(key.bytes(hex)), key, hex, console);
+      } else if (key != null) {
         client.delete(key.bytes(hex));
       } else if (range != null) {
         client.deleteRange(range[0].bytes(hex), range[1].bytes(hex));
@@ -269,7 +291,7 @@ final class KvCommand {
       confirm(danger);
     }
     try (KvClient client = cluster.connect(DEADLINE_SECONDS)) {
-      arguments.remove(client);
+      arguments.remove(client, console);
       return ExitCode.OK;
     }
   }
@@ -356,12 +378,14 @@ final class KvCommand {
         return ExitCode.OK;
       }
     }
+    EntryLines lines = new EntryLines(console, arguments.hex);
     // Not closed: standard output is not this command's to close.
     OutputStream out = new BufferedOutputStream(console.out(), 1 << 16);
     try (KvClient client = arguments.connect(cluster);
         KvScan scan = read.of(client).scan(options)) {
       while (scan.hasNext()) {
-        print(out, scan.next(), arguments);
+        KvEntry entry = scan.next();
+        lines.print(out, entry.key(), arguments.keysOnly ? null : entry.value());
       }
     }
     out.flush();
@@ -369,30 +393,6 @@ final class KvCommand {
       throw new OpsException(ExitCode.FAULT, "standard output was closed before the scan ended");
     }
     return ExitCode.OK;
-  }
-
-  private void print(OutputStream out, KvEntry entry, ScanArguments arguments) throws IOException {
-    if (console.terminals().out()) {
-      ByteArrayOutputStream line = new ByteArrayOutputStream();
-      writeLine(line, entry, arguments);
-      out.write(ByteText.printable(line.toByteArray()).getBytes(StandardCharsets.UTF_8));
-    } else {
-      writeLine(out, entry, arguments);
-    }
-  }
-
-  private static void writeLine(OutputStream out, KvEntry entry, ScanArguments arguments)
-      throws IOException {
-    TsvText.writeKey(out, arguments.hex ? hexDigits(entry.key()) : entry.key());
-    if (!arguments.keysOnly) {
-      out.write('\t');
-      TsvText.write(out, arguments.hex ? hexDigits(entry.value()) : entry.value());
-    }
-    out.write('\n');
-  }
-
-  private static byte[] hexDigits(byte[] bytes) {
-    return HexFormat.of().formatHex(bytes).getBytes(StandardCharsets.US_ASCII);
   }
 
   private byte[] content(Path file) {

@@ -19,18 +19,41 @@ final class Lifetime {
   private Lifetime() {}
 
   static Duration parse(DataArgument ttl) {
-    Matcher parts = TEXT.matcher(ttl.typed());
-    if (parts.matches()) {
-      long count = Long.parseLong(parts.group(1));
-      long unit = Objects.requireNonNull(UNIT_MILLIS.get(parts.group(2)));
-      if (count > 0 && count <= Limits.MAX_TTL_MILLIS / unit) {
-        return Duration.ofMillis(count * unit);
-      }
+    return parse("--ttl", ttl);
+  }
+
+  static Duration parse(String what, DataArgument ttl) {
+    return parse(what, ttl, "1ms", Duration.ofMillis(Limits.MAX_TTL_MILLIS).toDays() + "d");
+  }
+
+  /**
+   * @param what names it in an error
+   */
+  static Duration parse(String what, DataArgument ttl, String least, String most) {
+    long millis = millis(ttl.typed());
+    if (millis >= millis(least) && millis <= millis(most)) {
+      return Duration.ofMillis(millis);
     }
     throw new OpsException(
         ExitCode.BAD_INPUT,
-        "--ttl is '"
+        what
+            + " is '"
             + ByteText.printable(ttl.bytes(false))
-            + "', but must be from 1ms to 36525d, with a unit of ms, s, m, h or d");
+            + "', but must be from "
+            + least
+            + " to "
+            + most
+            + ", with a unit of ms, s, m, h or d");
+  }
+
+  /** 0 for what is no lifetime. */
+  private static long millis(String text) {
+    Matcher parts = TEXT.matcher(text);
+    if (!parts.matches()) {
+      return 0;
+    }
+    long count = Long.parseLong(parts.group(1));
+    long unit = Objects.requireNonNull(UNIT_MILLIS.get(parts.group(2)));
+    return count <= Limits.MAX_TTL_MILLIS / unit ? count * unit : 0;
   }
 }

@@ -36,7 +36,7 @@ import picocli.CommandLine.ParameterException;
     footer = {
       "",
       "Exit codes: 0 done, 1 not found or different, 2 bad input, 3 the cluster does not answer,",
-      "70 fault, 75 address or directory in use, 77 certificate, token or right refused."
+      "70 fault, 75 address, directory or lock in use, 77 certificate, token or right refused."
     })
 public final class OpsMain {
   /** Held, because the JDK forgets the level of a logger that nobody holds. */
@@ -78,6 +78,7 @@ public final class OpsMain {
             .addSubcommand(new UpCommand(console))
             .addSubcommand(new NodeCommand())
             .addSubcommand(KvCommand.commandLine(console))
+            .addSubcommand(new LockCommand(console))
             .addSubcommand(new StatusCommand(console))
             .addSubcommand(new EventsCommand(console))
             .addSubcommand(new OptionsCommand(console))

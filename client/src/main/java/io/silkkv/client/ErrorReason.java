@@ -64,5 +64,7 @@ public enum ErrorReason {
   /** Other transactions kept the keys of this one locked. */
   CONFLICT,
   /** A transaction no longer had its lock. */
-  LOCK_LOST
+  LOCK_LOST,
+  /** A role of the user had used up its calls or bytes per second. */
+  RATE_LIMITED
 }

@@ -64,8 +64,9 @@ public abstract sealed class KvException extends RuntimeException {
   }
 
   /**
-   * More is in flight than allowed ({@link ErrorReason#OVERLOADED}), or more is stored ({@link
-   * ErrorReason#DISK_FULL}): slow down and try again later, or delete.
+   * More is in flight than allowed ({@link ErrorReason#OVERLOADED}), more is sent ({@link
+   * ErrorReason#RATE_LIMITED}), or more is stored ({@link ErrorReason#DISK_FULL}): slow down and
+   * try again later, or delete.
    */
   public static final class Overloaded extends KvException {
     private static final long serialVersionUID = 1;
@@ -222,7 +223,8 @@ public abstract sealed class KvException extends RuntimeException {
       case UNAUTHENTICATED, PERMISSION_DENIED -> new AccessDenied(reason, message, maybeApplied);
       case VIEW_EXPIRED -> new ViewExpired(message);
       case HISTORY_LOST -> new HistoryLost(message);
-      case OVERLOADED, DISK_FULL, CONFLICT -> new Overloaded(reason, message, maybeApplied);
+      case OVERLOADED, RATE_LIMITED, DISK_FULL, CONFLICT ->
+          new Overloaded(reason, message, maybeApplied);
       case SESSION_EXPIRED -> new SessionExpired(message, maybeApplied);
       case DEADLINE_EXCEEDED -> new DeadlineExceeded(message, maybeApplied, null);
       case DATA_CORRUPT, INTERNAL -> new NodeFault(reason, message, maybeApplied);
@@ -258,6 +260,7 @@ public abstract sealed class KvException extends RuntimeException {
       case NOT_A_NUMBER -> ErrorReason.NOT_A_NUMBER;
       case COUNTER_OVERFLOW -> ErrorReason.COUNTER_OVERFLOW;
       case UNSUPPORTED -> ErrorReason.UNSUPPORTED;
+      case RATE_LIMITED -> ErrorReason.RATE_LIMITED;
       case CONFLICT -> ErrorReason.CONFLICT;
       // A newer node may know reasons that this client does not.
       case INTERNAL, REASON_UNSPECIFIED, UNRECOGNIZED -> ErrorReason.INTERNAL;

@@ -67,6 +67,7 @@ final class RetryPolicy {
       case SESSION_EXPIRED -> Advice.NEW_SESSION;
       case NO_LEADER,
           OVERLOADED,
+          RATE_LIMITED,
           CONFLICT,
           TOO_MANY_HOPS,
           DEADLINE_EXCEEDED,

@@ -131,7 +131,7 @@ public final class KvErrors {
           Status.Code.FAILED_PRECONDITION;
       case NOT_LEADER, NO_LEADER, UNAVAILABLE, SHUTTING_DOWN, TOO_MANY_HOPS, TOO_STALE ->
           Status.Code.UNAVAILABLE;
-      case OVERLOADED, DISK_FULL -> Status.Code.RESOURCE_EXHAUSTED;
+      case OVERLOADED, DISK_FULL, RATE_LIMITED -> Status.Code.RESOURCE_EXHAUSTED;
       case CONFLICT -> Status.Code.ABORTED;
       case DEADLINE_EXCEEDED -> Status.Code.DEADLINE_EXCEEDED;
       case UNAUTHENTICATED -> Status.Code.UNAUTHENTICATED;

@@ -55,7 +55,7 @@ final class Allowance {
             ? limits.getCallsPerSecond() + " calls"
             : limits.getBytesPerSecond() + " bytes";
     return KvErrors.retryLater(
-        Reason.OVERLOADED,
+        Reason.RATE_LIMITED,
         Math.max(forCalls, forBytes),
         "role "
             + role

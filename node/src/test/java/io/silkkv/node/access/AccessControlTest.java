@@ -365,7 +365,7 @@ class AccessControlTest {
             () -> alone("batch", get),
             () -> alone("batch", scan))) {
       ErrorDetail refusal = KvErrors.fromStatus(catchThrowable(call));
-      assertThat(refusal.getReason()).isEqualTo(Reason.OVERLOADED);
+      assertThat(refusal.getReason()).isEqualTo(Reason.RATE_LIMITED);
       assertThat(refusal.getRetryAfterMillis()).isBetween(1, 610_000);
     }
     streamed("ann", 0, get);

@@ -124,7 +124,7 @@ class CallerTest {
     assertThat(admitted("root", 500)).isEqualTo(500);
 
     ErrorDetail refusal = admit("ann");
-    assertThat(refusal.getReason()).isEqualTo(Reason.OVERLOADED);
+    assertThat(refusal.getReason()).isEqualTo(Reason.RATE_LIMITED);
     assertThat(refusal.getApplied()).isEqualTo(Applied.NEVER);
     assertThat(refusal.getMessage()).contains("role r is limited to 100 calls");
     millis += refusal.getRetryAfterMillis();

@@ -30,7 +30,7 @@ cluster:
   # shards: 1
 
   # Large shards are split, but never between keys that are equal up to their second "/".
-  # So a batch over user/17/profile and user/17/cart stays atomic. See docs/placement.md.
+  # So one write may change user/17/profile and user/17/cart. See docs/placement.md.
   keep-together: "2:/"
 
   # Copies of each shard, once there are nodes for them.

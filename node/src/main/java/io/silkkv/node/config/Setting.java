@@ -119,7 +119,7 @@ public final class Setting<T> {
           "cluster.keep-together",
           ValueType.keepTogether(),
           "unset",
-          "Keys that an automatic split never separates, so that batches over them stay atomic."
+          "Keys that an automatic split never separates, so that one `write` may change them all."
               + " `2:/`: those equal up to their second `/`. `prefix:8`: up to their eighth byte."
               + " `none`: any cut is allowed. `unset`: no automatic splits.");
 

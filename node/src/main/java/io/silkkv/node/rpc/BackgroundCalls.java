@@ -48,7 +48,7 @@ public final class BackgroundCalls {
   private static final long PAGE_ENTRIES = 256;
 
   /** Rests under full pressure, in lengths of the round before. */
-  private static final double REST = 9;
+  private static final double REST = 19;
 
   /** The part of a round that this node does not see: its replies, and the next requests. */
   private static final long UNSEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);

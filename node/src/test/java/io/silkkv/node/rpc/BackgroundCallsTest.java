@@ -129,7 +129,7 @@ class BackgroundCallsTest {
 
     Client live = new Client(put(RequestHeader.getDefaultInstance()), 3, LONG);
     world.run(Duration.ofMillis(300));
-    assertThat(bulk.rate()).isBetween(200, 300);
+    assertThat(bulk.rate()).isBetween(100, 150);
     assertThat(live.slowestNanos).isEqualTo(WORK.toNanos());
 
     live.stopped = true;
@@ -174,7 +174,7 @@ class BackgroundCallsTest {
     foreground.heard(1_000);
     ScanRequest.Builder all = ScanRequest.newBuilder().setHeader(BACKGROUND);
     Client scans = new Client(StreamCall.newBuilder().setScan(all).build(), 8, LONG);
-    assertThat(scans.rate()).isBetween(10, 20);
+    assertThat(scans.rate()).isBetween(5, 10);
     assertThat(largestRound).isOne();
   }
 
@@ -186,7 +186,7 @@ class BackgroundCallsTest {
     world.run(Duration.ofSeconds(40));
     assertThat(bulk.errors).isEmpty();
     assertThat(bulk.slowestNanos).isLessThan(Duration.ofSeconds(15).toNanos());
-    assertThat(largestRound).isLessThan(1_000 / Math.min(seconds, 15));
+    assertThat(largestRound).isLessThan(2_000 / Math.min(seconds, 15));
   }
 
   @Test
@@ -194,7 +194,7 @@ class BackgroundCallsTest {
     foreground.heard(1_000);
     new Client(PUT, 4_000, LONG);
     Client light = new Client(PUT, 1, LONG);
-    assertThat(light.rate()).isGreaterThan(10);
+    assertThat(light.rate()).isGreaterThan(5);
   }
 
   @Test

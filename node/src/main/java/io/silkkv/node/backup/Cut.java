@@ -2,11 +2,11 @@ package io.silkkv.node.backup;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.EngineClosedException;
-import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.transaction.PinnedShard;
 import io.silkkv.v1.PinCutRequest;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -88,9 +88,9 @@ final class Cut implements AutoCloseable {
     if (replica == null || replica.appliedIndex() < shard.getIndex()) {
       return false;
     }
-    ReadView view;
+    PinnedShard pinned;
     try {
-      view = replica.engine().view();
+      pinned = replica.pin();
     } catch (EngineClosedException inRepair) {
       return false;
     }
@@ -98,10 +98,10 @@ final class Cut implements AutoCloseable {
     Slice end = replica.end();
     Slice wanted = Slice.wrap(shard.getEnd().toByteArray());
     if (end != null && (wanted.isEmpty() || end.compareTo(wanted) < 0)) {
-      view.close();
+      pinned.view().close();
       throw new CutLostException("shard " + shardId + " is being split");
     }
-    images.put(shardId, new Image(replica, view, files, directories.apply(shardId)));
+    images.put(shardId, new Image(replica, pinned, files, directories.apply(shardId)));
     return true;
   }
 

@@ -7,17 +7,21 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.raftsm.ShardReplica;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.PinnedShard;
 import io.silkkv.raftsm.transfer.PinnedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One shard of a cut. It begins as a view, which is quick to take while writes wait. Flushes and
  * compactions keep what a view sees, so a later checkpoint still has it. From then on hard links
- * keep the files, even if the shard leaves this node.
+ * keep the files, even if the shard leaves this node. The intents of the same moment become one
+ * more file.
  *
  * <p>Thread-safe. The monitor is held during file I/O.
  */
@@ -27,14 +31,19 @@ final class Image implements AutoCloseable {
   private final FileSystem files;
   private final Path directory;
 
+  /** Empty after the export. */
+  @GuardedBy("this")
+  private List<Intent> intents;
+
   /** Null before the export. */
   @GuardedBy("this")
   private @Nullable PinnedFiles pinned;
 
   /** Takes over the view. */
-  Image(ShardReplica replica, ReadView view, FileSystem files, Path directory) {
+  Image(ShardReplica replica, PinnedShard shard, FileSystem files, Path directory) {
     this.replica = replica;
-    this.view = view;
+    this.view = shard.view();
+    this.intents = shard.intents();
     this.files = files;
     this.directory = directory;
   }
@@ -58,10 +67,14 @@ final class Image implements AutoCloseable {
       PinnedFiles made = PinnedFiles.of(replica.engine(), files, directory);
       try {
         checkView();
-      } catch (RuntimeException replaced) {
+        if (!intents.isEmpty()) {
+          made = made.with(VotesFile.NAME, VotesFile.of(intents).toByteArray());
+        }
+      } catch (IOException | RuntimeException e) {
         made.close();
-        throw replaced;
+        throw e;
       }
+      intents = List.of();
       view.close();
       pinned = made;
     }

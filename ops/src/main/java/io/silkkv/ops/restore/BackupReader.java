@@ -1,9 +1,11 @@
 package io.silkkv.ops.restore;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.silkkv.engine.ImageReader;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.node.backup.VotesFile;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.base.ExitCode;
@@ -11,7 +13,9 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.ingest.Scratch;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
+import io.silkkv.v1.ImageVotes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -19,14 +23,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
-/** The keys and values of a backup, in order. Each file is checked before it is used. */
+/**
+ * The keys and values of a backup, in order, with the transactions that had committed at its cut.
+ * Each file is checked before it is used. Not thread-safe.
+ */
 public final class BackupReader {
   private final Catalog catalog;
   private final Backup backup;
   private final Path scratch;
   private final Duration patience;
   private final AtomicLong fetched = new AtomicLong();
+
+  /** Null until a shard that is read has undecided writes. */
+  private @Nullable Ballot ballot;
 
   /**
    * Keeps the tables that it is reading in a new directory under {@code scratch}.
@@ -87,17 +98,32 @@ public final class BackupReader {
         Slice from = Collections.max(List.of(slice(start), slice(shard.start())));
         Slice to = Collections.min(List.of(bound(end), bound(shard.end())));
         if (from.compareTo(to) < 0) {
-          reader.scan(
-              new StoredImage(shard),
-              shard.sequence(),
-              from,
-              to,
-              new Sorter(shard.clockMillis(), permanent, expiring));
+          StoredImage image = new StoredImage(shard);
+          var sorter = new Sorter(shard.clockMillis(), permanent, expiring);
+          var overlay = new Overlay(committed(image, downloads.directory()), from, to, sorter);
+          reader.scan(image, shard.sequence(), from, to, overlay);
+          overlay.finish();
         }
       }
     } catch (CorruptionException e) {
       throw new OpsException(ExitCode.DAMAGED, "backup " + backup.id() + ": " + e.getMessage(), e);
     }
+  }
+
+  /** A range needs the votes of all shards too: other parts of its transactions lie there. */
+  private List<ImageVotes.Write> committed(StoredImage image, Path downloads) throws IOException {
+    ImageVotes votes = image.votes(downloads);
+    if (votes.getVotesList().stream().allMatch(vote -> vote.getWritesCount() == 0)) {
+      return List.of();
+    }
+    if (ballot == null) {
+      Ballot counted = new Ballot();
+      for (Backup.Shard shard : backup.shards()) {
+        counted.count(new StoredImage(shard).votes(downloads));
+      }
+      ballot = counted;
+    }
+    return ballot.committed(votes);
   }
 
   /** Reads a range, and so checks every file that it needs. */
@@ -127,9 +153,24 @@ public final class BackupReader {
       shard.files().forEach(file -> files.put(file.name(), file));
     }
 
+    ImageVotes votes(Path downloads) throws IOException {
+      if (!files.containsKey(VotesFile.NAME)) {
+        return ImageVotes.getDefaultInstance();
+      }
+      Path copy = downloads.resolve(VotesFile.NAME);
+      fetch(VotesFile.NAME, copy);
+      try {
+        return ImageVotes.parseFrom(Files.readAllBytes(copy));
+      } catch (InvalidProtocolBufferException e) {
+        throw new CorruptionException(VotesFile.NAME, -1, String.valueOf(e.getMessage()));
+      } finally {
+        Files.delete(copy);
+      }
+    }
+
     @Override
     public List<String> names() {
-      return List.copyOf(files.keySet());
+      return files.keySet().stream().filter(name -> !name.equals(VotesFile.NAME)).toList();
     }
 
     @Override

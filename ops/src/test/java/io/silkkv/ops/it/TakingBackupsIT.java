@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.client.KvBatch;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.node.backup.VotesFile;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
 import io.silkkv.ops.backup.take.BackupRun;
@@ -15,6 +17,7 @@ import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DropCutRequest;
 import io.silkkv.v1.ExportImageRequest;
 import io.silkkv.v1.HoldWritesRequest;
+import io.silkkv.v1.ImageVotes;
 import io.silkkv.v1.PinCutRequest;
 import io.silkkv.v1.ReadImageFileRequest;
 import io.silkkv.v1.ReleaseWritesRequest;
@@ -129,6 +132,74 @@ class TakingBackupsIT {
               put("a-held", "value");
               assertThat(leader.release(release(cut)).getExpired()).isTrue();
             });
+  }
+
+  @Test
+  void anImageHasTheVotesOfATransactionThatIsUndecided() {
+    TestCluster.within(PATIENCE)
+        .untilAsserted(
+            () -> {
+              String cut = UUID.randomUUID().toString();
+              var held = service(cluster.leader(SHARD));
+              held.hold(hold(cut, 4_000));
+              // The other shard votes. Nobody can decide while this one's log is held.
+              var commit =
+                  cluster
+                      .client()
+                      .async()
+                      .commit(KvBatch.create().put("z-voted", "yes").put("a-voted", "yes"));
+              try {
+                TestCluster.within(Duration.ofSeconds(3))
+                    .untilAsserted(
+                        () ->
+                            assertThat(votes(SHARD + 1).getVotesList())
+                                .anySatisfy(
+                                    vote -> {
+                                      assertThat(vote.getPartCount()).isEqualTo(2);
+                                      assertThat(vote.getParts()).isEqualTo(0b10);
+                                      assertThat(vote.getWritesList())
+                                          .extracting(
+                                              write ->
+                                                  write.getKey().toStringUtf8()
+                                                      + "="
+                                                      + write.getValue().toStringUtf8())
+                                          .containsExactly("z-voted=yes");
+                                    }));
+              } finally {
+                held.drop(DropCutRequest.newBuilder().setCutId(cut).build());
+                assertThat(commit.join().applied()).isTrue();
+                written.putAll(Map.of("a-voted", "yes", "z-voted", "yes"));
+              }
+            });
+  }
+
+  private ImageVotes votes(long shardId) throws IOException {
+    String cut = UUID.randomUUID().toString();
+    var node = service(cluster.leader(shardId));
+    node.pin(
+        PinCutRequest.newBuilder()
+            .setCutId(cut)
+            .setClusterId(clusterId())
+            .addShards(PinCutRequest.Shard.newBuilder().setShardId(shardId))
+            .build());
+    try {
+      for (var file :
+          node.export(ExportImageRequest.newBuilder().setCutId(cut).setShardId(shardId).build())
+              .getFilesList()) {
+        if (file.getName().equals(VotesFile.NAME)) {
+          var read =
+              ReadImageFileRequest.newBuilder()
+                  .setCutId(cut)
+                  .setShardId(shardId)
+                  .setName(file.getName())
+                  .setLength((int) file.getSize());
+          return ImageVotes.parseFrom(node.read(read.build()).getData());
+        }
+      }
+      return ImageVotes.getDefaultInstance();
+    } finally {
+      node.drop(DropCutRequest.newBuilder().setCutId(cut).build());
+    }
   }
 
   @Test

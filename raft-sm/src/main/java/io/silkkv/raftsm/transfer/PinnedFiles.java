@@ -3,7 +3,10 @@ package io.silkkv.raftsm.transfer;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.WritableFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -39,6 +42,16 @@ public record PinnedFiles(
       remove(files, directory);
       throw e;
     }
+  }
+
+  /** Adds a file. The result has the same directory, so only one of the two needs closing. */
+  public PinnedFiles with(String name, byte[] content) throws IOException {
+    try (WritableFile file = files.create(directory.resolve(name), IoClass.TRANSFER)) {
+      file.write(ByteBuffer.wrap(content));
+    }
+    SortedMap<String, Long> all = new TreeMap<>(sizes);
+    all.put(name, (long) content.length);
+    return new PinnedFiles(files, directory, position, Collections.unmodifiableSortedMap(all));
   }
 
   /** Deletes those that an earlier process left in a directory, if there is one. */

@@ -1,0 +1,46 @@
+package io.silkkv.node.backup;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.v1.ImageVotes;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/** The file of an image that holds its {@link ImageVotes}. */
+public final class VotesFile {
+  public static final String NAME = "VOTES";
+
+  private VotesFile() {}
+
+  /** What it says of a shard's intents. */
+  public static ImageVotes of(List<Intent> intents) {
+    ImageVotes.Builder votes = ImageVotes.newBuilder();
+    for (Intent intent : intents) {
+      votes
+          .addVotesBuilder()
+          .setAttempt(name(intent.attempt()))
+          .setPartCount(intent.spans().size())
+          .setParts(intent.parts())
+          .setCommitted(intent.committed())
+          .addAllWrites(intent.writes().stream().map(VotesFile::write).toList());
+    }
+    return votes.build();
+  }
+
+  private static ByteString name(Attempt attempt) {
+    ByteBuffer name = ByteBuffer.allocate(3 * Long.BYTES);
+    name.putLong(attempt.coordinator()).putLong(attempt.number()).putLong(attempt.nonce());
+    return ByteString.copyFrom(name.flip());
+  }
+
+  private static ImageVotes.Write write(WriteBatch.Mutation mutation) {
+    ImageVotes.Write.Builder write =
+        ImageVotes.Write.newBuilder().setKey(ByteString.copyFrom(mutation.key().toByteBuffer()));
+    if (mutation instanceof WriteBatch.Put put) {
+      write.setValue(ByteString.copyFrom(put.value().toByteBuffer())).setExpiresAt(put.expiresAt());
+    }
+    return write.build();
+  }
+}

@@ -30,7 +30,7 @@
 mtype = { COMMITTED, FAILED };
 
 /* What a shard knows of an attempt. */
-typedef Vote {
+typedef Intent {
   byte parts;     /* the keys of the parts that have voted yes; 0 for no record */
   byte locked;    /* this shard's keys among them, with their mutations */
   bool committed;
@@ -40,7 +40,7 @@ typedef Vote {
 typedef Shard {
   byte keys;
   mtype outcome; /* of the call, in the session table */
-  Vote vote[2]
+  Intent intent[2]
 };
 
 typedef Replies {
@@ -76,8 +76,8 @@ byte reshapes;
 
 /* In the processes below: attempt a, as seen through key k. */
 #define HERE shard[owner[k]]
-#define MINE HERE.vote[a]
-#define OTHER HERE.vote[1 - a]
+#define MINE HERE.intent[a]
+#define OTHER HERE.intent[1 - a]
 #define PART attempt[a].part[k]
 #define HEARD attempt[a].heard
 #define LEADS_PART (FIRST(PART) == BIT(k))
@@ -134,14 +134,6 @@ inline commit() {
   HEARD.decided = HEARD.decided | HERE.keys
 }
 
-inline abort_here() {
-  if
-  :: MINE.parts == 0 -> raise_floor()
-  :: MINE.committed
-  :: else -> drop(MINE)
-  fi
-}
-
 #ifdef ABORT_BY_TIMEOUT
 #define MAY_ABORT (PART != 0)
 #else
@@ -178,11 +170,11 @@ proctype Steps(byte a, k) {
   :: d_step { UNDER_WAY && MAY_VOTE_YES && k == 0 -> refuse(); HEARD.failed = true }
   :: d_step { UNDER_WAY -> refuse() }
   :: d_step { /* Inquire */
-      LEADS_PART && (MINE.parts & PART) == 0 && !MINE.committed -> raise_floor(); HEARD.no = true
+      LEADS_PART && (MINE.parts & PART) == 0 -> raise_floor(); HEARD.no = true
     }
   :: d_step { MAY_COMMIT -> commit() }
-  :: d_step { MAY_ABORT -> abort_here() }
-  :: d_step { MAY_RECORD_FAILURE -> abort_here(); HERE.outcome = FAILED }
+  :: d_step { MAY_ABORT -> drop(MINE) }
+  :: d_step { MAY_RECORD_FAILURE -> drop(MINE); HERE.outcome = FAILED }
   :: d_step { MAY_FORGET && MINE.committed -> drop(MINE) }
   od
 }
@@ -207,18 +199,28 @@ inline move_upper(from, to) {
   from = from & (BIT(k) - 1)
 }
 
+/* A half keeps the parts that reach into it. */
+#define REACHING(half, key) (HAS(half.keys, key) -> attempt[i].part[key] : 0)
+inline clip(half) {
+  half.intent[i].parts = (half.intent[i].parts
+    & (REACHING(half, 0) | REACHING(half, 1) | REACHING(half, 2)));
+  half.intent[i].committed = half.intent[i].committed && half.intent[i].parts != 0
+}
+
 inline split() {
   lower = owner[k];
   move_upper(LOWER.keys, UPPER.keys);
   UPPER.outcome = LOWER.outcome;
   for (i : 0 .. 1) {
-    UPPER.vote[i].parts = LOWER.vote[i].parts;
-    move_upper(LOWER.vote[i].locked, UPPER.vote[i].locked);
-    UPPER.vote[i].committed = LOWER.vote[i].committed;
+    UPPER.intent[i].parts = LOWER.intent[i].parts;
+    move_upper(LOWER.intent[i].locked, UPPER.intent[i].locked);
+    UPPER.intent[i].committed = LOWER.intent[i].committed;
+    clip(LOWER);
+    clip(UPPER);
 #ifdef SPLIT_LOSES_VOTES
-    drop(UPPER.vote[i]);
+    drop(UPPER.intent[i]);
 #endif
-    UPPER.vote[i].floor = LOWER.vote[i].floor
+    UPPER.intent[i].floor = LOWER.intent[i].floor
   }
 }
 
@@ -228,18 +230,18 @@ inline merge() {
   LOWER.outcome = (LOWER.outcome != 0 -> LOWER.outcome : UPPER.outcome);
   for (i : 0 .. 1) {
 #ifdef MERGE_PREFERS_MARK
-    LOWER.vote[i].committed = LOWER.vote[i].committed || UPPER.vote[i].committed;
+    LOWER.intent[i].committed = LOWER.intent[i].committed || UPPER.intent[i].committed;
 #else
-    LOWER.vote[i].committed = ((LOWER.vote[i].committed || UPPER.vote[i].committed)
-      && !PREPARED(LOWER.vote[i]) && !PREPARED(UPPER.vote[i]));
+    LOWER.intent[i].committed = ((LOWER.intent[i].committed || UPPER.intent[i].committed)
+      && !PREPARED(LOWER.intent[i]) && !PREPARED(UPPER.intent[i]));
 #endif
-    LOWER.vote[i].parts = LOWER.vote[i].parts | UPPER.vote[i].parts;
-    LOWER.vote[i].locked = LOWER.vote[i].locked | UPPER.vote[i].locked;
+    LOWER.intent[i].parts = LOWER.intent[i].parts | UPPER.intent[i].parts;
+    LOWER.intent[i].locked = LOWER.intent[i].locked | UPPER.intent[i].locked;
 #ifndef MERGE_LOSES_FLOORS
-    LOWER.vote[i].floor = LOWER.vote[i].floor || UPPER.vote[i].floor;
+    LOWER.intent[i].floor = LOWER.intent[i].floor || UPPER.intent[i].floor;
 #endif
-    drop(UPPER.vote[i]);
-    UPPER.vote[i].floor = false
+    drop(UPPER.intent[i]);
+    UPPER.intent[i].floor = false
   }
   UPPER.keys = 0;
   UPPER.outcome = 0
@@ -264,9 +266,9 @@ inline pin(s) {
   (shard[s].keys & ~cut.pinned) != 0 ->
   cut.pinned = cut.pinned | shard[s].keys;
   cut.applied = cut.applied | (attempt[0].applied & shard[s].keys);
-  cut.parts = cut.parts | shard[s].vote[0].parts;
-  cut.locked = cut.locked | shard[s].vote[0].locked;
-  cut.committed = cut.committed || shard[s].vote[0].committed
+  cut.parts = cut.parts | shard[s].intent[0].parts;
+  cut.locked = cut.locked | shard[s].intent[0].locked;
+  cut.committed = cut.committed || shard[s].intent[0].committed
 }
 
 #define RESTORED (cut.applied | (cut.parts == ALL || cut.committed -> cut.locked : 0))
@@ -292,7 +294,7 @@ proctype Backup() {
  * After the last yes, each key either has its mutation or is locked and can still get it. So a read
  * that waits for locks sees all of them. Before it, no key has its mutation.
  */
-#define LOCKED_IN(s, a) (shard[s].vote[a].committed -> 0 : shard[s].vote[a].locked)
+#define LOCKED_IN(s, a) (shard[s].intent[a].committed -> 0 : shard[s].intent[a].locked)
 #define LOCKED(a) (LOCKED_IN(0, a) | LOCKED_IN(1, a) | LOCKED_IN(2, a))
 #define ATOMIC(a) (COMMITS(a) -> (attempt[a].applied ^ LOCKED(a)) == ALL : attempt[a].applied == 0)
 

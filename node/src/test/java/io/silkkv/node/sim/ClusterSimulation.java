@@ -4,7 +4,10 @@ import io.silkkv.raftsm.sim.World;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -25,7 +28,17 @@ public final class ClusterSimulation {
    *
    * @param trace a hash of all that happened
    */
-  record Outcome(long seed, long trace, long writes, long maps, List<String> findings) {}
+  public record Outcome(long seed, long trace, long writes, long maps, List<String> findings) {}
+
+  /**
+   * What a run has beside its seed.
+   *
+   * @param groups how many Raft groups the cluster begins with; empty lets the seed choose
+   * @param workload is made for each run
+   */
+  public record Variant(OptionalInt groups, Function<SimulatedCluster, Workload> workload) {
+    static final Variant PLAIN = new Variant(OptionalInt.empty(), cluster -> Workload.NONE);
+  }
 
   private final World world;
   private final SimulatedCluster cluster;
@@ -34,11 +47,13 @@ public final class ClusterSimulation {
   private final Invariants invariants;
   private final Operator operator;
   private final Faults faults;
+  private final Workload workload;
   private boolean healing;
 
-  private ClusterSimulation(World world, int nodes, List<Faults.Kind> allowed) {
+  private ClusterSimulation(World world, int nodes, List<Faults.Kind> allowed, Variant variant) {
     this.world = world;
-    this.cluster = new SimulatedCluster(world, nodes);
+    this.cluster = new SimulatedCluster(world, Layout.of(world, nodes, variant.groups()));
+    this.workload = variant.workload().apply(cluster);
     this.keys =
         IntStream.range(0, KEYS)
             .mapToObj(
@@ -54,18 +69,28 @@ public final class ClusterSimulation {
     this.faults = new Faults(cluster, keys, allowed);
   }
 
+  /** One run with all kinds of faults. */
+  public static Outcome run(
+      long seed, Duration length, Variant variant, @Nullable Consumer<String> reader) {
+    return run(seed, length, List.of(Faults.Kind.values()), variant, reader);
+  }
+
   /**
    * @param seed a multiple of three has five nodes, the next two have four and three
    * @param length of the time with faults
    * @param reader gets the trace and the nodes' logs; null for none
    */
-  static Outcome run(
-      long seed, Duration length, List<Faults.Kind> allowed, @Nullable Consumer<String> reader) {
+  private static Outcome run(
+      long seed,
+      Duration length,
+      List<Faults.Kind> allowed,
+      Variant variant,
+      @Nullable Consumer<String> reader) {
     World world = new World(seed, reader == null ? line -> {} : reader);
     ProductLog log = new ProductLog(world, reader != null);
     try {
       ClusterSimulation simulation =
-          new ClusterSimulation(world, 5 - Math.floorMod(seed, 3), allowed);
+          new ClusterSimulation(world, 5 - Math.floorMod(seed, 3), allowed, variant);
       simulation.run(length);
       long writes = simulation.keys.stream().mapToLong(Key::acknowledged).sum();
       return new Outcome(
@@ -77,6 +102,7 @@ public final class ClusterSimulation {
 
   private void run(Duration length) {
     keys.forEach(Key::start);
+    workload.start();
     int faultMillis = world.any(List.of(10_000, 30_000, 90_000));
     int commandMillis = world.any(List.of(2_000, 10_000, 60_000));
     world.every(() -> world.between(1, faultMillis), () -> unlessHealing(faults::strike));
@@ -89,6 +115,8 @@ public final class ClusterSimulation {
     world.every(() -> Duration.ofSeconds(10), operator::tidyUp);
     await(invariants::unrest);
     keys.forEach(Key::stop);
+    workload.stop();
+    await(workload::unfinished);
     await(
         () ->
             keys.stream()
@@ -132,12 +160,17 @@ public final class ClusterSimulation {
    * faults.
    */
   public static void main(String[] arguments) {
+    search(arguments, seed -> Variant.PLAIN);
+  }
+
+  /** See {@link #main}. */
+  public static void search(String[] arguments, LongFunction<Variant> variants) {
     long first = Long.parseLong(arguments[0]);
     Duration length = Duration.ofMinutes(Long.parseLong(arguments[2]));
     List<Faults.Kind> named = Stream.of(arguments).skip(3).map(Faults.Kind::valueOf).toList();
     List<Faults.Kind> allowed = named.isEmpty() ? List.of(Faults.Kind.values()) : named;
     for (long seed = first; seed < first + Long.parseLong(arguments[1]); seed++) {
-      Outcome outcome = run(seed, length, allowed, null);
+      Outcome outcome = run(seed, length, allowed, variants.apply(seed), null);
       System.out.println(outcome);
       if (!outcome.findings().isEmpty()) {
         System.exit(1);

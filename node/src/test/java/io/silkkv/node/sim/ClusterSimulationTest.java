@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.engine.testkit.Rounds;
 import io.silkkv.engine.testkit.Seeded;
 import java.time.Duration;
-import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,7 +26,7 @@ class ClusterSimulationTest {
           ClusterSimulation.run(
               seed,
               LENGTH,
-              List.of(Faults.Kind.values()),
+              ClusterSimulation.Variant.PLAIN,
               repeated == null ? null : System.out::println);
 
       assertThat(outcome.findings()).as("seed %d; see docs/testing.md", seed).isEmpty();

@@ -2,7 +2,6 @@ package io.silkkv.node.sim;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.UuidBytes;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
@@ -32,6 +31,9 @@ final class Key {
   private static final Duration LIFETIME = Duration.ofSeconds(8);
   private static final int THINK_MILLIS = 5_000;
 
+  /** So often, a write is part of a transaction with a key in any shard. */
+  private static final int WRITES_PER_COMMIT = 3;
+
   final ByteString name;
   final Kind kind;
   private final SimulatedCluster cluster;
@@ -58,7 +60,7 @@ final class Key {
     this.world = cluster.world;
     this.name = ByteString.copyFromUtf8(name);
     this.kind = kind;
-    this.clientId = UuidBytes.of(cluster.outside.newId());
+    this.clientId = cluster.newClientId();
   }
 
   void start() {
@@ -99,19 +101,25 @@ final class Key {
   }
 
   private void write() {
-    WriteRequest request =
+    WriteRequest.Builder request =
         WriteRequest.newBuilder()
             .setSession(
                 Session.newBuilder()
                     .setClientId(clientId)
                     .setSequence(sent)
                     .setAcknowledgedBelow(sent))
-            .addMutations(mutation())
-            .build();
+            .addMutations(mutation());
+    boolean commits = sent % WRITES_PER_COMMIT == 0;
+    if (commits) {
+
+      ByteString other =
+          ByteString.copyFromUtf8(Character.toString('a' + (int) (sent * 7 % 26)) + "/" + this);
+      request.addMutationsBuilder().getDeleteBuilder().setKey(other);
+    }
     cluster.call(
         world.any(cluster.nodes),
-        KvGrpc.getWriteMethod(),
-        request,
+        commits ? KvGrpc.getCommitMethod() : KvGrpc.getWriteMethod(),
+        request.build(),
         answer -> {
           // An answer may also be lost on its way to the application.
           if (answer.isEmpty() || world.random().nextInt(10) == 0) {

@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
@@ -44,7 +45,7 @@ record Layout(
   /** Values from this size on go to blob files. */
   static final int BLOB_BYTES = 256;
 
-  static Layout of(World world, int nodeCount) {
+  static Layout of(World world, int nodeCount, OptionalInt wantedGroups) {
     RandomGenerator random = world.random();
     List<String> nodes = IntStream.rangeClosed(1, nodeCount).mapToObj(i -> "n" + i).toList();
     List<NodeInfo> founders =
@@ -69,7 +70,7 @@ record Layout(
             "placement.rest-millis", "2m",
             "placement.merge-after-millis", "2m");
     UUID id = new UUID(1, 2);
-    int groups = random.nextInt(4);
+    int groups = wantedGroups.orElse(random.nextInt(4));
     // The first release gave each shard its own group. Today's nodes gather them.
     ShardMap first =
         groups == 0

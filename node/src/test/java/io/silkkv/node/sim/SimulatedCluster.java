@@ -1,5 +1,6 @@
 package io.silkkv.node.sim;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.MethodDescriptor;
@@ -15,19 +16,21 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.UuidBytes;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The nodes of a simulation, and what an observer who sees all of them knows. */
-final class SimulatedCluster {
-  final World world;
+public final class SimulatedCluster {
+  public final World world;
   final Layout layout;
   final Ports ports = new Ports();
   final List<SimulatedNode> nodes;
@@ -42,8 +45,12 @@ final class SimulatedCluster {
   private boolean founded;
 
   SimulatedCluster(World world, int nodeCount) {
+    this(world, Layout.of(world, nodeCount, OptionalInt.empty()));
+  }
+
+  SimulatedCluster(World world, Layout layout) {
     this.world = world;
-    this.layout = Layout.of(world, nodeCount);
+    this.layout = layout;
     this.newest = layout.first();
     this.outside = new Host(world, "outside", 1);
     this.nodes = layout.nodes().stream().map(name -> new SimulatedNode(this, name)).toList();
@@ -51,7 +58,7 @@ final class SimulatedCluster {
   }
 
   /** The newest that any node has read. */
-  ShardMap map() {
+  public ShardMap map() {
     return newest;
   }
 
@@ -119,9 +126,34 @@ final class SimulatedCluster {
     return ports.connect(outside, node.name);
   }
 
+  /** Names the session of a new client. */
+  public ByteString newClientId() {
+    return UuidBytes.of(outside.newId());
+  }
+
+  /** Calls any node from outside. */
+  public <Q, R> void call(
+      MethodDescriptor<Q, R> method, Q request, Consumer<R> answer, Consumer<ErrorDetail> failed) {
+    call(world.any(nodes), method, request, answer, failed);
+  }
+
   /** Calls a node from outside. The answer is empty after an error, which goes into the trace. */
   <Q, R> void call(
       SimulatedNode node, MethodDescriptor<Q, R> method, Q request, Consumer<Optional<R>> answer) {
+    call(
+        node,
+        method,
+        request,
+        response -> answer.accept(Optional.of(response)),
+        error -> answer.accept(Optional.empty()));
+  }
+
+  private <Q, R> void call(
+      SimulatedNode node,
+      MethodDescriptor<Q, R> method,
+      Q request,
+      Consumer<R> answer,
+      Consumer<ErrorDetail> failed) {
     ClientCalls.asyncUnaryCall(
         to(node).newCall(method, CallOptions.DEFAULT.withDeadlineAfter(3, TimeUnit.SECONDS)),
         request,
@@ -141,12 +173,12 @@ final class SimulatedCluster {
             if (error.getReason() == Reason.DATA_CORRUPT) {
               world.found("a call ended with " + error.getMessage());
             }
-            answer.accept(Optional.empty());
+            failed.accept(error);
           }
 
           @Override
           public void onCompleted() {
-            answer.accept(Optional.of(response));
+            answer.accept(response);
           }
         });
   }

@@ -95,7 +95,9 @@ final class Watcher {
   }
 
   private void take(WatchUpdate update) {
-    update.getChangesList().forEach(this::judge);
+    update.getChangesList().stream()
+        .filter(change -> keys.containsKey(change.getKey()))
+        .forEach(this::judge);
     cursor = ModelWatcher.advanced(cursor, update);
     if (update.hasError()) {
       world.note("the watch ends with " + update.getError().getReason());

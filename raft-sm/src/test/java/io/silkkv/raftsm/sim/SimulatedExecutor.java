@@ -53,6 +53,11 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
   @Override
   public ScheduledFuture<?> schedule(Runnable task, long delay, TimeUnit unit) {
     Alarm<Void> alarm = new Alarm<>();
+    after(alarm, task, delay, unit);
+    return alarm;
+  }
+
+  private void after(Alarm<?> alarm, Runnable task, long delay, TimeUnit unit) {
     world.at(
         world.now() + host.trueNanos(unit.toNanos(delay)),
         () -> {
@@ -60,7 +65,14 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
             run(task);
           }
         });
-    return alarm;
+  }
+
+  private static void call(Callable<?> task) {
+    try {
+      task.call();
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   @Override
@@ -76,7 +88,9 @@ final class SimulatedExecutor extends AbstractExecutorService implements Schedul
 
   @Override
   public <V> ScheduledFuture<V> schedule(Callable<V> task, long delay, TimeUnit unit) {
-    throw new UnsupportedOperationException();
+    Alarm<V> alarm = new Alarm<>();
+    after(alarm, () -> call(task), delay, unit);
+    return alarm;
   }
 
   @Override

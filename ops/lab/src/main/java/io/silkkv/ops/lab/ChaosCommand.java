@@ -5,6 +5,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.chaos.backup.BackupCheck;
+import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.cluster.DockerCluster;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
@@ -15,6 +16,8 @@ import io.silkkv.ops.chaos.report.ChaosText;
 import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
+import io.silkkv.ops.chaos.txn.Bank;
+import io.silkkv.ops.chaos.txn.TransactionCheck;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
@@ -28,9 +31,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -190,6 +195,17 @@ final class ChaosCommand implements Callable<Integer> {
   private boolean backups;
 
   @Option(
+      names = "--transactions",
+      description = "Adds list appends, bank transfers, and lock holders that are paused.")
+  private boolean transactions;
+
+  @Option(
+      names = "--history",
+      paramLabel = "FILE",
+      description = "Writes the list appends of --transactions as JSON, for elle-cli.")
+  private @Nullable Path history;
+
+  @Option(
       names = "--placement",
       description =
           "The planner splits, merges, moves and repairs within seconds instead of minutes.")
@@ -244,14 +260,15 @@ final class ChaosCommand implements Callable<Integer> {
     long chosen = seed == null ? console.nanoClock().getAsLong() & Integer.MAX_VALUE : seed;
     ChaosResult result;
     try (ChaosCluster cluster = open(root, chosen);
-        BackupCheck check =
-            backups
-                ? new BackupCheck(cluster, root, Launcher.ofThisProcess(), console.nanoClock())
-                : null) {
+        TransactionCheck transactionCheck =
+            transactions ? transactionCheck(cluster, root, chosen) : null;
+        BackupCheck backupCheck = backups ? backupCheck(cluster, root, transactionCheck) : null) {
+      List<SideCheck> checks =
+          Stream.<SideCheck>of(backupCheck, transactionCheck).filter(Objects::nonNull).toList();
       ChaosPlan plan = plan(cluster, chosen);
       long started = console.nanoClock().getAsLong();
       ChaosRun run =
-          new ChaosRun(plan, cluster, console.nanoClock(), line -> progress(started, line), check);
+          new ChaosRun(plan, cluster, console.nanoClock(), line -> progress(started, line), checks);
       Runtime.getRuntime()
           .addShutdownHook(new Thread(() -> endEarly(run, cluster, done), "chaos-end"));
       console
@@ -265,9 +282,7 @@ final class ChaosCommand implements Callable<Integer> {
                   root,
                   String.join(", ", plan.kinds().stream().map(Nemeses.Kind::name).toList())));
       result = run.run();
-      if (check != null) {
-        console.out().println(check.summary());
-      }
+      checks.forEach(check -> console.out().println(check.summary()));
     }
     if (html != null) {
       ChaosPage.write(html, result, command(chosen));
@@ -280,6 +295,18 @@ final class ChaosCommand implements Callable<Integer> {
       console.err().println("data and logs are in " + root);
     }
     return result.findings().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
+  }
+
+  private TransactionCheck transactionCheck(ChaosCluster cluster, Path root, long chosen)
+      throws IOException {
+    var options = new TransactionCheck.Options(chosen, root, history);
+    return new TransactionCheck(cluster, Launcher.ofThisProcess(), options, console.nanoClock());
+  }
+
+  private BackupCheck backupCheck(
+      ChaosCluster cluster, Path root, @Nullable TransactionCheck beside) {
+    Bank bank = beside == null ? new Bank() : beside.bank();
+    return new BackupCheck(cluster, root, Launcher.ofThisProcess(), bank, console.nanoClock());
   }
 
   /**
@@ -328,6 +355,14 @@ final class ChaosCommand implements Callable<Integer> {
     }
     if (soak && minutes < 30) {
       throw bad("--soak needs --minutes 30 or more, or nothing can be said about growth");
+    }
+    if (history != null && !transactions) {
+      throw bad("--history needs --transactions");
+    }
+    if (history != null
+        && (Files.isDirectory(history)
+            || !Files.isDirectory(history.toAbsolutePath().resolveSibling("")))) {
+      throw bad("--history " + history + " must name a file in a directory that exists");
     }
     if (dir != null && Files.exists(dir)) {
       throw bad("--dir " + dir + " exists; name a new directory");

@@ -10,7 +10,8 @@ public final class LabCommands implements CommandSet {
   public void addTo(CommandLine silkkv, Console console) {
     silkkv
         .addSubcommand(BenchCommand.commandLine(console))
-        .addSubcommand(new ChaosCommand(console))
+        .addSubcommand(
+            new CommandLine(new ChaosCommand(console)).addSubcommand(new HolderCommand(console)))
         .addSubcommand(new BenchWorkerCommand(console));
   }
 }

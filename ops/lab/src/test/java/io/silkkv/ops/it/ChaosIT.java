@@ -84,12 +84,12 @@ class ChaosIT {
   @Test
   void backupsUnderFaultsAreWholeAndConsistent() throws Exception {
     String arguments =
-        "chaos --backups --minutes 1 --quiet 1 --rate 100 --order turns --nemesis kill,transfers,splits,merges,handovers --seed "
+        "chaos --backups --transactions --minutes 1 --quiet 1 --rate 100 --order turns --nemesis kill,transfers,splits,merges,handovers --seed "
             + seed;
     System.out.println(arguments);
 
     assertThat(Programs.output(TestCluster.launcher().command(List.of(arguments.split(" ")))))
-        .contains("1 restored", "OK: every promise held");
+        .contains("1 restored", "fenced writes applied", "OK: every promise held");
   }
 
   @Test

@@ -14,7 +14,9 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
+import io.silkkv.ops.chaos.txn.Bank;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
@@ -52,7 +54,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>One thread calls its methods. The backups have a thread of their own until {@link #finish}.
  */
-public final class BackupCheck implements AutoCloseable {
+public final class BackupCheck implements SideCheck {
   /** Name of what is checked, in findings. */
   public static final String NAME = "backups";
 
@@ -65,6 +67,7 @@ public final class BackupCheck implements AutoCloseable {
   private final ChaosCluster cluster;
   private final Path directory;
   private final Launcher launcher;
+  private final Bank bank;
   private final LongSupplier nanoClock;
   private final Catalog catalog;
   private final ExecutorService threads =
@@ -80,14 +83,17 @@ public final class BackupCheck implements AutoCloseable {
   private Future<Optional<Taken>> backups = CompletableFuture.completedFuture(Optional.empty());
   private boolean restored;
 
-  /** A backup, and the last step of each writer that it must have. */
-  private record Taken(Backup backup, long began, Map<Turns, Long> acknowledged) {}
+  /** A backup, and the last step of each writer and the transfers that it must have. */
+  private record Taken(
+      Backup backup, long began, Map<Turns, Long> acknowledged, Bank.Audit audit) {}
 
   /**
    * @param directory exists; gets the backups and the restored cluster
+   * @param bank is audited in each backup
    */
   public BackupCheck(
-      ChaosCluster cluster, Path directory, Launcher launcher, LongSupplier nanoClock) {
+      ChaosCluster cluster, Path directory, Launcher launcher, Bank bank, LongSupplier nanoClock) {
+    this.bank = bank;
     this.cluster = cluster;
     this.directory = directory;
     this.launcher = launcher;
@@ -96,6 +102,7 @@ public final class BackupCheck implements AutoCloseable {
   }
 
   /** Begins to write and to take backups. The cluster must run. */
+  @Override
   public void start() {
     client =
         KvClient.builder()
@@ -129,6 +136,7 @@ public final class BackupCheck implements AutoCloseable {
     long began = nanoClock.getAsLong();
     Map<Turns, Long> acknowledged =
         writers.stream().collect(Collectors.toMap(TurnWriter::turns, TurnWriter::acknowledged));
+    Bank.Audit audit = bank.audit();
     BackupRun.Result result;
     try (AdminClient admin = new AdminClient(cluster.endpoints(), CALL_DEADLINE)) {
       var options = new BackupRun.Options(PATIENCE, Long.MAX_VALUE);
@@ -137,8 +145,8 @@ public final class BackupCheck implements AutoCloseable {
               .into(catalog);
     }
     heldMillis.recordValue(result.held().toMillis());
-    Taken taken = new Taken(result.backup(), began, acknowledged);
-    Map<String, Long> content = new HashMap<>();
+    Taken taken = new Taken(result.backup(), began, acknowledged, audit);
+    Map<String, String> content = new HashMap<>();
     try {
       new BackupReader(catalog, taken.backup(), directory, Duration.ZERO)
           .read(
@@ -152,18 +160,20 @@ public final class BackupCheck implements AutoCloseable {
     return taken;
   }
 
-  private static void keep(Map<String, Long> content, String key, String value) {
-    if (Turns.owns(key)) {
-      content.put(key, Long.parseLong(value));
+  private static void keep(Map<String, String> content, String key, String value) {
+    if (Turns.owns(key) || Bank.KEYS.contains(key)) {
+      content.put(key, value);
     }
   }
 
-  private void judge(Taken taken, Map<String, Long> content, String where) {
+  private void judge(Taken taken, Map<String, String> content, String where) {
+    Map<String, Long> steps = new HashMap<>();
+    content.forEach((key, value) -> steps.put(key, Long.valueOf(value)));
     taken
         .acknowledged()
         .forEach(
-            (turns, step) ->
-                turns.fault(content, step).ifPresent(why -> found(taken, why + where)));
+            (turns, step) -> turns.fault(steps, step).ifPresent(why -> found(taken, why + where)));
+    taken.audit().fault(content).ifPresent(why -> found(taken, why + where));
   }
 
   private void found(Taken taken, String why) {
@@ -172,11 +182,13 @@ public final class BackupCheck implements AutoCloseable {
   }
 
   /** No further backup begins until {@link #finish}. */
+  @Override
   public void endFaults() {
     faultsOver.countDown();
   }
 
   /** Takes a backup that must succeed, stops the writers, and restores. All nodes must run. */
+  @Override
   public void finish() throws IOException, InterruptedException {
     endFaults();
     try {
@@ -215,7 +227,7 @@ public final class BackupCheck implements AutoCloseable {
       } finally {
         restore.destroyForcibly();
       }
-      Map<String, Long> content = new HashMap<>();
+      Map<String, String> content = new HashMap<>();
       try (KvClient reader = KvClient.builder().endpoints(endpoints).deadline(PATIENCE).build();
           KvScan scan = reader.scan(ScanOptions.all())) {
         scan.forEachRemaining(entry -> keep(content, entry.keyText(), entry.valueText()));
@@ -225,12 +237,12 @@ public final class BackupCheck implements AutoCloseable {
     }
   }
 
-  /** What did not hold so far. From any thread. */
+  @Override
   public List<Incident> incidents() {
     return List.copyOf(incidents);
   }
 
-  /** One sentence. */
+  @Override
   public String summary() {
     return String.format(
         Locale.ROOT,

@@ -105,7 +105,10 @@ final class Remembered {
 
   private void look(KvEntry entry, List<Finding> findings) {
     String key = entry.keyText();
-    if (key.startsWith("~") || key.startsWith("/t", 1) || key.startsWith("/f", 1)) {
+    if (key.startsWith("~")
+        || key.startsWith("/t", 1)
+        || key.startsWith("/f", 1)
+        || key.startsWith("/x", 1)) {
       // Such keys belong to nemeses, or to the checks of backups and feeds.
       return;
     }

@@ -1,9 +1,9 @@
 package io.silkkv.ops.chaos.run;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.check.Finding;
 import io.silkkv.ops.chaos.check.Incident;
+import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
 import io.silkkv.ops.chaos.feed.FeedCheck;
 import io.silkkv.ops.chaos.load.ChaosLoad;
@@ -19,7 +19,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -31,7 +30,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One run. The thread that calls {@link #run} is that of the nemeses, unless all strike at once.
@@ -46,7 +44,7 @@ public final class ChaosRun {
   private final ChaosCluster cluster;
   private final LongSupplier nanoClock;
   private final Consumer<String> progress;
-  private final Optional<BackupCheck> backups;
+  private final List<SideCheck> sides;
   private final CountDownLatch enough = new CountDownLatch(1);
 
   @GuardedBy("this")
@@ -61,19 +59,19 @@ public final class ChaosRun {
    */
   public ChaosRun(
       ChaosPlan plan, ChaosCluster cluster, LongSupplier nanoClock, Consumer<String> progress) {
-    this(plan, cluster, nanoClock, progress, null);
+    this(plan, cluster, nanoClock, progress, List.of());
   }
 
   /**
-   * @param backups not started; the caller closes it. Null for a run without backups
+   * @param sides not started; the caller closes them. They are finished in this order
    */
   public ChaosRun(
       ChaosPlan plan,
       ChaosCluster cluster,
       LongSupplier nanoClock,
       Consumer<String> progress,
-      @Nullable BackupCheck backups) {
-    this.backups = Optional.ofNullable(backups);
+      List<SideCheck> sides) {
+    this.sides = List.copyOf(sides);
     this.plan = plan;
     this.cluster = cluster;
     this.nanoClock = nanoClock;
@@ -97,11 +95,13 @@ public final class ChaosRun {
             new ResourceWatch(crew, nanoClock, load.pulse().origin(), SAMPLE_PERIOD)) {
       load.start();
       feed.start(Nemeses.loseFiles(plan.kinds()));
-      backups.ifPresent(BackupCheck::start);
+      for (SideCheck side : sides) {
+        side.start();
+      }
       // Faults meet the first generation too, when it is in the middle of its work.
       pause(plan.load().generation().dividedBy(2));
       strike(crew, load, feed);
-      backups.ifPresent(BackupCheck::endFaults);
+      sides.forEach(SideCheck::endFaults);
       if (isOver(crew, load, feed)) {
         return result(load, feed, crew.incidents(), 0, watch.samples());
       }
@@ -109,8 +109,8 @@ public final class ChaosRun {
       progress.accept("faults are over; the rest is judged");
       crew.awaitAll();
       if (!crew.hasLostShard()) {
-        if (backups.isPresent()) {
-          backups.get().finish();
+        for (SideCheck side : sides) {
+          side.finish();
         }
         load.finish();
         feed.finish();
@@ -192,7 +192,7 @@ public final class ChaosRun {
 
   private List<Incident> sideIncidents(FeedCheck feed) {
     return Stream.concat(
-            feed.incidents().stream(), backups.stream().flatMap(one -> one.incidents().stream()))
+            feed.incidents().stream(), sides.stream().flatMap(one -> one.incidents().stream()))
         .toList();
   }
 
@@ -201,7 +201,7 @@ public final class ChaosRun {
     return crew.hasLostShard()
         || (plan.goal() == ChaosPlan.Goal.FIRST_FEED_FINDING && !feed.incidents().isEmpty())
         || (plan.goal() == ChaosPlan.Goal.FIRST_FINDING
-            && (backups.filter(check -> !check.incidents().isEmpty()).isPresent()
+            && (sides.stream().anyMatch(side -> !side.incidents().isEmpty())
                 || load.judge().judged().stream()
                     .anyMatch(judged -> !judged.findings().isEmpty())));
   }

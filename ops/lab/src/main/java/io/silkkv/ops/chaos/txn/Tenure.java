@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * @param held before the last {@code isHeld()} that was true, or the last write that was applied
  * @param firstCount what its first acknowledged write gave; 0 without one
  * @param lastCount what its last one gave
- * @param possible its writes that were not refused
- * @param refused its other writes
+ * @param possible its writes that may have been applied
+ * @param refused its writes whose condition failed
  */
 record Tenure(
     long token,

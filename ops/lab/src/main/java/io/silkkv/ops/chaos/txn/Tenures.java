@@ -25,6 +25,9 @@ final class Tenures {
   @GuardedBy("this")
   private long refused;
 
+  @GuardedBy("this")
+  private long writes;
+
   Tenures(Consumer<Finding> findings) {
     this.findings = findings;
   }
@@ -46,6 +49,7 @@ final class Tenures {
       recent.remove();
     }
     count++;
+    writes = Math.max(writes, tenure.lastCount());
     refused += tenure.refused();
   }
 
@@ -71,5 +75,10 @@ final class Tenures {
   /** Fenced writes that the store has refused. */
   synchronized long refused() {
     return refused;
+  }
+
+  /** Fenced writes that the store has applied. */
+  synchronized long writes() {
+    return writes;
   }
 }

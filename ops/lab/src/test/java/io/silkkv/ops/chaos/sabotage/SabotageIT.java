@@ -11,10 +11,12 @@ import io.silkkv.ops.chaos.report.ChaosText;
 import io.silkkv.ops.chaos.run.ChaosPlan;
 import io.silkkv.ops.chaos.run.ChaosResult;
 import io.silkkv.ops.chaos.run.ChaosRun;
+import io.silkkv.ops.chaos.txn.Bank;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -106,7 +108,7 @@ class SabotageIT {
                 System::nanoTime);
         BackupCheck backups =
             bug.checks().contains(BackupCheck.NAME)
-                ? new BackupCheck(cluster, dir, launcher, System::nanoTime)
+                ? new BackupCheck(cluster, dir, launcher, new Bank(), System::nanoTime)
                 : null) {
       ChaosPlan plan =
           new ChaosPlan(
@@ -120,7 +122,13 @@ class SabotageIT {
                   ? ChaosPlan.Goal.FIRST_FEED_FINDING
                   : ChaosPlan.Goal.FIRST_FINDING);
       ChaosResult result =
-          new ChaosRun(plan, cluster, System::nanoTime, System.out::println, backups).run();
+          new ChaosRun(
+                  plan,
+                  cluster,
+                  System::nanoTime,
+                  System.out::println,
+                  backups == null ? List.of() : List.of(backups))
+              .run();
       assertThat(result.findings())
           .as(ChaosText.of(result))
           .anySatisfy(finding -> assertThat(finding.check()).isIn(bug.checks()));

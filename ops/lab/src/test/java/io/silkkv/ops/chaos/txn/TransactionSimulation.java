@@ -1,0 +1,132 @@
+package io.silkkv.ops.chaos.txn;
+
+import io.silkkv.node.sim.ClusterSimulation;
+import io.silkkv.node.sim.SimulatedCluster;
+import io.silkkv.node.sim.SimulatedCut;
+import io.silkkv.node.sim.Workload;
+import io.silkkv.ops.restore.Ballot;
+import io.silkkv.raftsm.sim.World;
+import io.silkkv.router.ShardMap;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.stream.Stream;
+
+/**
+ * The workloads and checkers of {@code chaos --transactions} in the simulation, with backups. Calls
+ * come in bursts, so that they meet each other, and without pause while a shard is about to change.
+ */
+public final class TransactionSimulation implements Workload {
+  private static final int CALLERS = 8;
+  private static final int BURST = 5;
+  private static final Duration BEAT = Duration.ofMillis(5);
+  private static final int BEATS_PER_BURST = 300;
+  private static final int BURSTS_PER_BACKUP = 3;
+  private static final Duration RUSH = Duration.ofMillis(150);
+
+  private final SimulatedCluster cluster;
+  private final World world;
+  private final Queue<SimulatedCaller> idle = new ArrayDeque<>();
+  private final Lists lists;
+  private final Bank bank = new Bank();
+  private long mapVersion;
+  private long rushUntil;
+  private boolean stopped;
+  private boolean audited;
+
+  private TransactionSimulation(SimulatedCluster cluster) {
+    this.cluster = cluster;
+    this.world = cluster.world;
+    this.lists =
+        new Lists(
+            (index, called, outcome, steps) ->
+                world.note("call " + called + " " + outcome + " " + steps),
+            finding -> world.found(finding.text() + " " + finding.details()));
+    Stream.generate(() -> new SimulatedCaller(cluster)).limit(CALLERS).forEach(idle::add);
+  }
+
+  /** An even seed begins with one group, an odd one with three. */
+  static ClusterSimulation.Variant variant(long seed) {
+    return new ClusterSimulation.Variant(
+        OptionalInt.of(seed % 2 == 0 ? 1 : 3), TransactionSimulation::new);
+  }
+
+  /** See {@link ClusterSimulation#main}. */
+  public static void main(String[] arguments) {
+    ClusterSimulation.search(arguments, TransactionSimulation::variant);
+  }
+
+  @Override
+  public void start() {
+    world.every(() -> BEAT, this::beat);
+  }
+
+  private void beat() {
+    ShardMap map = cluster.map();
+    if (map.version() != mapVersion
+        && !(map.splitting().isEmpty() && map.merges().isEmpty() && map.handovers().isEmpty())) {
+      rushUntil = world.now() + RUSH.toNanos();
+    }
+    mapVersion = map.version();
+    boolean due = world.random().nextInt(BEATS_PER_BURST) == 0;
+    if (due || world.now() < rushUntil) {
+      for (int i = 0; i < BURST && !idle.isEmpty(); i++) {
+        begin(idle.remove());
+      }
+    }
+    if (due && !stopped && world.random().nextInt(BURSTS_PER_BACKUP) == 0) {
+      world.after(world.between(0, 20), this::backUp);
+    }
+  }
+
+  private void begin(SimulatedCaller caller) {
+    Runnable done = () -> idle.add(caller);
+    int choice = world.random().nextInt(10);
+    if (stopped ? !audited : choice == 0) {
+      boolean last = stopped;
+      caller.audit(
+          bank,
+          answered -> {
+            audited |= last && answered;
+            done.run();
+          });
+    } else if (choice < 4 && !stopped) {
+      caller.transferIn(bank, done);
+    } else {
+      lists.begin(world.random()).ifPresentOrElse(call -> caller.call(call, done), done);
+    }
+  }
+
+  private void backUp() {
+    Bank.Audit audit = bank.audit();
+    SimulatedCut.make(
+        cluster,
+        Bank.KEYS,
+        (values, images) -> {
+          Ballot ballot = new Ballot();
+          images.forEach(ballot::count);
+          images.stream()
+              .flatMap(image -> ballot.committed(image).stream())
+              .forEach(
+                  write ->
+                      values.put(write.getKey().toStringUtf8(), write.getValue().toStringUtf8()));
+          audit.fault(values).ifPresent(why -> world.found("a backup " + why));
+        });
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+    lists.stop();
+  }
+
+  @Override
+  public Optional<String> unfinished() {
+    if (!lists.isJudged() || !audited) {
+      return Optional.of("keys of transactions cannot be read");
+    }
+    return bank.committed() == 0 ? Optional.of("no transfer has committed") : Optional.empty();
+  }
+}

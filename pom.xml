@@ -71,6 +71,8 @@
     <byte-buddy.version>1.18.3</byte-buddy.version>
     <commonmark.version>0.33.0</commonmark.version>
     <jmh.version>1.37</jmh.version>
+    <!-- Release 3 transforms every loaded class again, which takes minutes beside a running node. -->
+    <lincheck.version>2.26</lincheck.version>
     <junit.version>5.14.4</junit.version>
     <kubernetes-model.version>24.0.0</kubernetes-model.version>
     <testcontainers.version>2.0.5</testcontainers.version>
@@ -480,6 +482,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.jetbrains.kotlinx</groupId>
+        <artifactId>lincheck-jvm</artifactId>
+        <version>${lincheck.version}</version>
       </dependency>
       <!-- Puts known bugs into nodes of tests, so that the product needs no switch for them. -->
       <dependency>

@@ -57,7 +57,7 @@ public record BulkBench(
           new SilkSystem(
               site, SilkVariants.DEFAULTS, SilkVariants.of(List.of()), settings, List.of());
       BulkCommands commands = new BulkCommands(site, silk.endpoints(), nice);
-      List<String> load = List.of("load", commands.file("puts", putsBytes));
+      List<String> load = List.of("load", "--foreground", commands.file("puts", putsBytes));
       List<String> ingest =
           bulk(
               "load",

@@ -112,7 +112,7 @@ final class Meters {
         "How often deeper compactions had to wait for clients",
         () -> resources.io().pauses());
     Gauge.builder("silkkv.io.deep.cores", () -> resources.io().deepCores())
-        .description("Processors that deeper compactions may keep busy")
+        .description("CPUs that compactions, transfers and scrubs may keep busy")
         .register(metrics.registry());
     for (IoFigures.Requests requests : resources.io().requests()) {
       addRequests(metrics, resources, requests.why());

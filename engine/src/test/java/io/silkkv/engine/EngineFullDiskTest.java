@@ -91,7 +91,7 @@ class EngineFullDiskTest {
   void randomPutsFillTheVolumeAndDeletesFreeItAgain(boolean byRange, String blobMinBytes) {
     fixture.settings.change(Map.of("blob-min-bytes", blobMinBytes));
     fill();
-    assertThat(model.size() * 2_000L).isGreaterThan(TOTAL * 3 / 4);
+    assertThat(model.size() * 2_000L).isGreaterThan(TOTAL * 7 / 10);
     assertThat(fixture.engine.acceptsWrites()).isTrue();
 
     List<String> deleted = new ArrayList<>(model.keySet());

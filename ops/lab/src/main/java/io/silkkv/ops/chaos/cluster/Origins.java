@@ -1,4 +1,8 @@
 package io.silkkv.ops.chaos.cluster;
+import java.nio.file.DirectoryIteratorException;
+import java.util.function.IntFunction;
+import java.util.HashMap;
+import java.util.ArrayList;
 
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -33,50 +37,48 @@ final class Origins {
     this.pids = pids;
   }
 
-  /** The node whose process holds the socket with a local port; {@link Network#CLIENTS} if none. */
-  String of(int port) throws IOException {
-    Set<String> sockets = sockets(port);
-    for (Map.Entry<String, Long> node : pids.get().entrySet()) {
-      if (holds(node.getValue(), sockets)) {
-        return node.getKey();
-      }
+  /**
+ * For the sockets that are open now, by their local port: the node whose process holds one, or
+ * {@link Network#CLIENTS}. Takes long, however few are asked for.
+ */
+IntFunction<String> now() throws IOException {
+  Map<String, Integer> ports = ports();
+  Map<Integer, String> nodes = new HashMap<>();
+  for (Map.Entry<String, Long> node : pids.get().entrySet()) {
+    for (String file : files(node.getValue())) {
+      Integer port = ports.get(file);
+      if (port != null) { nodes.put(port, node.getKey()); }
     }
-    return Network.CLIENTS;
   }
+  return port -> nodes.getOrDefault(port, Network.CLIENTS);
+}
 
-  /** {@code socket:[inode]} of all sockets with a local port. */
-  private Set<String> sockets(int port) throws IOException {
-    String suffix = String.format(Locale.ROOT, ":%04X", port);
-    Set<String> sockets = new HashSet<>();
-    for (String table : TABLES) {
-      Path file = proc.resolve(table);
-      if (!Files.exists(file)) {
-        continue;
-      }
-      for (String line : Files.readAllLines(file)) {
-        String[] fields = line.strip().split("\\s+", -1);
-        if (fields.length > INODE && fields[LOCAL_ADDRESS].endsWith(suffix)) {
-          sockets.add("socket:[" + fields[INODE] + "]");
-        }
+/** The local port of each {@code socket:[inode]}. */
+private Map<String, Integer> ports() throws IOException {
+  Map<String, Integer> ports = new HashMap<>();
+  for (String table : TABLES) {
+    Path file = proc.resolve(table);
+    if (!Files.exists(file)) { continue; }
+    for (String line : Files.readAllLines(file)) {
+      String[] fields = line.strip().split("\\s+", -1);
+      int colon = fields.length > INODE ? fields[LOCAL_ADDRESS].indexOf(':') : -1;
+      if (colon >= 0) {
+        ports.put("socket:[" + fields[INODE] + "]", Integer.parseInt(fields[LOCAL_ADDRESS].substring(colon + 1), 16));
       }
     }
-    return sockets;
   }
+  return ports;
+}
 
-  private boolean holds(long pid, Set<String> sockets) throws IOException {
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(proc.resolve(Long.toString(pid)).resolve("fd"))) {
-      for (Path file : files) {
-        if (sockets.contains(target(file))) {
-          return true;
-        }
-      }
-      return false;
-    } catch (NoSuchFileException e) {
-      // The process has ended: it holds nothing.
-      return false;
-    }
+private List<String> files(long pid) throws IOException {
+  List<String> targets = new ArrayList<>();
+  try (DirectoryStream<Path> files = Files.newDirectoryStream(proc.resolve(Long.toString(pid)).resolve("fd"))) {
+    for (Path file : files) { targets.add(target(file)); }
+  } catch (NoSuchFileException | DirectoryIteratorException e) {
+    // The process has ended: it holds nothing.
   }
+  return targets;
+}
 
   private static String target(Path file) throws IOException {
     try {

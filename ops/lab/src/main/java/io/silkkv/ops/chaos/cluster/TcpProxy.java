@@ -1,4 +1,7 @@
 package io.silkkv.ops.chaos.cluster;
+import java.util.Queue;
+import java.util.function.IntFunction;
+import java.util.ArrayDeque;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -49,7 +52,9 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
    */
   record Door(String node, InetSocketAddress listen, InetSocketAddress forward) {}
 
-  private record Direction(String from, String to) {}
+  private record Arrival(SocketChannel near, Door door) {}
+
+private record Direction(String from, String to) {}
 
   private final Origins origins;
   private final LongSupplier nanoClock;
@@ -178,11 +183,7 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
   private void acceptAll() {
     while (!closed) {
       try {
-        arrivals.select();
-        for (SelectionKey key : arrivals.selectedKeys()) {
-          accept((ServerSocketChannel) key.channel(), (Door) key.attachment());
-        }
-        arrivals.selectedKeys().clear();
+        arrivals.select(); acceptWaiting();
       } catch (IOException e) {
         LOG.warn("the proxy could not take a connection", e);
       }
@@ -214,18 +215,38 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
     return Math.max(1, TimeUnit.NANOSECONDS.toMillis(least));
   }
 
-  private void accept(ServerSocketChannel server, Door door) throws IOException {
-    SocketChannel near = server.accept();
-    if (near == null) {
-      return;
+  /**
+ * All that wait share one search for their origins. With a search for each, callers would give up
+ * and come again faster than they are served.
+ */
+private void acceptWaiting() throws IOException {
+  Queue<Arrival> waiting = new ArrayDeque<>();
+  try {
+    for (SelectionKey key : arrivals.selectedKeys()) {
+      var server = (ServerSocketChannel) key.channel();
+      for (SocketChannel near = server.accept(); near != null; near = server.accept()) {
+        waiting.add(new Arrival(near, (Door) key.attachment()));
+      }
     }
+    arrivals.selectedKeys().clear();
+    IntFunction<String> origin = origins.now();
+    while (!waiting.isEmpty()) {
+      Arrival next = waiting.remove();
+      accept(next.near(), next.door(), origin);
+    }
+  } finally {
+    waiting.forEach(left -> close(left.near()));
+  }
+}
+
+private void accept(SocketChannel near, Door door, IntFunction<String> byPort) throws IOException {
     @Nullable SocketChannel far = null;
     boolean joined = false;
     try {
       // On this machine a connection is made or refused at once, unless too many wait already.
       far = SocketChannel.open();
       far.socket().connect(door.forward(), CONNECT_MILLIS);
-      String origin = origins.of(((InetSocketAddress) near.getRemoteAddress()).getPort());
+      String origin = byPort.apply(((InetSocketAddress) near.getRemoteAddress()).getPort());
       join(near, far, origin, door.node());
       joined = true;
     } catch (IOException e) {

@@ -163,7 +163,7 @@ class TcpProxyTest {
   void theOwnerOfASocketIsFoundByItsPort() throws IOException {
     Origins mine = new Origins(Path.of("/proc"), () -> Map.of("me", ProcessHandle.current().pid()));
     Origins others = new Origins(Path.of("/proc"), () -> Map.of("init", 1L << 30));
-    assertThat(mine.of(near.getLocalPort())).isEqualTo("me");
-    assertThat(others.of(near.getLocalPort())).isEqualTo(Network.CLIENTS);
+    assertThat(mine.now().apply(near.getLocalPort())).isEqualTo("me");
+    assertThat(others.now().apply(near.getLocalPort())).isEqualTo(Network.CLIENTS);
   }
 }

@@ -11,7 +11,7 @@ import io.silkkv.ops.chaos.load.ChaosLoad;
  */
 final class Lanes {
   /** Shares no factor with the number of lanes. */
-  private static final int STRIDE = 13;
+  private static final int STRIDE = 17;
 
   private Lanes() {}
 

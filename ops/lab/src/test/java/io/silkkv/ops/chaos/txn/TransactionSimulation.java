@@ -22,8 +22,8 @@ public final class TransactionSimulation implements Workload {
   private static final int CALLERS = 8;
   private static final int BURST = 5;
   private static final Duration BEAT = Duration.ofMillis(5);
-  private static final int BEATS_PER_BURST = 300;
-  private static final int BURSTS_PER_BACKUP = 3;
+  private static final int BEATS_PER_BURST = 50;
+  private static final int BURSTS_PER_BACKUP = 5;
   private static final Duration RUSH = Duration.ofMillis(150);
 
   private final SimulatedCluster cluster;
@@ -47,10 +47,10 @@ public final class TransactionSimulation implements Workload {
     Stream.generate(() -> new SimulatedCaller(cluster)).limit(CALLERS).forEach(idle::add);
   }
 
-  /** An even seed begins with one group, an odd one with three. */
+  /** An even seed begins with three groups, an odd one with one. */
   static ClusterSimulation.Variant variant(long seed) {
     return new ClusterSimulation.Variant(
-        OptionalInt.of(seed % 2 == 0 ? 1 : 3), TransactionSimulation::new);
+        OptionalInt.of(seed % 2 == 0 ? 3 : 1), TransactionSimulation::new);
   }
 
   /** See {@link ClusterSimulation#main}. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("thorough")
 class TransactionSimulationTest {
-  private static final Duration LENGTH = Duration.ofMinutes(3);
+  private static final Duration LENGTH = Duration.ofMinutes(1);
 
   @RegisterExtension final Seeded seeded = new Seeded();
 

@@ -1,19 +1,16 @@
 package io.silkkv.ops.chaos.cluster;
-import java.nio.file.DirectoryIteratorException;
-import java.util.function.IntFunction;
-import java.util.HashMap;
-import java.util.ArrayList;
 
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
@@ -38,47 +35,56 @@ final class Origins {
   }
 
   /**
- * For the sockets that are open now, by their local port: the node whose process holds one, or
- * {@link Network#CLIENTS}. Takes long, however few are asked for.
- */
-IntFunction<String> now() throws IOException {
-  Map<String, Integer> ports = ports();
-  Map<Integer, String> nodes = new HashMap<>();
-  for (Map.Entry<String, Long> node : pids.get().entrySet()) {
-    for (String file : files(node.getValue())) {
-      Integer port = ports.get(file);
-      if (port != null) { nodes.put(port, node.getKey()); }
-    }
-  }
-  return port -> nodes.getOrDefault(port, Network.CLIENTS);
-}
-
-/** The local port of each {@code socket:[inode]}. */
-private Map<String, Integer> ports() throws IOException {
-  Map<String, Integer> ports = new HashMap<>();
-  for (String table : TABLES) {
-    Path file = proc.resolve(table);
-    if (!Files.exists(file)) { continue; }
-    for (String line : Files.readAllLines(file)) {
-      String[] fields = line.strip().split("\\s+", -1);
-      int colon = fields.length > INODE ? fields[LOCAL_ADDRESS].indexOf(':') : -1;
-      if (colon >= 0) {
-        ports.put("socket:[" + fields[INODE] + "]", Integer.parseInt(fields[LOCAL_ADDRESS].substring(colon + 1), 16));
+   * For the sockets that are open now, by their local port: the node whose process holds one, or
+   * {@link Network#CLIENTS}. Takes long, however few are asked for.
+   */
+  IntFunction<String> now() throws IOException {
+    Map<String, Integer> ports = ports();
+    Map<Integer, String> nodes = new HashMap<>();
+    for (Map.Entry<String, Long> node : pids.get().entrySet()) {
+      for (String file : files(node.getValue())) {
+        Integer port = ports.get(file);
+        if (port != null) {
+          nodes.put(port, node.getKey());
+        }
       }
     }
+    return port -> nodes.getOrDefault(port, Network.CLIENTS);
   }
-  return ports;
-}
 
-private List<String> files(long pid) throws IOException {
-  List<String> targets = new ArrayList<>();
-  try (DirectoryStream<Path> files = Files.newDirectoryStream(proc.resolve(Long.toString(pid)).resolve("fd"))) {
-    for (Path file : files) { targets.add(target(file)); }
-  } catch (NoSuchFileException | DirectoryIteratorException e) {
-    // The process has ended: it holds nothing.
+  /** The local port of each {@code socket:[inode]}. */
+  private Map<String, Integer> ports() throws IOException {
+    Map<String, Integer> ports = new HashMap<>();
+    for (String table : TABLES) {
+      Path file = proc.resolve(table);
+      if (!Files.exists(file)) {
+        continue;
+      }
+      for (String line : Files.readAllLines(file)) {
+        String[] fields = line.strip().split("\\s+", -1);
+        int colon = fields.length > INODE ? fields[LOCAL_ADDRESS].indexOf(':') : -1;
+        if (colon >= 0) {
+          ports.put(
+              "socket:[" + fields[INODE] + "]",
+              Integer.parseInt(fields[LOCAL_ADDRESS].substring(colon + 1), 16));
+        }
+      }
+    }
+    return ports;
   }
-  return targets;
-}
+
+  private List<String> files(long pid) throws IOException {
+    List<String> targets = new ArrayList<>();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(proc.resolve(Long.toString(pid)).resolve("fd"))) {
+      for (Path file : files) {
+        targets.add(target(file));
+      }
+    } catch (NoSuchFileException | DirectoryIteratorException e) {
+      // The process has ended: it holds nothing.
+    }
+    return targets;
+  }
 
   private static String target(Path file) throws IOException {
     try {

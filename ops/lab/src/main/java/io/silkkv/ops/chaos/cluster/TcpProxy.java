@@ -1,7 +1,4 @@
 package io.silkkv.ops.chaos.cluster;
-import java.util.Queue;
-import java.util.function.IntFunction;
-import java.util.ArrayDeque;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -13,6 +10,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -20,10 +18,12 @@ import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.IntFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +54,7 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
 
   private record Arrival(SocketChannel near, Door door) {}
 
-private record Direction(String from, String to) {}
+  private record Direction(String from, String to) {}
 
   private final Origins origins;
   private final LongSupplier nanoClock;
@@ -183,7 +183,8 @@ private record Direction(String from, String to) {}
   private void acceptAll() {
     while (!closed) {
       try {
-        arrivals.select(); acceptWaiting();
+        arrivals.select();
+        acceptWaiting();
       } catch (IOException e) {
         LOG.warn("the proxy could not take a connection", e);
       }
@@ -216,30 +217,31 @@ private record Direction(String from, String to) {}
   }
 
   /**
- * All that wait share one search for their origins. With a search for each, callers would give up
- * and come again faster than they are served.
- */
-private void acceptWaiting() throws IOException {
-  Queue<Arrival> waiting = new ArrayDeque<>();
-  try {
-    for (SelectionKey key : arrivals.selectedKeys()) {
-      var server = (ServerSocketChannel) key.channel();
-      for (SocketChannel near = server.accept(); near != null; near = server.accept()) {
-        waiting.add(new Arrival(near, (Door) key.attachment()));
+   * All that wait share one search for their origins. With a search for each, callers would give up
+   * and come again faster than they are served.
+   */
+  private void acceptWaiting() throws IOException {
+    Queue<Arrival> waiting = new ArrayDeque<>();
+    try {
+      for (SelectionKey key : arrivals.selectedKeys()) {
+        var server = (ServerSocketChannel) key.channel();
+        for (SocketChannel near = server.accept(); near != null; near = server.accept()) {
+          waiting.add(new Arrival(near, (Door) key.attachment()));
+        }
       }
+      arrivals.selectedKeys().clear();
+      IntFunction<String> origin = origins.now();
+      while (!waiting.isEmpty()) {
+        Arrival next = waiting.remove();
+        accept(next.near(), next.door(), origin);
+      }
+    } finally {
+      waiting.forEach(left -> close(left.near()));
     }
-    arrivals.selectedKeys().clear();
-    IntFunction<String> origin = origins.now();
-    while (!waiting.isEmpty()) {
-      Arrival next = waiting.remove();
-      accept(next.near(), next.door(), origin);
-    }
-  } finally {
-    waiting.forEach(left -> close(left.near()));
   }
-}
 
-private void accept(SocketChannel near, Door door, IntFunction<String> byPort) throws IOException {
+  private void accept(SocketChannel near, Door door, IntFunction<String> byPort)
+      throws IOException {
     @Nullable SocketChannel far = null;
     boolean joined = false;
     try {

@@ -83,7 +83,9 @@ final class Lists {
 
   /** The next call, which the caller must end. After {@link #stop}, there may be none. */
   synchronized Optional<Call> begin(RandomGenerator random) {
-    Round round = unread.poll(); if (round != null) { List<Step> plan = new ArrayList<>();
+    Round round = unread.poll();
+    if (round != null) {
+      List<Step> plan = new ArrayList<>();
       for (int i = 0; i < LISTS; i++) {
         plan.add(new Step.Read(round.firstList + i, List.of()));
       }
@@ -100,22 +102,27 @@ final class Lists {
   }
 
   @GuardedBy("this")
-private List<Step> draw(RandomGenerator random) {
- int first = current.firstList;
- if (random.nextInt(3) == 0) {
-   // Two of these make a write skew, which steps drawn by chance rarely do.
-   int read = random.nextInt(2);
-   return List.of(new Step.Read(first + read, List.of()), new Step.Append(first + 1 - read, ++elements));
- }
- List<Step> plan = new ArrayList<>();
- for (int i = random.nextInt(MOST_STEPS); i >= 0; i--) {
-   int list = first + random.nextInt(LISTS);
-   plan.add(random.nextBoolean() ? new Step.Append(list, ++elements) : new Step.Read(list, List.of()));
- }
- return plan;
-}
+  private List<Step> draw(RandomGenerator random) {
+    int first = current.firstList;
+    if (random.nextInt(3) == 0) {
+      // Two of these make a write skew, which steps drawn by chance rarely do.
+      int read = random.nextInt(2);
+      return List.of(
+          new Step.Read(first + read, List.of()), new Step.Append(first + 1 - read, ++elements));
+    }
+    List<Step> plan = new ArrayList<>();
+    for (int i = random.nextInt(MOST_STEPS); i >= 0; i--) {
+      int list = first + random.nextInt(LISTS);
+      plan.add(
+          random.nextBoolean()
+              ? new Step.Append(list, ++elements)
+              : new Step.Read(list, List.of()));
+    }
+    return plan;
+  }
 
-@GuardedBy("this") private Call begin(Round round, List<Step> plan, boolean last) {
+  @GuardedBy("this")
+  private Call begin(Round round, List<Step> plan, boolean last) {
     round.begun++;
     open++;
     recorder.record(events, events, null, plan);

@@ -3,6 +3,7 @@ package io.silkkv.ops.chaos.sabotage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.sim.ClusterSimulation;
+import io.silkkv.ops.chaos.txn.TransactionSimulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,12 +29,12 @@ class SimulationSabotageIT {
   void oneSeedGivesOneTraceInEveryProcess() throws Exception {
     String seed = Long.toString(Math.floorMod(Long.getLong("silkkv.seed", 0), 1L << 40));
 
-    String first = simulate(List.of(), seed, "3", MINUTES);
+    String first = simulate(ClusterSimulation.class, List.of(), seed, "3", MINUTES);
 
     assertThat(first).contains("findings=[]");
     // Also with other identity hashes.
     List<String> other = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=0");
-    assertThat(simulate(other, seed, "3", MINUTES)).isEqualTo(first);
+    assertThat(simulate(ClusterSimulation.class, other, seed, "3", MINUTES)).isEqualTo(first);
   }
 
   @ParameterizedTest
@@ -44,7 +45,8 @@ class SimulationSabotageIT {
   })
   void findsAFaultWhoseFixIsTakenOut(String fault, String strikes, String finding)
       throws Exception {
-    assertThat(search(RegressionAgent.class, fault, strikes)).containsPattern(finding);
+    assertThat(search(ClusterSimulation.class, RegressionAgent.class, fault, strikes))
+        .containsPattern(finding);
   }
 
   @ParameterizedTest
@@ -60,24 +62,46 @@ class SimulationSabotageIT {
     "BLOB_FILES_DROPPED, KILL,  NoSuchFile|missing|damaged"
   })
   void findsASabotage(Bug bug, String strikes, String finding) throws Exception {
-    assertThat(search(SabotageAgent.class, bug.name(), strikes)).containsPattern(finding);
+    assertThat(search(ClusterSimulation.class, SabotageAgent.class, bug.name(), strikes))
+        .containsPattern(finding);
   }
 
-  private String search(Class<?> agent, String argument, String strikes) throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "shared-locks-ignored, KILL,  dependency cycle|a snapshot has",
+    "reads-pass-locks, KILL,  dependency cycle|a snapshot has|stale read",
+    "abort-by-timeout, KILL,  dependency cycle|has half a transfer|transfers in|lost write",
+    "votes-lost-in-a-split, KILL,  dependency cycle|has half a transfer|transfers in|lost write",
+    "backup-without-votes, KILL,  a backup has"
+  })
+  void findsASabotageOfTransactions(String bug, String strikes, String finding) throws Exception {
+    assertThat(search(TransactionSimulation.class, TransactionAgent.class, bug, strikes))
+        .containsPattern(finding);
+  }
+
+  private String search(Class<?> simulation, Class<?> agent, String argument, String strikes)
+      throws Exception {
     Path jar = dir.resolve("sabotage.jar");
     SabotagedLauncher.writeAgent(jar, agent);
     // Nothing else happens while an advice waits.
     var options = List.of("-javaagent:" + jar + "=" + argument, "-Dsilkkv.sabotage.polls=1");
-    return simulate(options, "0", "200", MINUTES, strikes);
+    return simulate(
+        simulation,
+        options,
+        "0",
+        "200",
+        simulation == ClusterSimulation.class ? MINUTES : "1",
+        strikes);
   }
 
-  private String simulate(List<String> options, String... arguments) throws Exception {
+  private String simulate(Class<?> simulation, List<String> options, String... arguments)
+      throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
         List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
     command.addAll(options);
-    command.add(ClusterSimulation.class.getName());
+    command.add(simulation.getName());
     command.addAll(List.of(arguments));
     Path output = dir.resolve("outcomes");
     Process process =

@@ -70,7 +70,7 @@ class SimulationSabotageIT {
   @CsvSource({
     "shared-locks-ignored, KILL,  dependency cycle|a snapshot has",
     "reads-pass-locks, KILL,  dependency cycle|a snapshot has|stale read",
-    "abort-by-timeout, KILL,  dependency cycle|has half a transfer|transfers in|lost write",
+    "abort-by-timeout, BACKUP,  dependency cycle|has half a transfer|transfers in|lost write",
     "votes-lost-in-a-split, KILL,  dependency cycle|has half a transfer|transfers in|lost write",
     "backup-without-votes, KILL,  a backup has"
   })

@@ -102,7 +102,8 @@ public final class ClusterSimulation {
 
   private void run(Duration length) {
     keys.forEach(Key::start);
-    workload.start();
+    workload.start(() -> unlessHealing(operator::reshape));
+
     int faultMillis = world.any(List.of(10_000, 30_000, 90_000));
     int commandMillis = world.any(List.of(2_000, 10_000, 60_000));
     world.every(() -> world.between(1, faultMillis), () -> unlessHealing(faults::strike));

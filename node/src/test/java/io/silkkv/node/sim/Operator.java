@@ -41,13 +41,8 @@ final class Operator {
     var change = ChangeReplicasRequest.newBuilder().setShardId(anyShard.shardId());
     switch (world.random().nextInt(12)) {
       case 0, 1 -> split(map);
-      case 2, 3 ->
-          toMeta(
-              AdminGrpc.getMergeShardsMethod(),
-              MergeShardsRequest.newBuilder()
-                  .setLeftShardId(id)
-                  .setRightShardId(shard.end() == null ? id : map.find(shard.end()).shardId())
-                  .build());
+      case 2, 3 -> merge(map, shard);
+
       case 4, 5 ->
           toMeta(
               AdminGrpc.getHandOverShardMethod(),
@@ -86,6 +81,16 @@ final class Operator {
     }
   }
 
+  /** Splits, or merges when there are enough shards. */
+  void reshape() {
+    ShardMap map = cluster.map();
+    if (world.random().nextInt(MOST_SHARDS) < map.shards().size() - 2) {
+      merge(map, world.any(map.shards()));
+    } else {
+      split(map);
+    }
+  }
+
   /** What a runbook asks for once the faults are over. */
   void tidyUp() {
     ShardMap map = cluster.map();
@@ -113,6 +118,16 @@ final class Operator {
           AdminGrpc.getSplitShardMethod(),
           SplitShardRequest.newBuilder().setShardId(map.find(at).shardId()).setAt(at).build());
     }
+  }
+
+  private void merge(ShardMap map, Shard left) {
+    Shard right = left.end() == null ? left : map.find(left.end());
+    toMeta(
+        AdminGrpc.getMergeShardsMethod(),
+        MergeShardsRequest.newBuilder()
+            .setLeftShardId(left.shardId())
+            .setRightShardId(right.shardId())
+            .build());
   }
 
   private void drain(String node, boolean draining) {

@@ -6,7 +6,10 @@ import java.util.Optional;
 public interface Workload {
   Workload NONE = new Workload() {};
 
-  default void start() {}
+  /**
+   * @param reshape asks for one more split or merge, unless the faults are over
+   */
+  default void start(Runnable reshape) {}
 
   /** The faults are over, and no further write begins. */
   default void stop() {}

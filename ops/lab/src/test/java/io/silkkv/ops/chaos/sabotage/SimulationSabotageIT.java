@@ -71,6 +71,7 @@ class SimulationSabotageIT {
     "shared-locks-ignored, KILL,  dependency cycle|a snapshot has",
     "reads-pass-locks, KILL,  dependency cycle|a snapshot has|stale read",
     "abort-by-timeout, BACKUP,  dependency cycle|has half a transfer|transfers in|lost write",
+    "votes-lost-in-a-split, KILL,  dependency cycle|has half a transfer|transfers in|lost write",
     "backup-without-votes, KILL,  a backup has"
   })
   void findsASabotageOfTransactions(String bug, String strikes, String finding) throws Exception {

@@ -2,6 +2,7 @@ package io.silkkv.ops.chaos.sabotage;
 
 import static net.bytebuddy.matcher.ElementMatchers.named;
 
+import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.transaction.Intent;
 import java.lang.instrument.Instrumentation;
@@ -30,7 +31,12 @@ public final class TransactionAgent {
               "io.silkkv.node.transaction.Finisher",
               named("finish"),
               Impatient.class);
-
+      case "votes-lost-in-a-split" ->
+          SabotageAgent.change(
+              instrumentation,
+              "io.silkkv.raftsm.transaction.Intents",
+              named("clip"),
+              NotInherited.class);
       case "backup-without-votes" ->
           SabotageAgent.change(
               instrumentation,
@@ -85,6 +91,18 @@ public final class TransactionAgent {
       Method abort = decisions.getClass().getDeclaredMethod("abort", Attempt.class, List.class);
       abort.setAccessible(true);
       abort.invoke(decisions, intent.attempt(), intent.spans());
+    }
+  }
+
+  /** The new shard of a split keeps no intent. */
+  public static final class NotInherited {
+    private NotInherited() {}
+
+    // What is assigned becomes the method's argument.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodEnter
+    static void enter(@Advice.Argument(value = 0, readOnly = false) Slice start) {
+      start = start.isEmpty() ? start : Slice.utf8("~");
     }
   }
 }

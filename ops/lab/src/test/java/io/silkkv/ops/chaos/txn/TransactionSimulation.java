@@ -25,6 +25,7 @@ public final class TransactionSimulation implements Workload {
   private static final int BEATS_PER_BURST = 50;
   private static final int BURSTS_PER_BACKUP = 5;
   private static final Duration RUSH = Duration.ofMillis(150);
+  private static final int MOST_MILLIS_TO_RESHAPE = 8_000;
 
   private final SimulatedCluster cluster;
   private final World world;
@@ -59,7 +60,9 @@ public final class TransactionSimulation implements Workload {
   }
 
   @Override
-  public void start() {
+  public void start(Runnable reshape) {
+    world.every(() -> world.between(1, MOST_MILLIS_TO_RESHAPE), reshape);
+
     world.every(() -> BEAT, this::beat);
   }
 

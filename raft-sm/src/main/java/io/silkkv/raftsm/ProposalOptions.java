@@ -18,7 +18,8 @@ package io.silkkv.raftsm;
  *     the large ones each
  * @param queuedBytes most bytes of such commands, encoded, for each of both too
  * @param returnWaitMicros how long an entry may wait for many callers that were just answered, 0 to
- *     10,000; for a few it waits a quarter of that
+ *     10,000; for a few it waits a quarter of that, and beside transactions twice as long. The end
+ *     of a transaction waits so long for any other command
  * @param retryMillis what refused callers are told to wait
  */
 public record ProposalOptions(

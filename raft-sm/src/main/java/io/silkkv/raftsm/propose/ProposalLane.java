@@ -11,7 +11,6 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardCommand;
-import io.silkkv.raftsm.command.TransactionStep;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -40,8 +39,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Steps that finish transactions have no caller who waits and returns. They go first in an
  * entry, so that its other commands find their locks gone, and count neither as load nor as
- * callers. After an entry with prepares they join the wait for its callers even under a light load:
- * one entry then ends a caller's transaction and begins the next.
+ * callers. Alone they wait a moment for any other command, even under a light load: one entry then
+ * ends a caller's transaction and begins the next.
  *
  * <p>When more waits than an entry takes, senders get equal shares of its bytes ({@link
  * FairQueue}).
@@ -169,6 +168,8 @@ final class ProposalLane implements AutoCloseable {
     Waiting caller = new Waiting(command, encoded, threads.now());
     boolean wake;
     boolean onLoop;
+    boolean arm = false;
+
     synchronized (lock) {
       if (closed) {
         return refused(
@@ -191,7 +192,14 @@ final class ProposalLane implements AutoCloseable {
                     + " bytes waiting; retry later"));
       }
       if (finishes) {
+        if (options.returnWaitMicros() > 0
+            && queue.isEmpty()
+            && finishing.isEmpty()
+            && wait.beginForAny()) {
+          arm = waitFrom(caller.sinceNanos, options.returnWaitMicros());
+        }
         finishing.add(caller);
+
       } else {
         queue.add(sender, caller);
       }
@@ -204,6 +212,10 @@ final class ProposalLane implements AutoCloseable {
       Executor loop = onLoop ? threads.callersLoop().get() : null;
       schedule(loop == null ? threads.executor() : loop);
     }
+    if (arm) {
+      arm(timerMicros);
+    }
+
     return caller.future;
   }
 
@@ -377,11 +389,7 @@ final class ProposalLane implements AutoCloseable {
 
   private void slotFree(List<Waiting> batch) {
     int answered = callers(batch);
-    boolean prepares =
-        answered <= FEW
-            && batch.stream()
-                .anyMatch(
-                    waiting -> waiting.command.command().step() instanceof TransactionStep.Prepare);
+
     boolean wake;
     boolean arm = false;
     synchronized (lock) {
@@ -390,16 +398,13 @@ final class ProposalLane implements AutoCloseable {
       inFlight--;
       commandsInFlight -= answered;
       if (options.returnWaitMicros() > 0
-          && (prepares || !isLight())
+          && !isLight()
           && inFlight == 0
           && !closed
           && wait.begin(answered, queue.size())) {
-        waitEndNanos =
-            threads.now()
-                + ReturnWait.micros(options.returnWaitMicros(), answered) * NANOS_PER_MICRO;
-        waitedSince = true;
-        arm = !timerArmed;
-        timerArmed = true;
+        int micros = ReturnWait.micros(options.returnWaitMicros(), answered);
+        // Callers of transactions may need the vote of another group before they return.
+        arm = waitFrom(threads.now(), answered < batch.size() ? 2 * micros : micros);
       }
       wake = !draining && mayLeave();
       draining |= wake;
@@ -410,6 +415,18 @@ final class ProposalLane implements AutoCloseable {
     if (arm) {
       arm(timerMicros);
     }
+  }
+
+  /**
+   * @return whether the timer is to be armed
+   */
+  @GuardedBy("lock")
+  private boolean waitFrom(long now, int micros) {
+    waitEndNanos = now + micros * NANOS_PER_MICRO;
+    waitedSince = true;
+    boolean arm = !timerArmed;
+    timerArmed = true;
+    return arm;
   }
 
   private void arm(int micros) {

@@ -49,13 +49,33 @@ final class ReturnWait {
    */
   boolean begin(int answered, int queued) {
     waiting = false;
-    if (pause > 0) {
-      pause--;
+    if (pauses()) {
       return false;
     }
+
     enough = queued + answered - answered / STRAGGLERS;
     waiting = enough >= 2 && enough > queued;
     return waiting;
+  }
+
+  /**
+   * A command has come that no caller waits for, and that is not worth an entry.
+   *
+   * @return whether a wait for any other begins
+   */
+  boolean beginForAny() {
+    if (waiting || pauses()) {
+      return false;
+    }
+    enough = 1;
+    waiting = true;
+    return true;
+  }
+
+  private boolean pauses() {
+    boolean pauses = pause > 0;
+    pause = Math.max(0, pause - 1);
+    return pauses;
   }
 
   boolean isWaiting() {

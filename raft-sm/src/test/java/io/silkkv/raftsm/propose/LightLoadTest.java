@@ -89,8 +89,43 @@ class LightLoadTest extends BatcherFixture {
     drainLog();
 
     commit(waiting, "ends");
-    timer.remove().run();
+    assertThat(microsUntilAnEntry()).isEqualTo(8_000);
     assertThat(keys(log)).containsExactly(List.of("ends"));
+
+    drainLog();
+    commit(waiting, "at once");
+    assertThat(keys(log)).containsExactly(List.of("at once"));
+  }
+
+  @Test
+  void theEndOfATransactionWithOnePartInThisGroupWaitsToo() {
+    loneCallers(waiting);
+
+    commit(waiting, "ends");
+    propose(waiting, "next");
+
+    assertThat(keys(log)).containsExactly(List.of("ends", "next"));
+  }
+
+  @Test
+  void callersBesideTransactionsGetTwiceTheTimeToReturn() {
+    propose(waiting, "first", "a", "b");
+    commit(waiting, "ends");
+    complete(log.remove(), 1);
+    propose(waiting, "c");
+    assertThat(keys(log)).containsExactly(List.of("ends", "a", "b", "c"));
+    drainLog();
+    propose(waiting, "returned");
+
+    assertThat(microsUntilAnEntry()).isEqualTo(4_000);
+  }
+
+  private long microsUntilAnEntry() {
+    long from = nanos;
+    while (log.isEmpty()) {
+      timer.remove().run();
+    }
+    return (nanos - from) / 1_000;
   }
 
   @Test

@@ -142,6 +142,7 @@ class LightLoadTest extends BatcherFixture {
     commit(overloaded, "ends");
     commit(overloaded, "ends");
 
+    assertThat(microsUntilAnEntry()).isPositive();
     drainLog();
     assertThat(drained).containsExactly(List.of("ends"));
   }

@@ -530,8 +530,9 @@ public final class Setting<T> {
           micros(1, 10_000),
           "8ms",
           "Longest time that an entry waits to batch the next writes of 32 or more clients that"
-              + " were just answered. It waits less for fewer, down to a quarter. A lone client"
-              + " never waits.");
+              + " were just answered. It waits less for fewer, down to a quarter, and twice as"
+              + " long beside transactions. A lone client never waits, but the end of its"
+              + " transaction may.");
   public static final Setting<Long> RAFT_TRANSFER_RATE =
       of(
           "raft.transfer-rate",

@@ -101,15 +101,23 @@ final class Commands {
         : Limits.DEFAULT.checkKey("close_session.key", close.getKey());
   }
 
-  /** Whether a write adds data; deletes take a little room too, and give it back. */
+  /** The keys whose values a write rewrites with a new TTL. */
+  static List<ByteString> keysTouched(WriteRequest request) {
+    return request.getMutationsList().stream()
+        .filter(Mutation::hasTouch)
+        .map(Routing::key)
+        .toList();
+  }
+
+  /** Whether a write adds data. Deletes and touches take room too, but only until a compaction. */
   static boolean needsRoom(WriteRequest request) {
     return request.getMutationsList().stream().anyMatch(Commands::needsRoom);
   }
 
   private static boolean needsRoom(Mutation mutation) {
     return switch (mutation.getKindCase()) {
-      case PUT, EXPIRING_PUT, PUT_KEEPING_TTL, TOUCH, INCREMENT -> true;
-      case DELETE, DELETE_RANGE, KIND_NOT_SET -> false;
+      case PUT, EXPIRING_PUT, PUT_KEEPING_TTL, INCREMENT -> true;
+      case DELETE, DELETE_RANGE, TOUCH, KIND_NOT_SET -> false;
     };
   }
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.RequestClass;
@@ -25,6 +26,7 @@ import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +42,9 @@ final class WritePath {
 
   /** A probe may copy a large value: more of them would hold up the event loop. */
   private static final int MOST_PROBES = 8;
+
+  /** Values up to this size may be touched on a full disk, so that locks can be renewed there. */
+  private static final int SMALL_TOUCH_BYTES = 4 << 10;
 
   private final Limits limits;
   private final ShardLocator locator;
@@ -155,7 +160,7 @@ final class WritePath {
           shard.shardId(),
           () -> {
             refuseNearStall(call, replica);
-            prefetch(call, shard, replica, keys);
+            prefetch(call, shard, replica, keys, noRoom);
           });
     }
   }
@@ -174,10 +179,16 @@ final class WritePath {
   /**
    * Brings what conditions, touches and increments need into the cache. All shards of the group
    * wait while an entry is applied, so that is no time to read a file, or to find it damaged.
+   *
+   * @param noRoom why the shard's disks are full; empty when they are not
    */
-  private void prefetch(PendingCall call, Shard shard, Replica replica, List<ByteString> keys) {
+  private void prefetch(
+      PendingCall call, Shard shard, Replica replica, List<ByteString> keys, String noRoom) {
     StorageEngine engine = replica.engine();
-    if (keys.size() <= MOST_PROBES
+    Set<ByteString> mustBeSmall =
+        noRoom.isEmpty() ? Set.of() : Set.copyOf(Commands.keysTouched(call.write()));
+    if (mustBeSmall.isEmpty()
+        && keys.size() <= MOST_PROBES
         && keys.stream()
             .noneMatch(each -> engine.probe(Bytes.slice(each)) instanceof Probe.Unknown)) {
       submit(call, shard, replica);
@@ -191,7 +202,12 @@ final class WritePath {
         () -> {
           call.became(CallKind.SHORT_WRITE);
           for (int i = 0; i < keys.size() && !call.isAnswered(); i++) {
-            var unused = engine.get(Bytes.slice(keys.get(i)));
+            VersionedValue found = engine.get(Bytes.slice(keys.get(i)));
+            if (found != null
+                && found.value().length() > SMALL_TOUCH_BYTES
+                && mustBeSmall.contains(keys.get(i))) {
+              call.fail(Failures.diskFull(noRoom));
+            }
           }
           if (!call.isAnswered()) {
             submit(call, shard, replica);

@@ -236,6 +236,19 @@ class TransactionsTest {
   }
 
   @Test
+  void fullDisksTakeTouchesOfSmallValuesOnly() {
+    call(commit(write(put("a", "x".repeat(4096)), put("y", ""), put("z", "x".repeat(4097)))));
+    cluster.nodes.forEach(node -> node.leave(SimulatedNode.Room.RESERVE));
+
+    assertThat(call(StreamCall.newBuilder().setWrite(write(touch("a")))).getWrite().getApplied())
+        .isTrue();
+    assertThat(call(commit(write(touch("a"), touch("y")))).getWrite().getApplied()).isTrue();
+    assertRefused(StreamCall.newBuilder().setWrite(write(touch("z"))), Reason.DISK_FULL, "");
+    assertRefused(commit(write(touch("a"), touch("z"))), Reason.DISK_FULL, "");
+    assertRefused(commit(write(touch("a"), put("b", ""))), Reason.DISK_FULL, "");
+  }
+
+  @Test
   void callersWhoCannotWaitForALockHearThatNothingChanged() {
     prepareAll();
     RequestHeader.Builder hurry = RequestHeader.newBuilder().setTimeoutMillis(120);
@@ -463,6 +476,11 @@ class TransactionsTest {
   private static Mutation.Builder add(String key, long delta) {
     return Mutation.newBuilder()
         .setIncrement(Mutation.Increment.newBuilder().setKey(bytes(key)).setDelta(delta));
+  }
+
+  private static Mutation.Builder touch(String key) {
+    return Mutation.newBuilder()
+        .setTouch(Mutation.Touch.newBuilder().setKey(bytes(key)).setTtlMillis(60_000));
   }
 
   private static Condition.Builder absent(String key) {

@@ -44,10 +44,16 @@ public enum Feature {
   /** Limits of roles. An older node would not enforce them, and drop them with a grant. */
   ROLE_LIMITS(6),
   /** The voters' wall clocks, in log entries and in the shard's state. */
-  DOWNTIME(6);
+  DOWNTIME(6),
+  /**
+   * Prepares that a node's budget has admitted, and intents that name a value without holding it.
+   */
+  INTENT_BUDGET(7),
+  /** Prepares that cast the last vote of a transaction, and commit their part at once. */
+  DECIDING_VOTES(7);
 
   /** The highest level that this build understands. */
-  public static final int SUPPORTED_LEVEL = 6;
+  public static final int SUPPORTED_LEVEL = 7;
 
   private final int level;
 

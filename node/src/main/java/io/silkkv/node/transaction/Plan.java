@@ -2,8 +2,11 @@ package io.silkkv.node.transaction;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Routing;
 import io.silkkv.router.ShardMap;
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,9 +27,18 @@ import org.jspecify.annotations.Nullable;
  * @param spans of the parts
  * @param session null when it has none, or writes nothing
  * @param homeKey whose shard keeps the session
+ * @param mode of the prepares that take locks
+ * @param decider the part that should vote last, so that its counters need no lock: the only one
+ *     with increments. -1 when there is none
  */
 record Plan(
-    List<Part> parts, List<Span> spans, boolean writes, @Nullable Session session, Slice homeKey) {
+    List<Part> parts,
+    List<Span> spans,
+    boolean writes,
+    @Nullable Session session,
+    Slice homeKey,
+    Prepare.Mode mode,
+    int decider) {
 
   /**
    * What one shard is asked to prepare.
@@ -85,6 +98,22 @@ record Plan(
     return drafts.plan(false, null, keys.get(0));
   }
 
+  /**
+   * The step that asks a part for its vote.
+   *
+   * @param decides only for the {@link #decider}, and only after the yes of all other parts
+   */
+  Prepare prepare(Attempt attempt, int index, boolean decides) {
+    Part part = parts.get(index);
+    return new Prepare(
+        attempt,
+        spans,
+        index,
+        part.counters(),
+        part.reads(),
+        decides ? Prepare.Mode.DECIDING : mode);
+  }
+
   /** How many keys are only to be locked. */
   long reads() {
     return parts.stream().mapToLong(part -> part.reads().size()).sum();
@@ -122,7 +151,16 @@ record Plan(
                 each.write.build(), each.mutations, each.conditions, each.counters, each.reads));
         spans.add(new Span(slice(each.first), slice(each.last)));
       }
-      return new Plan(parts, List.copyOf(spans), writes, session, slice(homeKey));
+      int[] counting =
+          IntStream.range(0, parts.size()).filter(i -> parts.get(i).counters() != 0).toArray();
+      return new Plan(
+          parts,
+          List.copyOf(spans),
+          writes,
+          session,
+          slice(homeKey),
+          map.allows(Feature.INTENT_BUDGET) ? Prepare.Mode.BUDGETED : Prepare.Mode.CAPPED,
+          map.allows(Feature.DECIDING_VOTES) && counting.length == 1 ? counting[0] : -1);
     }
   }
 

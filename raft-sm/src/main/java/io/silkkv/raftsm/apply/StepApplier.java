@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +67,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
         result instanceof CommandResult.Counted counted
             ? place(counted.values(), step.counters())
             : Map.of();
-    intents.add(
+    Intent intent =
         new Intent(
             step.attempt(),
             step.spans(),
@@ -76,7 +77,13 @@ record StepApplier(Intents intents, SessionTable sessions) {
             reads,
             draft.mutations(),
             counters,
-            expiresAt));
+            expiresAt);
+    if (step.decides()) {
+      List<Long> values = List.copyOf(new TreeMap<>(counters).values());
+      commit(intents.joined(intent), new Commit(step.attempt(), step.key(), values), pending);
+    } else {
+      intents.add(intent);
+    }
     return new CommandResult.Prepared(counters);
   }
 
@@ -133,9 +140,13 @@ record StepApplier(Intents intents, SessionTable sessions) {
 
   private CommandResult commit(Commit step, PendingWrites pending) {
     Intent intent = intents.get(step.attempt());
-    if (intent == null || intent.committed()) {
-      return ENDED;
+    if (intent != null && !intent.committed()) {
+      commit(intent, step, pending);
     }
+    return ENDED;
+  }
+
+  private void commit(Intent intent, Commit step, PendingWrites pending) {
     intent.writes().forEach(pending::add);
     intents.put(intent.mark());
     SessionStamp session = intent.session();
@@ -143,7 +154,6 @@ record StepApplier(Intents intents, SessionTable sessions) {
       // The session may be gone, or have the outcome from the other half of a split.
       var unused = conclude(session, step.outcome());
     }
-    return ENDED;
   }
 
   /** A mark goes too: no part says no to a committed attempt until all have applied it. */

@@ -19,6 +19,8 @@ import java.util.List;
  *         | 4:u8 attempt key                                      (abort)
  *         | 5:u8 attempt key outcome                              (abort; {@link ResultCodec})
  *         | 6:u8 count:varint attempt* key                        (forget)
+ *         | 7:u8 the fields of 1                                  (budgeted prepare; level 7)
+ *         | 8:u8 the fields of 1                                  (deciding prepare; level 7)
  * attempt = coordinator:u64  number:varint  nonce:u64
  * spans   = count:varint  (key key)*                  (first and last; an empty last is the first)
  * keys    = count:varint  key*
@@ -33,13 +35,19 @@ public final class StepCodec {
 
   /** Whether bytes that begin so are no prepare; see {@link Command#finishes}. */
   public static boolean finishes(byte first) {
-    return first != 1;
+    return first != 1 && first != 7 && first != 8;
   }
 
   public static byte[] encode(TransactionStep step) {
     ByteWriter out = new ByteWriter(USUAL_BYTES);
     if (step instanceof Prepare prepare) {
-      writeSpans(prepare.spans(), write(prepare.attempt(), out.u8(1)));
+      int kind =
+          switch (prepare.mode()) {
+            case CAPPED -> 1;
+            case BUDGETED -> 7;
+            case DECIDING -> 8;
+          };
+      writeSpans(prepare.spans(), write(prepare.attempt(), out.u8(kind)));
       writeKeys(prepare.reads(), out.u8(prepare.part()).u64(prepare.counters()));
     } else if (step instanceof Inquire inquire) {
       write(inquire.attempt(), out.u8(2)).u8(inquire.part()).bytes(step.key());
@@ -77,17 +85,23 @@ public final class StepCodec {
     int kind = in.u8();
     try {
       return switch (kind) {
-        case 1 -> new Prepare(readAttempt(in), readSpans(in), in.u8(), in.u64(), readKeys(in));
+        case 1 -> readPrepare(in, Prepare.Mode.CAPPED);
         case 2 -> new Inquire(readAttempt(in), in.u8(), in.bytes());
         case 3 -> new Commit(readAttempt(in), in.bytes(), in.list(Long.BYTES, ByteReader::u64));
         case 4 -> new Abort(readAttempt(in), in.bytes(), null);
         case 5 -> new Abort(readAttempt(in), in.bytes(), ResultCodec.readOutcome(in));
         case 6 -> new Forget(in.list(SMALLEST_ATTEMPT_BYTES, StepCodec::readAttempt), in.bytes());
+        case 7 -> readPrepare(in, Prepare.Mode.BUDGETED);
+        case 8 -> readPrepare(in, Prepare.Mode.DECIDING);
         default -> throw in.corrupt("unknown kind of step " + kind);
       };
     } catch (IllegalArgumentException e) {
       throw in.corrupt(String.valueOf(e.getMessage()));
     }
+  }
+
+  private static Prepare readPrepare(ByteReader in, Prepare.Mode mode) {
+    return new Prepare(readAttempt(in), readSpans(in), in.u8(), in.u64(), readKeys(in), mode);
   }
 
   @CanIgnoreReturnValue

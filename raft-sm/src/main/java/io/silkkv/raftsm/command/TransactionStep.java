@@ -23,14 +23,39 @@ public sealed interface TransactionStep {
    * @param counters a bit for each of its increments, at its place among those of all parts
    * @param reads keys to lock against writers, beside those of the conditions
    */
-  record Prepare(Attempt attempt, List<Span> spans, int part, long counters, List<Slice> reads)
+  record Prepare(
+      Attempt attempt, List<Span> spans, int part, long counters, List<Slice> reads, Mode mode)
       implements TransactionStep {
+    /** The rules by which a shard votes. The log carries them, so that all replicas agree. */
+    public enum Mode {
+      /** For feature level 6: the shard refuses once its intents have 4 MiB. */
+      CAPPED,
+      /** The leader's node has found memory for the intent. From feature level 7 on. */
+      BUDGETED,
+      /**
+       * Like {@link #BUDGETED}, but all other parts have voted yes, and this one has all
+       * increments. So its yes is the commit: the shard writes at once, takes no lock, and leaves a
+       * mark.
+       */
+      DECIDING
+    }
+
     public Prepare {
       spans = List.copyOf(spans);
       reads = List.copyOf(reads);
       if (spans.size() > Long.SIZE || part < 0 || part >= spans.size()) {
         throw new IllegalArgumentException("there is no part " + part + " of " + spans.size());
       }
+    }
+
+    /** For feature level 6. */
+    public Prepare(Attempt attempt, List<Span> spans, int part, long counters, List<Slice> reads) {
+      this(attempt, spans, part, counters, reads, Mode.CAPPED);
+    }
+
+    /** Whether a yes commits the attempt. Such a prepare takes no lock. */
+    public boolean decides() {
+      return mode == Mode.DECIDING;
     }
 
     public Span span() {

@@ -62,8 +62,13 @@ public final class Intents {
 
   /** Adds to what the shard has of the attempt. */
   public void add(Intent intent) {
+    put(joined(intent));
+  }
+
+  /** A copy of an intent, together with what the shard has of its attempt. Changes nothing. */
+  public Intent joined(Intent intent) {
     Intent known = intents.get(intent.attempt());
-    put(known == null ? intent.copy() : known.plus(intent.copy()));
+    return known == null ? intent.copy() : known.plus(intent.copy());
   }
 
   /** Takes the place of what the shard has of the attempt. */

@@ -4,6 +4,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.SessionStamp;
+import io.silkkv.raftsm.command.Span;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -38,7 +39,18 @@ public final class Locks {
 
   private volatile long lapsedAt;
 
-  private record Lock(Holder holder, boolean exclusive) {
+  /** No holder lapses until the clock has passed this; 0 when none ever will. */
+  private long nextLapse;
+
+  /**
+   * A lock that is in the way.
+   *
+   * @param spans of all parts of its attempt
+   * @param released opens when it ends
+   */
+  public record Held(Slice key, Attempt attempt, List<Span> spans, Latch released) {}
+
+  private record Lock(Slice key, Holder holder, boolean exclusive) {
     boolean blocks(Access.Keys keys) {
       return exclusive || keys.written() || holder.lapsed;
     }
@@ -46,12 +58,19 @@ public final class Locks {
 
   /** Stays the same while a split or a further part changes its intent. */
   private static final class Holder {
+    private final Attempt attempt;
+    private final List<Span> spans;
     private final Latch released = new Latch();
     private Set<Slice> keys = Set.of();
     private @Nullable SessionStamp session;
     private long expiresAt;
     private boolean free;
     private volatile boolean lapsed;
+
+    Holder(Intent intent) {
+      this.attempt = intent.attempt();
+      this.spans = intent.spans();
+    }
   }
 
   Locks() {}
@@ -72,38 +91,52 @@ public final class Locks {
 
   /** What opens when the locks end that are in the way now. */
   public List<Latch> inTheWayOf(Access access) {
-    Set<Latch> latches = new LinkedHashSet<>();
+    return heldAgainst(access).stream().map(Held::released).distinct().toList();
+  }
+
+  /**
+   * The locks that are in the way now, one for each key and holder. Those of a range are in key
+   * order.
+   */
+  public List<Held> heldAgainst(Access access) {
+    Set<Lock> found = new LinkedHashSet<>();
     var unused =
         anyInTheWay(
             access,
-            holder -> {
-              latches.add(holder.released);
+            lock -> {
+              found.add(lock);
               return false;
             });
-    return List.copyOf(latches);
+    return found.stream()
+        .map(
+            lock ->
+                new Held(lock.key, lock.holder.attempt, lock.holder.spans, lock.holder.released))
+        .toList();
   }
 
   /** For the thread that applies, which sees locks end at once. */
   public boolean block(Access access) {
-    return anyInTheWay(access, holder -> !holder.free);
+    return anyInTheWay(access, lock -> !lock.holder.free);
   }
 
   /** Whether a key is locked under a session number; for the thread that applies. */
   public boolean heldBy(SessionStamp call, Slice key) {
     return anyInTheWay(
         Access.writing(key),
-        holder ->
-            !holder.free
-                && holder.session != null
-                && holder.session.clientId().equals(call.clientId())
-                && holder.session.sequence() == call.sequence());
+        lock -> {
+          SessionStamp session = lock.holder.session;
+          return !lock.holder.free
+              && session != null
+              && session.clientId().equals(call.clientId())
+              && session.sequence() == call.sequence();
+        });
   }
 
-  private boolean anyInTheWay(Access access, Predicate<Holder> test) {
+  private boolean anyInTheWay(Access access, Predicate<Lock> test) {
     for (Access.Keys keys : access.keys()) {
       for (List<Lock> locks : keys.in(byKey)) {
         for (Lock lock : locks) {
-          if (lock.blocks(keys) && test.test(lock.holder())) {
+          if (lock.blocks(keys) && test.test(lock)) {
             return true;
           }
         }
@@ -114,7 +147,7 @@ public final class Locks {
 
   /** Makes the locks of an attempt those of its intent. Those that stay are never missing. */
   void hold(Intent intent) {
-    Holder holder = holders.computeIfAbsent(intent.attempt(), attempt -> new Holder());
+    Holder holder = holders.computeIfAbsent(intent.attempt(), attempt -> new Holder(intent));
     Map<Slice, Boolean> wanted = new HashMap<>();
     intent.reads().forEach(key -> wanted.put(key, false));
     intent.writes().forEach(write -> wanted.put(write.key(), true));
@@ -123,10 +156,11 @@ public final class Locks {
         replace(key, holder, null);
       }
     }
-    wanted.forEach((key, exclusive) -> replace(key, holder, new Lock(holder, exclusive)));
+    wanted.forEach((key, exclusive) -> replace(key, holder, new Lock(key, holder, exclusive)));
     holder.keys = wanted.keySet();
     holder.session = intent.session();
     holder.expiresAt = intent.expiresAt();
+    nextLapse = Intent.earlier(nextLapse, holder.expiresAt);
   }
 
   private void replace(Slice key, Holder holder, @Nullable Lock lock) {
@@ -160,14 +194,17 @@ public final class Locks {
   }
 
   void lapse(long clockMillis) {
-    if (isEmpty()) {
+    if (!VersionedValue.isOver(nextLapse, clockMillis)) {
       return;
     }
+    nextLapse = 0;
     boolean any = false;
     for (Holder holder : Stream.concat(holders.values().stream(), freed.stream()).toList()) {
       if (!holder.lapsed && VersionedValue.isOver(holder.expiresAt, clockMillis)) {
         holder.lapsed = true;
         any = true;
+      } else if (!holder.lapsed) {
+        nextLapse = Intent.earlier(nextLapse, holder.expiresAt);
       }
     }
     if (any) {

@@ -24,7 +24,7 @@ public final class TransactionAgent {
           SabotageAgent.change(
               instrumentation, LOCKS + "$Lock", named("blocks"), OnlyExclusive.class);
       case "reads-pass-locks" ->
-          SabotageAgent.change(instrumentation, LOCKS, named("inTheWayOf"), Nothing.class);
+          SabotageAgent.change(instrumentation, LOCKS, named("heldAgainst"), Nothing.class);
       case "abort-by-timeout" ->
           SabotageAgent.change(
               instrumentation,

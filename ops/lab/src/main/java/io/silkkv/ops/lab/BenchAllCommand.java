@@ -33,7 +33,7 @@ final class BenchAllCommand extends BenchmarkCommand {
       paramLabel = "SECTION",
       split = ",",
       description =
-          "Measure only these, and take the others from --results: eventful, peaks, throughput,"
+          "Measure only these, and keep the figures of the others: eventful, peaks, throughput,"
               + " engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 

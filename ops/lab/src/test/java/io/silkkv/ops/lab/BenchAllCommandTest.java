@@ -34,8 +34,7 @@ class BenchAllCommandTest {
   @BeforeEach
   void makeACheckoutWithResults() throws IOException {
     Files.createDirectories(dir.resolve("docs"));
-    Files.writeString(dir.resolve("README.md"), "before\n" + block("headline") + "after\n");
-    StringBuilder manual = new StringBuilder(block("machine"));
+    StringBuilder manual = new StringBuilder();
     for (Section section : Section.values()) {
       manual.append(block(section.label()));
       Path own = Files.createDirectories(dir.resolve("results").resolve(section.label()));
@@ -44,6 +43,7 @@ class BenchAllCommandTest {
       }
     }
     Files.writeString(dir.resolve("docs/benchmarks.md"), manual);
+    Files.writeString(dir.resolve("README.md"), "before\n" + manual + "after\n");
   }
 
   private static String block(String name) {
@@ -107,10 +107,13 @@ class BenchAllCommandTest {
         .doesNotContain("stale")
         .contains(
             "2 CPUs (AMD EPYC) and 24 GiB",
-            "etcd 3.4.23, redis-server 7.0.15, RocksDB 10.10.1.",
+            "etcd 3.4.23",
+            "redis-server 7.0.15",
+            "RocksDB 10.10.1.",
             "| kill -9 of the leader | 1,730 (1,730) | 1,770 | 0 | 6,410 (6,410) | 6,420 | 347 |",
             "| RocksDB | put | 0.027 | 0.080 | 0.19 | 0.081 | 0 | 0 |",
-            "| put | etcd | 185 † | 20 † | 258 † | 357 † | 10 | 0 |",
+            "| put | etcd | † | † | † | † | – | 0 |",
+            "† No valid run: fewer than 3 rounds.",
             "| scans of 100 entries, all in the block cache, two threads | 21,300 | 27,000 | 0.79 |",
             "silkkv bench transactions --seconds 1 --rounds 1 --warm-up-rounds 0\n",
             "| puts, 64 in flight | 1,120 | 55 | 108 | 0 |",
@@ -120,15 +123,19 @@ class BenchAllCommandTest {
   }
 
   @Test
-  void theHeadlineKeepsTheTextAroundItAndMarksInvalidRuns() throws IOException {
-    assertThat(written("README.md"))
+  void theReadmeStatesConditionsAndWhereEtcdWinsAndWithholdsInvalidFigures() throws IOException {
+    change("results/peaks/report.json", "\"fewer than 3 rounds\"", "");
+    String readme = written("README.md");
+    assertThat(readme)
         .startsWith("before\n")
         .endsWith("<!-- end -->\nafter\n")
-        .contains(
-            "limited disk, ms | 51 † | 6.4 † |",
-            "| 679 (leader transfer) | 7.1 (leader transfer) |",
-            "† Invalid: fewer than 3 rounds.")
         .isEqualTo(written("README.md"));
+    assertThat(readme.replace('\n', ' '))
+        .contains(
+            "40MB/s** (2 CPUs, etcd 3.4.23), at 100 calls/s of 16384 bytes on 8MB of data",
+            "lowest first: etcd 6.4; SilkKV 51.",
+            "etcd has the lower tail at: leader transfer.",
+            "Puts/s: SilkKV without a valid run");
   }
 
   @Test
@@ -140,22 +147,22 @@ class BenchAllCommandTest {
   }
 
   @Test
-  void aPlotHasADotForEachFigure() throws Exception {
-    assertThat(written("docs/worst-windows.svg")).contains(">6,410<", ">51 †<");
+  void aPlotHasADotForEachValidFigure() throws Exception {
+    assertThat(written("docs/worst-windows.svg")).contains(">6,410<", ">†<");
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    for (var plot : Map.of("worst-windows", 4 * 2, "engine-tails", 6 * 3).entrySet()) {
+    for (var plot : Map.of("worst-windows", 3 * 2 - 1, "engine-tails", 6 * 2).entrySet()) {
       var svg = parser.parse(dir.resolve("docs/" + plot.getKey() + ".svg").toFile());
       assertThat(svg.getElementsByTagName("circle").getLength()).isEqualTo(plot.getValue());
     }
   }
 
   @Test
-  void sectionsThatFailedOrNeverRanSaySo() throws IOException {
+  void aSectionThatFailedSaysSoAndOneWithoutResultsKeepsItsFigures() throws IOException {
     change("results/eventful/run.json", "\"finished\":true", "\"finished\":false");
     LocalCluster.deleteTree(dir.resolve("results/peaks"));
     for (String page : List.of("README.md", "docs/benchmarks.md")) {
       assertThat(written(page))
-          .contains("`eventful` did not run to its end", "6,410", "`peaks` was not measured");
+          .contains("`eventful` did not run to its end", "leader transfer", block("peaks"));
     }
   }
 

@@ -11,11 +11,18 @@ import java.util.Locale;
  * A figure as tables and plots show it.
  *
  * @param value NaN when it was not measured
- * @param invalid why it must not be quoted
+ * @param invalid why it must not be quoted; with any reason, the value is withheld
  */
 record Cell(double value, String text, List<String> invalid) {
   static final String MARK = "†";
   static final Cell NONE = of(Double.NaN, List.of());
+
+  Cell {
+    if (!invalid.isEmpty()) {
+      value = Double.NaN;
+      text = MARK;
+    }
+  }
 
   static Cell of(double value, List<String> invalid) {
     return new Cell(value, number(value), invalid);
@@ -45,12 +52,17 @@ record Cell(double value, String text, List<String> invalid) {
     return !Double.isNaN(value);
   }
 
+  /** For a sentence, which has no footnote. */
+  String inWords() {
+    return isKnown() ? text : "without a valid run";
+  }
+
   Cell with(String more) {
     return isKnown() ? new Cell(value, text + more, invalid) : this;
   }
 
   @Override
   public String toString() {
-    return invalid.isEmpty() ? text : text + " " + MARK;
+    return text;
   }
 }

@@ -24,7 +24,11 @@ record DotPlot(String title, List<String> systems, Map<String, List<Cell>> lines
   private static final int TOP = 66;
   private static final int LINE = 22;
 
-  String svg() {
+  Plot as(String file) {
+    return new Plot(file, title, svg());
+  }
+
+  private String svg() {
     int bottom = TOP + LINE * lines.size();
     int height = bottom + 46;
     Markup svg = new Markup();
@@ -54,7 +58,7 @@ record DotPlot(String title, List<String> systems, Map<String, List<Cell>> lines
     }
     boolean valid = cells().allMatch(cell -> cell.invalid().isEmpty());
     String key =
-        "Milliseconds; lower is better." + (valid ? "" : " " + Cell.MARK + " Invalid run.");
+        "Milliseconds; lower is better." + (valid ? "" : " " + Cell.MARK + " No valid run.");
     text(svg, key, LEFT, bottom + 36, "start", FAINT);
     return svg.close("svg") + "\n";
   }

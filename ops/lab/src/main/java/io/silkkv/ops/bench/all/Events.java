@@ -5,14 +5,16 @@ import io.silkkv.ops.bench.eventful.Sample;
 import io.silkkv.ops.page.Figure;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** What the pages show of an eventful run: the worst of its rounds. */
 record Events(List<Sample> samples) {
-  static final Events NONE = new Events(List.of());
+
   private static final String OURS = "silkkv";
   private static final String THEIRS = "etcd";
 
@@ -73,18 +75,30 @@ record Events(List<Sample> samples) {
         rounds(system, event).stream().flatMap(round -> round.invalid().stream()).toList());
   }
 
-  /** With its name. A kill would always be the one. */
-  Cell worstEventButKill(String system) {
-    return events().stream()
-        .filter(event -> event != Event.KILL)
-        .map(event -> worstWindow(system, event).with(" (" + title(event) + ")"))
-        .filter(Cell::isKnown)
-        .max(Comparator.comparingDouble(Cell::value))
-        .orElse(Cell.NONE);
+  /** Says at which events each system has the lower tail. */
+  String comparison() {
+    return "etcd has the lower tail at: "
+        + wins(THEIRS, OURS)
+        + ". SilkKV has it at: "
+        + wins(OURS, THEIRS)
+        + ".";
   }
 
-  Cell failed(String system) {
-    return failed(samples.stream().filter(one -> one.system().equals(system)).toList());
+  private String wins(String system, String other) {
+    StringJoiner titles = new StringJoiner(", ").setEmptyValue("none");
+    events().stream()
+        .filter(event -> worstWindow(system, event).value() < worstWindow(other, event).value())
+        .forEach(event -> titles.add(title(event)));
+    return titles.toString();
+  }
+
+  DotPlot plot() {
+    Map<String, List<Cell>> lines = new LinkedHashMap<>();
+    for (Event event : events()) {
+      lines.put(title(event), List.of(worstWindow(OURS, event), worstWindow(THEIRS, event)));
+    }
+    return new DotPlot(
+        "The worst window: the highest p99 of any ten seconds", List.of(OURS, THEIRS), lines);
   }
 
   private static Cell failed(List<Sample> rounds) {

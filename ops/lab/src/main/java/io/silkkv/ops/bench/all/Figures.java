@@ -1,143 +1,147 @@
 package io.silkkv.ops.bench.all;
 
-import io.silkkv.ops.bench.eventful.Event;
 import io.silkkv.ops.bench.report.MachineFacts;
-import io.silkkv.ops.bench.report.Metric;
-import java.util.LinkedHashMap;
+import io.silkkv.ops.bench.report.SystemFacts;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** The blocks and plots of the pages, made of results and nothing else. */
-final class Figures {
-  private static final List<String> PAIR = List.of("silkkv", "etcd");
-  private static final int COMMAND_COLUMNS = 110;
+/**
+ * What the pages show of one section, made of its results and nothing else.
+ *
+ * @param report empty when the command failed early
+ */
+record Figures(Section section, Results.Run run, Optional<Path> report) {
+  static final Set<Section> IN_README = Set.of(Section.EVENTFUL, Section.PEAKS, Section.THROUGHPUT);
 
-  private final Results results;
-  private final Events events;
+  private static final int COLUMNS = 110;
+  private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
-  Figures(Results results) {
-    this.results = results;
-    this.events = results.report(Section.EVENTFUL).map(Events::read).orElse(Events.NONE);
-  }
+  /** The part of any report that describes the systems; some reports have none. */
+  private record Described(@Nullable List<SystemFacts> systems) {}
 
-  /** The command that ran, and its table. */
-  String section(Section section) {
-    List<String> words =
-        results.run(section).map(Results.Run::words).orElseGet(() -> section.words(false));
+  /** The command that ran, its table and plot, and where it ran. */
+  String manual() {
     return "```sh\n"
-        + wrapped("silkkv bench " + String.join(" ", words))
+        + wrapped("silkkv bench " + String.join(" ", run.words()), " (?=--)", " \\\n  ")
         + "\n```\n"
-        + results.report(section).map(file -> "\n" + section.table(file)).orElse("")
-        + gaps(section);
+        + report.map(file -> "\n" + section.table(file)).orElse("")
+        + plot().map(plot -> plot.image("")).orElse("")
+        + "\n"
+        + paragraph(machine())
+        + gap();
   }
 
-  private static String wrapped(String command) {
-    StringBuilder text = new StringBuilder();
-    for (String option : command.split("(?= --)", -1)) {
-      if (text.length() - text.lastIndexOf("\n") + option.length() > COMMAND_COLUMNS) {
-        text.append(" \\\n ");
-      }
-      text.append(option);
-    }
-    return text.toString();
+  /** The main figures in a paragraph, with their conditions. */
+  String readme() {
+    String where =
+        " (" + list(Stream.concat(Stream.of(run.machine().cores() + " CPUs"), peers())) + ")";
+    return report.map(file -> paragraph(headline(file, where))).orElse("")
+        + plot()
+            .filter(plot -> section == Section.EVENTFUL)
+            .map(plot -> plot.image("docs/"))
+            .orElse("")
+        + gap();
   }
 
-  private String gaps(Section... sections) {
-    StringBuilder text = new StringBuilder();
-    for (Section section : sections) {
-      Optional<Results.Run> run = results.run(section);
-      if (run.isEmpty() || !run.get().finished()) {
-        text.append("\n**The section `")
-            .append(section.label())
-            .append(run.isEmpty() ? "` was not measured.**\n" : "` did not run to its end.**\n");
-      }
-    }
-    return text.toString();
+  private String headline(Path file, String where) {
+    return switch (section) {
+      case EVENTFUL ->
+          "**Events**" + where + ", under 500 calls/s of 1 KiB. " + Events.read(file).comparison();
+      case THROUGHPUT ->
+          String.format(
+              Locale.ROOT,
+              "**Throughput**%s, with 64 calls in flight on %s keys of 1 KiB, in rounds of %s s. Puts/s: %s."
+                  + " Gets/s: %s. SilkKV reads under a lease, while etcd asks a quorum.",
+              where,
+              run.option("--keys"),
+              run.option("--seconds"),
+              Loads.read(file).ratesWith64("put"),
+              Loads.read(file).ratesWith64("get"));
+      default ->
+          String.format(
+              Locale.ROOT,
+              "**Peaks on disks of %s**%s, at %s calls/s of %s bytes on %s of data, %s."
+                  + " Worst window in ms, lowest first: %s.",
+              run.option("--device-limit"),
+              where,
+              run.option("--rate"),
+              run.option("--value"),
+              run.option("--prefill"),
+              "with no limit on the page cache",
+              Loads.read(file).ranking());
+    };
   }
 
-  /** Hardware, software and dates. */
-  String machine() {
-    List<Results.Run> runs =
-        Stream.of(Section.values()).map(results::run).flatMap(Optional::stream).toList();
-    if (runs.isEmpty()) {
-      return "**Nothing was measured.**\n";
-    }
-    Stream<String> platform =
-        runs.stream().map(Results.Run::machine).flatMap(one -> Stream.of(one.kernel(), one.jdk()));
-    Stream<String> peers =
-        Stream.of(Section.PEAKS, Section.THROUGHPUT, Section.ENGINE)
-            .flatMap(section -> loads(section).versions());
-    return "* **Hardware:** "
-        + list(runs.stream().map(run -> hardware(run.machine())))
-        + ".\n* **Software:** "
-        + list(Stream.concat(platform, peers))
-        + ".\n* **Measured on** "
-        + list(runs.stream().map(run -> run.started().replaceFirst("T.*", "")).sorted())
-        + ".\n";
+  Optional<Plot> plot() {
+    return switch (section) {
+      case EVENTFUL -> report.map(file -> Events.read(file).plot().as("worst-windows.svg"));
+      case ENGINE -> report.map(file -> Loads.read(file).enginePlot().as("engine-tails.svg"));
+      default -> Optional.empty();
+    };
   }
 
-  private static String hardware(MachineFacts machine) {
+  private String gap() {
+    return run.finished()
+        ? ""
+        : "\n**The section `" + section.label() + "` did not run to its end.**\n";
+  }
+
+  private String machine() {
+    MachineFacts machine = run.machine();
     return String.format(
         Locale.ROOT,
-        "%d CPUs (%s) and %.0f GiB of memory",
+        "Measured on %s with %d CPUs (%s) and %.0f GiB of memory: %s.",
+        run.started().replaceFirst("T.*", ""),
         machine.cores(),
         machine.cpu(),
-        (double) machine.memoryBytes() / (1 << 30));
+        (double) machine.memoryBytes() / (1 << 30),
+        list(Stream.concat(Stream.of(machine.kernel(), machine.jdk()), peers())));
+  }
+
+  /** Such as {@code etcd 3.4.23}. Variants of a peer have a dash in their name. */
+  private Stream<String> peers() {
+    return report
+        .map(file -> Results.read(file, Described.class).systems())
+        .orElse(List.of())
+        .stream()
+        .filter(facts -> !facts.system().contains("-"))
+        .flatMap(
+            facts ->
+                VERSION
+                    .matcher(facts.options().getOrDefault("version", ""))
+                    .results()
+                    .limit(1)
+                    .map(version -> Sheet.name(facts.system()) + " " + version.group()));
   }
 
   private static String list(Stream<String> items) {
-    return items.distinct().collect(Collectors.joining(", "));
+    return items.collect(Collectors.joining(", "));
   }
 
-  String headline() {
-    Loads peaks = loads(Section.PEAKS);
-    Loads rates = loads(Section.THROUGHPUT);
-    Sheet sheet = new Sheet("", "SilkKV", "etcd");
-    BiConsumer<String, Function<String, Cell>> row =
-        (title, figure) -> sheet.row(title, figure.apply(PAIR.get(0)), figure.apply(PAIR.get(1)));
-    row.accept("Worst window in peaks on a limited disk, ms", peaks::worstWindow);
-    row.accept("Worst window of the eventful run, but for the kill, ms", events::worstEventButKill);
-    row.accept(
-        "Worst window at a kill -9 of the leader, ms",
-        system -> events.worstWindow(system, Event.KILL));
-    row.accept("Failed calls in the eventful run", events::failed);
-    row.accept("Puts per second, 64 in flight", system -> rates.rateWith64(system, "put"));
-    row.accept("Gets per second, 64 in flight", system -> rates.rateWith64(system, "get"));
-    return sheet + gaps(Section.EVENTFUL, Section.PEAKS, Section.THROUGHPUT);
+  private static String paragraph(String text) {
+    // Markdown takes a line that begins with a number for a list.
+    return wrapped(text, " (?!\\d)", "\n") + "\n";
   }
 
-  DotPlot worstWindows() {
-    Map<String, List<Cell>> lines = new LinkedHashMap<>();
-    lines.put(
-        "peaks on a limited disk", PAIR.stream().map(loads(Section.PEAKS)::worstWindow).toList());
-    for (Event event : events.events()) {
-      lines.put(
-          Events.title(event),
-          PAIR.stream().map(system -> events.worstWindow(system, event)).toList());
-    }
-    return new DotPlot("The worst window: the highest p99 of any ten seconds", PAIR, lines);
-  }
-
-  DotPlot engineTails() {
-    Loads engine = loads(Section.ENGINE);
-    Map<String, List<Cell>> lines = new LinkedHashMap<>();
-    for (String op : List.of("put", "get")) {
-      for (Metric latency : List.of(Metric.P50_US, Metric.P99_US, Metric.P999_US)) {
-        lines.put(
-            op + " " + latency.title(),
-            engine.names().stream().map(system -> engine.millis(system, op, latency)).toList());
+  /**
+   * @param spaces a pattern of the spaces at which a line may end
+   */
+  private static String wrapped(String line, String spaces, String lineBreak) {
+    StringBuilder text = new StringBuilder();
+    for (String part : line.split(spaces, -1)) {
+      if (!text.isEmpty()) {
+        text.append(
+            text.length() - text.lastIndexOf("\n") + part.length() < COLUMNS ? " " : lineBreak);
       }
+      text.append(part);
     }
-    return new DotPlot("The engine alone, in peaks on a limited disk", engine.names(), lines);
-  }
-
-  private Loads loads(Section section) {
-    return results.report(section).map(Loads::read).orElse(Loads.NONE);
+    return text.toString();
   }
 }

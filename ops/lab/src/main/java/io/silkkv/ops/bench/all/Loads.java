@@ -8,35 +8,23 @@ import io.silkkv.ops.bench.report.SystemFacts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the pages show of a {@link RunReport}. */
 record Loads(List<SystemFacts> systems, List<Row> rows) {
-  static final Loads NONE = new Loads(List.of(), List.of());
+
   private static final List<String> OPS = List.of("put", "get");
-  private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
   static Loads read(Path file) {
     RunReport report = ReportJson.read(file);
     return new Loads(
         report.systems(),
         report.rows().stream().filter(row -> !row.workload().endsWith("-warm-up")).toList());
-  }
-
-  /** The peers, such as {@code etcd 3.4.23}. Their variants have a dash in their name. */
-  Stream<String> versions() {
-    return systems.stream()
-        .filter(facts -> !facts.system().contains("-"))
-        .flatMap(
-            facts ->
-                VERSION
-                    .matcher(facts.options().getOrDefault("version", ""))
-                    .results()
-                    .limit(1)
-                    .map(version -> Sheet.name(facts.system()) + " " + version.group()));
   }
 
   List<String> names() {
@@ -72,6 +60,26 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
       }
     }
     return sheet;
+  }
+
+  /** The systems with their worst windows, the lowest first. */
+  String ranking() {
+    return names().stream()
+        .sorted(Comparator.comparingDouble(system -> worstWindow(system).value()))
+        .map(system -> Sheet.name(system) + " " + worstWindow(system).inWords())
+        .collect(Collectors.joining("; "));
+  }
+
+  DotPlot enginePlot() {
+    Map<String, List<Cell>> lines = new LinkedHashMap<>();
+    for (String op : OPS) {
+      for (Metric latency : List.of(Metric.P50_US, Metric.P99_US, Metric.P999_US)) {
+        lines.put(
+            op + " " + latency.title(),
+            names().stream().map(system -> millis(system, op, latency)).toList());
+      }
+    }
+    return new DotPlot("The engine alone, in peaks on a limited disk", names(), lines);
   }
 
   /** Of puts or of gets, whichever is higher. */
@@ -114,7 +122,14 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
     return sheet;
   }
 
-  Cell rateWith64(String system, String op) {
+  String ratesWith64(String op) {
+    return "SilkKV "
+        + rateWith64("silkkv", op).inWords()
+        + "; etcd "
+        + rateWith64("etcd", op).inWords();
+  }
+
+  private Cell rateWith64(String system, String op) {
     return inFlight(system, op, 64)
         .map(row -> Cell.of(row.figure(Metric.OPS_PER_S).value(), row.invalid()))
         .orElse(Cell.NONE);

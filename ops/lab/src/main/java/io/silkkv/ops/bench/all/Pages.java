@@ -4,15 +4,16 @@ import io.silkkv.ops.bench.frame.Flags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * The files of a checkout that show figures. What stands between two markers is written anew:
+ * The files of a checkout that show figures. The blocks and the plot of a section with results are
+ * written anew. Those of the other sections stay as they are.
  *
  * <pre>
- * block := "&lt;!-- bench all: " name " --&gt;" text "&lt;!-- end --&gt;"
- * name  := a section's label | "machine" | "headline"
+ * block := "&lt;!-- bench all: " label " --&gt;" text "&lt;!-- end --&gt;"
  * </pre>
  */
 public record Pages(Path checkout) {
@@ -26,39 +27,42 @@ public record Pages(Path checkout) {
    * @throws OpsException when a page or a marker is missing, or a result cannot be read
    */
   public Map<String, String> filled(Results results) throws IOException {
-    Figures figures = new Figures(results);
-    Map<String, String> blocks = new LinkedHashMap<>(Map.of("machine", figures.machine()));
+    Map<String, String> files = new TreeMap<>();
+    StringBuilder readme = read(README);
+    StringBuilder manual = read(MANUAL);
     for (Section section : Section.values()) {
-      blocks.put(section.label(), figures.section(section));
+      Optional<Figures> figures =
+          results.run(section).map(run -> new Figures(section, run, results.report(section)));
+      fill(MANUAL, manual, section, figures.map(Figures::manual));
+      if (Figures.IN_README.contains(section)) {
+        fill(README, readme, section, figures.map(Figures::readme));
+      }
+      figures
+          .flatMap(Figures::plot)
+          .ifPresent(plot -> files.put("docs/" + plot.file(), plot.svg()));
     }
-    return Map.of(
-        README,
-        filled(README, Map.of("headline", figures.headline())),
-        MANUAL,
-        filled(MANUAL, blocks),
-        "docs/worst-windows.svg",
-        figures.worstWindows().svg(),
-        "docs/engine-tails.svg",
-        figures.engineTails().svg());
+    files.put(README, readme.toString());
+    files.put(MANUAL, manual.toString());
+    return files;
   }
 
-  private String filled(String page, Map<String, String> blocks) throws IOException {
+  private StringBuilder read(String page) throws IOException {
     Path file = checkout.resolve(page);
     if (!Files.exists(file)) {
       throw Flags.bad(
           "there is no " + file + ": run this in a checkout, or name one by --checkout");
     }
-    StringBuilder text = new StringBuilder(Files.readString(file));
-    blocks.forEach(
-        (name, block) -> {
-          String marker = "<!-- bench all: " + name + " -->";
-          int from = text.indexOf(marker);
-          int to = text.indexOf("<!--", from + 1);
-          if (from < 0 || to < 0 || to != text.indexOf(END, from)) {
-            throw Flags.bad(file + " needs the line " + marker + ", followed by " + END);
-          }
-          text.replace(from + marker.length(), to, "\n\n" + block + "\n");
-        });
-    return text.toString();
+    return new StringBuilder(Files.readString(file));
+  }
+
+  private void fill(String page, StringBuilder text, Section section, Optional<String> block) {
+    String marker = "<!-- bench all: " + section.label() + " -->";
+    int from = text.indexOf(marker);
+    int to = text.indexOf("<!--", from + 1);
+    if (from < 0 || to < 0 || to != text.indexOf(END, from)) {
+      throw Flags.bad(
+          checkout.resolve(page) + " needs the line " + marker + ", followed by " + END);
+    }
+    block.ifPresent(lines -> text.replace(from + marker.length(), to, "\n\n" + lines + "\n"));
   }
 }

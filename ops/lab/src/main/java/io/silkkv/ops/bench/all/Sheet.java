@@ -41,6 +41,6 @@ final class Sheet {
   public String toString() {
     return invalid.isEmpty()
         ? text.toString()
-        : text + "\n" + Cell.MARK + " Invalid: " + String.join("; ", invalid) + ".\n";
+        : text + "\n" + Cell.MARK + " No valid run: " + String.join("; ", invalid) + ".\n";
   }
 }

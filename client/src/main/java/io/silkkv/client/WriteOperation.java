@@ -5,12 +5,16 @@ import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
 import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +23,14 @@ import org.jspecify.annotations.Nullable;
  * shard of its first change, its home, whichever other shards it reaches.
  */
 final class WriteOperation<T> extends Operation<T> {
+  private static final Set<Reason> CONTENTION =
+      Set.of(Reason.CONFLICT, Reason.DEADLINE_EXCEEDED, Reason.OVERLOADED);
+
+  /** The margin of a write is this part of its time, up to {@link #LONGEST_MARGIN_NANOS}. */
+  private static final int MARGIN_PART = 5;
+
+  private static final long LONGEST_MARGIN_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final @Nullable RangeDeletion range;
   private final Function<WriteResponse, T> outcome;
   private final WriteKeys keys;
@@ -27,6 +39,7 @@ final class WriteOperation<T> extends Operation<T> {
   private boolean inOneShard = true;
   private boolean renewed;
   private boolean urgent;
+  private long marginNanos;
   private WriteSessions.@Nullable Ticket ticket;
 
   /**
@@ -132,6 +145,26 @@ final class WriteOperation<T> extends Operation<T> {
   /** Before the start: it gives way to nobody, also in a background client. */
   void urgent() {
     urgent = true;
+  }
+
+  /** The client has taken the call over. */
+  void started(long nowNanos) {
+    marginNanos = Math.min((deadlineNanos() - nowNanos) / MARGIN_PART, LONGEST_MARGIN_NANOS);
+  }
+
+  /**
+   * Whether a write that contention has held up should fail instead of being sent. So far it has
+   * changed nothing for certain, and an attempt that the deadline cuts short would leave that open.
+   * A renewal has nothing to lose.
+   */
+  boolean isTooLate(long nowNanos) {
+    return !urgent && !maybeApplied() && deadlineNanos() - nowNanos < marginNanos;
+  }
+
+  /** Whether a node refused the last attempt because of other calls. */
+  boolean metContention() {
+    ErrorDetail last = lastFailure();
+    return last != null && CONTENTION.contains(last.getReason());
   }
 
   boolean isCommit() {

@@ -11,7 +11,7 @@ import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.range.RangeDeletions;
-import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableReader;
 import io.silkkv.engine.version.FileNames;
@@ -72,6 +72,7 @@ public final class ImageReader {
   private final class Blobs {
     private final Image image;
     private final Map<Long, SSTableReader> open = new HashMap<>();
+    private final BlobReadAhead reads = new BlobReadAhead(WHY);
 
     Blobs(Image image) {
       this.image = image;
@@ -96,7 +97,7 @@ public final class ImageReader {
         file = fetch(image, reference.file(), SSTableReader.Listing.NONE);
         open.put(reference.file(), file);
       }
-      Slice value = Objects.requireNonNull(file.blob(key, reference, BlobAccess.PAST_CACHE, WHY));
+      Slice value = reads.value(file, key, reference);
       if (reference.expiresAt() == 0) {
         sink.accept(key, value);
       } else {

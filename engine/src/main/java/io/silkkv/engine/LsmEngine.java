@@ -7,6 +7,7 @@ import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.StallCause;
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
@@ -19,6 +20,7 @@ import io.silkkv.engine.checkpoint.CheckpointWriter;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.flush.FlushQueue;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.reclaim.Reclaimer;
@@ -388,6 +390,17 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public @Nullable KeyMetadata metadata(Slice key) {
+    return state.metadata(key);
+  }
+
+  @Override
+  public boolean unchangedSince(Slice key, long sequence) {
+    // In this order: a flush moves the durable position before its memtable leaves the state.
+    return !state.hasUnflushedChange(key, sequence) && flushed().sequence() <= sequence;
+  }
+
+  @Override
   public void startClock(long millis) {
     state.publish(state.applied(), millis);
   }
@@ -409,7 +422,12 @@ public final class LsmEngine implements StorageEngine {
 
   @Override
   public ReadView view() {
-    return state.view();
+    return view(IoClass.CLIENT_READ);
+  }
+
+  @Override
+  public ReadView view(IoClass why) {
+    return state.view(why);
   }
 
   @Override

@@ -9,8 +9,9 @@ public interface Cursor extends AutoCloseable {
   boolean valid();
 
   /**
-   * False when a {@linkplain ReadView#haltingCursor halting cursor} stands on a deleted or expired
-   * key. Then it has a {@link #key()} and can move on, but has no value. Requires {@link #valid()}.
+   * False when a {@linkplain ReadView#haltingCursor halting cursor} stands on a key that its view
+   * does not show. Then it has a {@link #key()} and can move on, but has no value. Requires {@link
+   * #valid()}.
    */
   default boolean live() {
     return true;

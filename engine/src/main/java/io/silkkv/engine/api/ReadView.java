@@ -23,23 +23,39 @@ public interface ReadView extends AutoCloseable {
    */
   @Nullable VersionedValue get(Slice key);
 
+  /** {@link StorageEngine#stored} as of this view. */
+  default @Nullable VersionedValue stored(Slice key) {
+    return get(key);
+  }
+
+  /** Like {@link #cursor}, but also meets expired keys that no delete has removed yet. */
+  default Cursor stored(Slice lower, Slice upper) {
+    return cursor(lower, upper);
+  }
+
+  /** {@link StorageEngine#metadata} as of this view. */
+  default @Nullable KeyMetadata metadata(Slice key) {
+    return KeyMetadata.of(stored(key));
+  }
+
   /**
    * A cursor over {@code [lower, upper)}; null means open on that side. It starts without position.
    */
   Cursor cursor(@Nullable Slice lower, @Nullable Slice upper);
 
   /**
-   * Like {@link #cursor}, but a move also halts now and then in a long run of deleted or expired
-   * keys, so that its caller can keep a time limit. See {@link Cursor#live}.
+   * Like {@link #cursor}, but a move also halts now and then in a long run of keys that are
+   * deleted, expired or newer than the view, so that its caller can keep a time limit. See {@link
+   * Cursor#live}.
    */
   default Cursor haltingCursor(@Nullable Slice lower, @Nullable Slice upper) {
     return cursor(lower, upper);
   }
 
   /**
-   * A cursor that meets every key from {@code lower} on that has a lifetime, ended or not. It skips
-   * the tables without such keys, so it may also meet other keys, and old versions: ask {@link
-   * StorageEngine#stored}. It does not fill the block cache.
+   * A {@link #haltingCursor} that meets every key from {@code lower} on that has a TTL, ended or
+   * not, in its newest version. It skips the SST files without such keys, so entries without a TTL
+   * may be missing or outdated. In a background view it keeps its data out of the block cache.
    */
   default Cursor expiring(Slice lower) {
     return cursor(lower, null);

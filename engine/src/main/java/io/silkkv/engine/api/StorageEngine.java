@@ -1,5 +1,6 @@
 package io.silkkv.engine.api;
 
+import io.silkkv.engine.io.IoClass;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,6 +101,20 @@ public interface StorageEngine extends AutoCloseable {
     return get(key);
   }
 
+  /** Like {@link #stored}, without the value. May read SST files, but never a blob file. */
+  default @Nullable KeyMetadata metadata(Slice key) {
+    return KeyMetadata.of(stored(key));
+  }
+
+  /**
+   * Whether the memtables prove that nothing has written or deleted a key after a sequence. Never
+   * reads a file. False proves nothing: it is also the answer once later writes are flushed, so
+   * replicas may answer differently.
+   */
+  default boolean unchangedSince(Slice key, long sequence) {
+    return false;
+  }
+
   /**
    * Sets the {@linkplain WriteBatch#clock clock} before the first read or write. The engine does
    * not store it: the owner does, in its attachment. At 0 no key has expired.
@@ -139,6 +154,14 @@ public interface StorageEngine extends AutoCloseable {
 
   /** Pins the state as of now. */
   ReadView view();
+
+  /**
+   * A {@link #view()} for work that no client asked for. Reads of a throttled class wait for the
+   * I/O scheduler, so keep them off apply threads and event loops.
+   */
+  default ReadView view(IoClass why) {
+    return view();
+  }
 
   /** How far the log is reflected in memory. */
   LogPosition applied();

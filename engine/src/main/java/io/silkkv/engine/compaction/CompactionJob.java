@@ -3,7 +3,7 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.range.RangeDeletions;
-import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.KeySketch;
@@ -164,11 +164,12 @@ final class CompactionJob {
   }
 
   /** Adds an entry of kind {@code REFERENCE} to an output: as it is, or with its value moved. */
-  void pass(Slice key, long sequence, BlobReference reference, TableOutput output) {
+  void pass(
+      Slice key, long sequence, BlobReference reference, BlobReadAhead reads, TableOutput output) {
     TableFile file = Objects.requireNonNull(blobs.get(reference.file()));
     if (compaction.drained().contains(reference.file())) {
-      Slice value = file.reader().blob(key, reference, BlobAccess.PAST_CACHE, place.why);
-      Found put = Found.put(sequence, Objects.requireNonNull(value), reference.expiresAt());
+      Slice value = reads.value(file.reader(), key, reference);
+      Found put = Found.put(sequence, value, reference.expiresAt());
       output.add(key, sequence, put.kind(), put.value());
     } else {
       BlobShare share = Objects.requireNonNull(shares.get(reference.file()));

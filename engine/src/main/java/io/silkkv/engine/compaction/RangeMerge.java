@@ -6,6 +6,7 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.version.LevelIterator;
 import io.silkkv.engine.version.Levels;
@@ -50,6 +51,7 @@ final class RangeMerge {
   private static final int INHERITED_PER_BYTE = 8;
 
   private final CompactionJob job;
+  private final BlobReadAhead blobReads;
   private final Compaction compaction;
   private final TableStore store;
   private final LiveSequences live;
@@ -88,6 +90,7 @@ final class RangeMerge {
    */
   RangeMerge(CompactionJob job, @Nullable Slice from, @Nullable Slice to) {
     this.job = job;
+    this.blobReads = new BlobReadAhead(job.place().why());
     this.compaction = job.compaction();
     this.store = job.place().store();
     this.live = job.live();
@@ -179,7 +182,7 @@ final class RangeMerge {
     long sequence = isZeroed(all, all.sequence()) ? 0 : all.sequence();
     Slice value = all.value();
     if (all.kind() == ValueKind.REFERENCE) {
-      job.pass(all.key(), sequence, BlobReference.decode(value), output());
+      job.pass(all.key(), sequence, BlobReference.decode(value), blobReads, output());
     } else {
       output().add(all.key(), sequence, all.kind(), value);
     }

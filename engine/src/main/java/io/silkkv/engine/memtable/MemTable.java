@@ -31,6 +31,14 @@ public final class MemTable {
    */
   public record Entry(ValueKind kind, long sequence, Slice value) {}
 
+  /**
+   * An {@link Entry} without its value.
+   *
+   * @param expiresAt 0 without a TTL
+   * @param valueBytes length of the user's value
+   */
+  public record Header(ValueKind kind, long sequence, long expiresAt, int valueBytes) {}
+
   /** A node has far less heap than memory for memtables. */
   private static final int HEAP_WEIGHT = 8;
 
@@ -150,6 +158,24 @@ public final class MemTable {
     return deleted > 0 && (entry == null || entry.sequence < deleted)
         ? new Entry(ValueKind.DELETE, deleted, Slice.EMPTY)
         : entry;
+  }
+
+  /** {@link #get} that does not copy the value. */
+  public @Nullable Header header(Slice key, long sequence) {
+    checkHeld();
+    long deleted = ranges.newestOf(key, sequence);
+    int node = list.atOrAfter(key, sequence);
+    if (node == SkipList.NONE || !list.hasKey(node, key) || list.sequence(node) < deleted) {
+      return deleted > 0 ? new Header(ValueKind.DELETE, deleted, 0, 0) : null;
+    }
+    ValueKind kind = list.kind(node);
+    if (kind != ValueKind.EXPIRING) {
+      return new Header(kind, list.sequence(node), 0, list.valueLength(node));
+    }
+    byte[] start = new byte[ExpiringValue.HEADER_BYTES];
+    list.copyValue(node, start);
+    long expiresAt = ExpiringValue.expiresAt(Slice.wrap(start));
+    return new Header(kind, list.sequence(node), expiresAt, list.valueLength(node) - start.length);
   }
 
   private @Nullable Entry point(Slice key, long sequence) {

@@ -321,16 +321,16 @@ final class SkipList {
     arena.slab(node).get(arena.offset(node) + HEADER_BYTES, target, 0, keyLength(node));
   }
 
-  /** Copies the value to the start of an array that is long enough. */
+  /** Copies as much of the value as fits to the start of an array. */
   void copyValue(int node, byte[] target) {
     ByteBuffer slab = arena.slab(node);
     int offset = arena.offset(node);
     int valueOffset = offset + HEADER_BYTES + slab.getInt(offset + KEY_LENGTH);
     int length = slab.getInt(offset + VALUE_LENGTH);
     if (length >= 0) {
-      slab.get(valueOffset, target, 0, length);
+      slab.get(valueOffset, target, 0, Math.min(length, target.length));
     } else {
-      copyExtents(slab.getInt(valueOffset), target, ~length);
+      copyExtents(slab.getInt(valueOffset), target, Math.min(~length, target.length));
     }
   }
 
@@ -340,7 +340,7 @@ final class SkipList {
     while (done < length) {
       ByteBuffer slab = arena.slab(extent);
       int offset = arena.offset(extent);
-      int count = slab.getInt(offset + Integer.BYTES);
+      int count = Math.min(length - done, slab.getInt(offset + Integer.BYTES));
       slab.get(offset + EXTENT_HEADER_BYTES, target, done, count);
       done += count;
       extent = slab.getInt(offset);

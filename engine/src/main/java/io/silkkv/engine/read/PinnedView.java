@@ -2,13 +2,13 @@ package io.silkkv.engine.read;
 
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.io.IoClass;
-import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.read.UserCursor.Mode;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** A view of {@link PublishedState}. Holds a reference to the newest state until it is closed. */
@@ -17,15 +17,18 @@ public final class PinnedView implements ReadView {
   private final String name;
   private final long sequence;
   private final long clock;
+  private final IoClass why;
 
   /** Null when closed. */
   private final AtomicReference<@Nullable ReadState> state;
 
-  PinnedView(PublishedState owner, String name, long sequence, long clock, ReadState state) {
+  PinnedView(
+      PublishedState owner, String name, long sequence, long clock, IoClass why, ReadState state) {
     this.owner = owner;
     this.name = name;
     this.sequence = sequence;
     this.clock = clock;
+    this.why = why;
     this.state = new AtomicReference<>(state);
   }
 
@@ -41,9 +44,33 @@ public final class PinnedView implements ReadView {
 
   @Override
   public @Nullable VersionedValue get(Slice key) {
+    return lookUp(key, clock);
+  }
+
+  @Override
+  public @Nullable VersionedValue stored(Slice key) {
+    return lookUp(key, 0);
+  }
+
+  @Override
+  public Cursor stored(Slice lower, Slice upper) {
+    return cursor(Mode.PLAIN, 0, lower, upper);
+  }
+
+  private @Nullable VersionedValue lookUp(Slice key, long time) {
     ReadState held = acquire();
     try {
-      return held.get(key, sequence, clock, IoClass.CLIENT_READ);
+      return held.get(key, sequence, time, why);
+    } finally {
+      held.release();
+    }
+  }
+
+  @Override
+  public @Nullable KeyMetadata metadata(Slice key) {
+    ReadState held = acquire();
+    try {
+      return held.metadata(key, sequence, why);
     } finally {
       held.release();
     }
@@ -51,32 +78,24 @@ public final class PinnedView implements ReadView {
 
   @Override
   public Cursor cursor(@Nullable Slice lower, @Nullable Slice upper) {
-    return cursor(
-        clock, false, lower, upper, held -> held.iterator(lower, upper, IoClass.CLIENT_READ));
+    return cursor(Mode.PLAIN, clock, lower, upper);
   }
 
   @Override
   public Cursor haltingCursor(@Nullable Slice lower, @Nullable Slice upper) {
-    return cursor(
-        clock, true, lower, upper, held -> held.iterator(lower, upper, IoClass.CLIENT_READ));
+    return cursor(Mode.HALTING, clock, lower, upper);
   }
 
   @Override
   public Cursor expiring(Slice lower) {
-    return cursor(0, false, lower, null, held -> held.expiring(lower, IoClass.CLIENT_READ));
+    return cursor(Mode.EXPIRING, 0, lower, null);
   }
 
-  private Cursor cursor(
-      long time,
-      boolean halts,
-      @Nullable Slice lower,
-      @Nullable Slice upper,
-      Function<ReadState, InternalIterator> entries) {
+  private Cursor cursor(Mode mode, long time, @Nullable Slice lower, @Nullable Slice upper) {
     ReadState held = acquire();
     boolean done = false;
     try {
-      Cursor cursor =
-          new UserCursor(held, entries.apply(held), sequence, time, halts, lower, upper);
+      Cursor cursor = new UserCursor(held, mode, sequence, time, why, lower, upper);
       done = true;
       return cursor;
     } finally {

@@ -2,6 +2,7 @@ package io.silkkv.engine.read;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
@@ -103,6 +104,26 @@ public final class PublishedState {
     }
   }
 
+  /** {@link #stored} without the value. */
+  public @Nullable KeyMetadata metadata(Slice key) {
+    Moment now = now();
+    try {
+      return now.state.metadata(key, now.sequence, IoClass.CLIENT_READ);
+    } finally {
+      now.state.release();
+    }
+  }
+
+  /** Whether a memtable or a waiting ingested table may have changed a key after a sequence. */
+  public boolean hasUnflushedChange(Slice key, long after) {
+    ReadState state = acquire();
+    try {
+      return state.hasUnflushedChange(key, after);
+    } finally {
+      state.release();
+    }
+  }
+
   /** The newest values of several keys; {@code loaded} is told the length of each. */
   public List<@Nullable VersionedValue> getAll(List<Slice> keys, IntConsumer loaded) {
     Moment now = now();
@@ -170,13 +191,14 @@ public final class PublishedState {
   }
 
   /** Pins the newest visible sequence. */
-  public PinnedView view() {
+  public PinnedView view(IoClass why) {
     lock.lock();
     try {
       // No rotation comes between the two: it needs the lock.
       ReadState state = acquire();
       Applied seen = applied;
-      PinnedView view = new PinnedView(this, name, seen.position.sequence(), seen.clock, state);
+      PinnedView view =
+          new PinnedView(this, name, seen.position.sequence(), seen.clock, why, state);
       views.add(view);
       return view;
     } finally {

@@ -1,5 +1,6 @@
 package io.silkkv.engine.read;
 
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
@@ -9,6 +10,7 @@ import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.version.ReadSources;
 import io.silkkv.engine.version.TableFile;
@@ -33,7 +35,10 @@ final class ReadState {
   /** Newest first; the first one is written to. */
   private final List<MemTable> memtables;
 
-  /** Ingested tables that wait for their flush. Their ages lie between those of the memtables. */
+  /**
+   * Ingested tables that wait for their flush, newest first. Their ages lie between those of the
+   * memtables.
+   */
   private final List<TableFile> ingested;
 
   private final Version version;
@@ -111,20 +116,74 @@ final class ReadState {
     return Arrays.asList(values);
   }
 
-  private @Nullable Found unflushed(Slice key, long sequence, IoClass why) {
-    Found found = inMemtables(key, sequence);
-    for (int i = 0; i < ingested.size(); i++) {
-      if (mayBeNewer(ingested.get(i), key, found)) {
-        Found newer = ingested.get(i).reader().get(key, sequence, why);
-        found = newer == null ? found : newer;
-      }
+  /** What {@link #get} would find if no key had expired, without the value. */
+  @Nullable KeyMetadata metadata(Slice key, long sequence, IoClass why) {
+    MemTable.Header header = header(key, sequence);
+    Found newer = inIngested(key, header == null ? 0 : header.sequence(), sequence, why);
+    if (newer != null || header == null) {
+      Found found = newer != null ? newer : version.entry(key, sequence, why, sources);
+      return found == null ? null : metadata(found);
     }
-    return found;
+    sources.memtable();
+    return header.kind().isTombstone()
+        ? null
+        : new KeyMetadata(
+            keyVersions ? header.sequence() : 0, header.expiresAt(), header.valueBytes());
   }
 
-  private static boolean mayBeNewer(TableFile table, Slice key, @Nullable Found than) {
-    return table.metadata().covers(key)
-        && (than == null || than.sequence() < table.metadata().largestSequence());
+  private @Nullable KeyMetadata metadata(Found found) {
+    long written = keyVersions ? found.sequence() : 0;
+    Slice stored = found.value();
+    return switch (found.kind()) {
+      case PUT -> new KeyMetadata(written, 0, stored.length());
+      case EXPIRING ->
+          new KeyMetadata(
+              written, ExpiringValue.expiresAt(stored), ExpiringValue.value(stored).length());
+      case REFERENCE -> {
+        BlobReference reference = BlobReference.decode(stored);
+        yield new KeyMetadata(written, reference.expiresAt(), reference.valueBytes());
+      }
+      case DELETE -> null;
+    };
+  }
+
+  /** See {@link PublishedState#hasUnflushedChange}. Reads no file. */
+  boolean hasUnflushedChange(Slice key, long after) {
+    MemTable.Header newest = header(key, Long.MAX_VALUE);
+    return (newest != null && newest.sequence() > after)
+        || ingested.stream().anyMatch(table -> mayBeNewer(table, key, after));
+  }
+
+  private MemTable.@Nullable Header header(Slice key, long sequence) {
+    for (MemTable memtable : memtables) {
+      MemTable.Header header = memtable.header(key, sequence);
+      if (header != null) {
+        return header;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Found unflushed(Slice key, long sequence, IoClass why) {
+    Found found = inMemtables(key, sequence);
+    Found newer = inIngested(key, found == null ? 0 : found.sequence(), sequence, why);
+    return newer == null ? found : newer;
+  }
+
+  /** The newest entry of a key in {@code (after, sequence]} among the ingested tables. */
+  private @Nullable Found inIngested(Slice key, long after, long sequence, IoClass why) {
+    for (int i = 0; i < ingested.size(); i++) {
+      TableFile table = ingested.get(i);
+      Found found = mayBeNewer(table, key, after) ? table.reader().get(key, sequence, why) : null;
+      if (found != null) {
+        return found;
+      }
+    }
+    return null;
+  }
+
+  private static boolean mayBeNewer(TableFile table, Slice key, long than) {
+    return than < table.metadata().largestSequence() && table.metadata().covers(key);
   }
 
   private @Nullable Found inMemtables(Slice key, long sequence) {
@@ -160,7 +219,7 @@ final class ReadState {
   Probe probe(Slice key, long sequence, long clock) {
     Found found = inMemtables(key, sequence);
     for (int i = 0; i < ingested.size(); i++) {
-      if (mayBeNewer(ingested.get(i), key, found)) {
+      if (mayBeNewer(ingested.get(i), key, found == null ? 0 : found.sequence())) {
         return UNKNOWN;
       }
     }
@@ -199,11 +258,23 @@ final class ReadState {
   }
 
   /** The entries of the parts that hold any with a lifetime, from a key on. */
-  MergingIterator expiring(Slice lower, IoClass why) {
+  MergingIterator expiring(@Nullable Slice lower, IoClass why) {
     List<InternalIterator> parts = new ArrayList<>();
     memtables.stream().filter(MemTable::hasExpiring).forEach(each -> parts.add(each.iterator()));
     parts.addAll(version.expiringIterators(lower, why));
     return new MergingIterator(parts);
+  }
+
+  /**
+   * Whether a part that {@link #expiring} leaves out has an entry of a key in {@code (after,
+   * sequence]}.
+   */
+  boolean changedOutsideExpiring(Slice key, long after, long sequence, IoClass why) {
+    // All memtables: one that was left out may have got its first TTL since.
+    MemTable.Header header = header(key, sequence);
+    return (header != null && header.sequence() > after)
+        || inIngested(key, after, sequence, why) != null
+        || version.changedOutsideExpiring(key, after, sequence, why);
   }
 
   /** Takes a reference unless the last one is gone already. */

@@ -5,9 +5,10 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
-import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -32,15 +33,21 @@ final class UserCursor implements Cursor {
   /** Behind every version of a key: sequences start at 1. */
   private static final long OLDEST = 0;
 
-  /** Whoever reads more from blob files hardly comes back for it: the rest is not cached. */
-  private static final long CACHED_BLOB_BYTES = 256 << 10;
+  /** Which of the cursors of a {@link io.silkkv.engine.api.ReadView} this is. */
+  enum Mode {
+    PLAIN,
+    HALTING,
+    EXPIRING
+  }
 
   private final InternalIterator entries;
   private final List<RangeDeletions> ranges;
   private final ReadState state;
   private final long sequence;
   private final long clock;
-  private final boolean halts;
+  private final Mode mode;
+  private final IoClass why;
+  private final BlobReadAhead blobs;
   private final @Nullable Slice lower;
   private final @Nullable Slice upper;
 
@@ -58,31 +65,31 @@ final class UserCursor implements Cursor {
   /** The value behind a reference, once somebody has asked for it. */
   private @Nullable Slice blob;
 
-  private long blobBytes;
-
   /**
    * @param state what to read; its reference goes over when this returns
-   * @param entries of that state
    * @param sequence newest visible sequence
    * @param clock keys that expired before this are not shown
-   * @param halts whether it also stands on some dead keys
+   * @param why class of the reads
    * @param lower first key within the bounds, or null
    * @param upper first key behind the bounds, or null
    */
   UserCursor(
       ReadState state,
-      InternalIterator entries,
+      Mode mode,
       long sequence,
       long clock,
-      boolean halts,
+      IoClass why,
       @Nullable Slice lower,
       @Nullable Slice upper) {
     this.state = state;
-    this.entries = entries;
+    this.entries =
+        mode == Mode.EXPIRING ? state.expiring(lower, why) : state.iterator(lower, upper, why);
     this.ranges = state.ranges();
     this.sequence = sequence;
     this.clock = clock;
-    this.halts = halts;
+    this.mode = mode;
+    this.why = why;
+    this.blobs = new BlobReadAhead(why);
     this.lower = lower == null ? null : lower.copy();
     this.upper = upper == null ? null : upper.copy();
   }
@@ -144,10 +151,11 @@ final class UserCursor implements Cursor {
     checkValid();
     leave();
     Slice passed = key;
-    if (forward) {
-      entries.next();
-    } else {
+    if (!forward) {
       entries.seek(passed, OLDEST);
+    } else if (kind != ValueKind.DELETE) {
+      // At a halt, the inner iterator may have passed the key already.
+      entries.next();
     }
     settleForward(passed);
   }
@@ -187,11 +195,9 @@ final class UserCursor implements Cursor {
           entries.next();
         }
       } else if (entries.sequence() > sequence) {
-        if (++steps > STEPS_BEFORE_SEEK) {
-          entries.seek(at.copy(), sequence);
-          steps = 0;
-        } else {
-          entries.next();
+        Slice newer = at.copy();
+        if (!skipNewerVersions(newer) && haltsAt(newer, ++dead)) {
+          return;
         }
       } else if (!isLive(at)) {
         passed = at.copy();
@@ -208,6 +214,23 @@ final class UserCursor implements Cursor {
         return;
       }
     }
+  }
+
+  /**
+   * Passes the versions of a key that the view cannot see; returns whether an older one follows.
+   */
+  private boolean skipNewerVersions(Slice of) {
+    for (int steps = 0; entries.valid() && entries.key().equals(of); steps++) {
+      if (entries.sequence() <= sequence) {
+        return true;
+      }
+      if (steps < STEPS_BEFORE_SEEK) {
+        entries.next();
+      } else {
+        entries.seek(of, sequence);
+      }
+    }
+    return false;
   }
 
   /** Moves back over all versions of a key at a time until one is live. */
@@ -230,9 +253,10 @@ final class UserCursor implements Cursor {
 
   /** Stands on a dead key if it is the last that this move may meet. */
   private boolean haltsAt(Slice deadKey, int deadKeys) {
-    if (halts && deadKeys == DEAD_KEYS_PER_MOVE) {
+    if (mode != Mode.PLAIN && deadKeys == DEAD_KEYS_PER_MOVE) {
       key = deadKey;
       kind = ValueKind.DELETE;
+      value = Slice.EMPTY;
       valid = true;
     }
     return valid;
@@ -288,10 +312,7 @@ final class UserCursor implements Cursor {
   private Slice blob() {
     Slice known = blob;
     if (known == null) {
-      BlobAccess access =
-          blobBytes < CACHED_BLOB_BYTES ? BlobAccess.CACHING : BlobAccess.PAST_CACHE;
-      known = state.version().blob(key, BlobReference.decode(stored()), access);
-      blobBytes += known.length();
+      known = state.version().blob(key, BlobReference.decode(stored()), blobs);
       blob = known;
     }
     return known;
@@ -300,10 +321,14 @@ final class UserCursor implements Cursor {
   @Override
   public long expiresAt() {
     checkValid();
+    return kind == ValueKind.PUT ? 0 : expiresAt(kind, stored());
+  }
+
+  private static long expiresAt(ValueKind kind, Slice stored) {
     return switch (kind) {
       case PUT, DELETE -> 0;
-      case EXPIRING -> ExpiringValue.expiresAt(stored());
-      case REFERENCE -> BlobReference.decode(stored()).expiresAt();
+      case EXPIRING -> ExpiringValue.expiresAt(stored);
+      case REFERENCE -> BlobReference.decode(stored).expiresAt();
     };
   }
 
@@ -340,16 +365,17 @@ final class UserCursor implements Cursor {
 
   /** Whether the entry at hand, which is visible, is a value that nothing has deleted. */
   private boolean isLive(Slice at) {
-    return switch (entries.kind()) {
-      case PUT -> survivesRanges(at);
-      case EXPIRING ->
-          !VersionedValue.isOver(ExpiringValue.expiresAt(entries.value()), clock)
-              && survivesRanges(at);
-      case REFERENCE ->
-          !VersionedValue.isOver(BlobReference.decode(entries.value()).expiresAt(), clock)
-              && survivesRanges(at);
-      case DELETE -> false;
-    };
+    if (entries.kind().isTombstone()) {
+      return false;
+    }
+    long expiresAt =
+        entries.kind() == ValueKind.PUT ? 0 : expiresAt(entries.kind(), entries.value());
+    if (VersionedValue.isOver(expiresAt, clock) || !survivesRanges(at)) {
+      return false;
+    }
+    return mode != Mode.EXPIRING
+        || expiresAt == 0
+        || !state.changedOutsideExpiring(at, entries.sequence(), sequence, why);
   }
 
   private boolean survivesRanges(Slice at) {

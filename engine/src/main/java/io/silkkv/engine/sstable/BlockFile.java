@@ -12,7 +12,7 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +30,7 @@ final class BlockFile {
   private final String name;
 
   /** Gives the dictionary of the table; null when it has none. Set before blocks are read. */
-  private volatile @Nullable Supplier<ZstdDictDecompress> dictionary;
+  private volatile @Nullable Function<IoClass, ZstdDictDecompress> dictionary;
 
   BlockFile(ReadableFile file, String name) {
     this.file = file;
@@ -38,7 +38,7 @@ final class BlockFile {
   }
 
   /** Unpacks blocks with the dictionary of the table from now on. */
-  void useDictionary(Supplier<ZstdDictDecompress> source) {
+  void useDictionary(Function<IoClass, ZstdDictDecompress> source) {
     dictionary = source;
   }
 
@@ -112,12 +112,17 @@ final class BlockFile {
   Slice readBlock(BlockHandle handle, IoClass why) {
     byte[] stored = new byte[handle.length() + SSTableFormat.TRAILER_BYTES];
     read(handle.offset(), stored, 0, stored.length, why);
+    return contents(stored, handle, why);
+  }
+
+  /** Checks and unpacks a block that fills an array. The result may share the array. */
+  Slice contents(byte[] stored, BlockHandle handle, IoClass why) {
     byte code = check(stored, 0, handle);
     if (code == SSTableFormat.RAW) {
       return Slice.wrap(stored, 0, handle.length());
     }
     byte[] unpacked = new byte[rawLength(code, stored, 0, handle)];
-    unpack(code, stored, 0, handle, ByteBuffer.wrap(unpacked));
+    unpack(code, stored, 0, handle, ByteBuffer.wrap(unpacked), why);
     return Slice.wrap(unpacked);
   }
 
@@ -154,24 +159,26 @@ final class BlockFile {
    * {@link BlockUnpacker#unpack} of a checked block.
    *
    * @param target array and part of it to fill
+   * @param why class of the read, if the dictionary is not in memory
    */
-  void unpack(byte code, byte[] bytes, int start, BlockHandle handle, ByteBuffer target) {
+  void unpack(
+      byte code, byte[] bytes, int start, BlockHandle handle, ByteBuffer target, IoClass why) {
     try {
-      BlockUnpacker.unpack(code, bytes, start, handle.length(), target, dictionaryFor(code));
+      BlockUnpacker.unpack(code, bytes, start, handle.length(), target, dictionaryFor(code, why));
     } catch (IllegalArgumentException e) {
       throw corruptBlock(handle, e);
     }
   }
 
-  private @Nullable ZstdDictDecompress dictionaryFor(byte code) {
+  private @Nullable ZstdDictDecompress dictionaryFor(byte code, IoClass why) {
     if (code != SSTableFormat.ZSTD_DICTIONARY) {
       return null;
     }
-    Supplier<ZstdDictDecompress> source = dictionary;
+    Function<IoClass, ZstdDictDecompress> source = dictionary;
     if (source == null) {
       throw new IllegalArgumentException("packed with a dictionary, but the table has none");
     }
-    return source.get();
+    return source.apply(why);
   }
 
   private CorruptionException corruptBlock(BlockHandle handle, IllegalArgumentException cause) {

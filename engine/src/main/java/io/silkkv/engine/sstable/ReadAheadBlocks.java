@@ -56,14 +56,14 @@ final class ReadAheadBlocks implements BlockSource {
     if (unpacked.length < rawLength) {
       unpacked = new byte[rawLength];
     }
-    file.unpack(code, window, start, handle, ByteBuffer.wrap(unpacked, 0, rawLength));
+    file.unpack(code, window, start, handle, ByteBuffer.wrap(unpacked, 0, rawLength), why);
     target.open(unpacked, 0, rawLength, handle.offset());
   }
 
   /** A data block, with a pin, which is in the cache from now on. */
   Block keep(BlockHandle handle, TableBlocks blocks) {
     int start = provide(handle);
-    return blocks.take(handle, Kind.DATA, window, start);
+    return blocks.take(handle, Kind.DATA, window, start, why);
   }
 
   /** Where the block begins in the window. */

@@ -209,19 +209,34 @@ public final class SSTableReader implements AutoCloseable {
    * @return null when only the file has it and must not be read
    */
   public @Nullable Slice blob(Slice key, BlobReference reference, BlobAccess access, IoClass why) {
+    return blob(key, reference, access, why, null);
+  }
+
+  /** The same through a window of this file, if there is one. */
+  @Nullable Slice blob(
+      Slice key,
+      BlobReference reference,
+      BlobAccess access,
+      IoClass why,
+      @Nullable BlobWindow window) {
     BlockHandle handle = new BlockHandle(reference.offset(), reference.blockBytes());
     if (handle.offset() < 0 || handle.end() > footer.dataEnd()) {
       throw file.corrupt(-1, "the value of " + key + " cannot be at " + handle);
     }
-    Block cached =
-        access == BlobAccess.CACHING ? blocks.get(handle, Kind.DATA, why) : blocks.cached(handle);
+    boolean caching = access == BlobAccess.CACHING;
+    Block cached = caching && window == null ? null : blocks.cached(handle);
+    BlobWindow ahead = cached == null && window != null && window.moveTo(handle) ? window : null;
+    if (cached == null && caching) {
+      cached = ahead == null ? blocks.get(handle, Kind.DATA, why) : ahead.keep(handle, blocks);
+    }
     if (cached == null && access == BlobAccess.MEMORY_ONLY) {
       return null;
     }
     BlockIterator entry = new BlockIterator(file.name());
     try {
       if (cached == null) {
-        entry.open(file.readBlock(handle, why), handle.offset());
+        entry.open(
+            ahead == null ? file.readBlock(handle, why) : ahead.contents(handle), handle.offset());
       } else {
         entry.open(cached, handle.offset());
       }
@@ -282,8 +297,8 @@ public final class SSTableReader implements AutoCloseable {
    * A new iterator, without position.
    *
    * @param why class of its reads
-   * @param fillCache true for clients: blocks are looked up in the cache, and unless it is a long
-   *     scan kept there. False for whoever reads long runs once: 256 KiB per read, past the cache
+   * @param fillCache true for cursors, which use the cache as {@link ScanBlocks} says. False for
+   *     whoever reads long runs once: 256 KiB per read, past the cache
    */
   public InternalIterator iterator(IoClass why, boolean fillCache) {
     return fillCache
@@ -302,7 +317,17 @@ public final class SSTableReader implements AutoCloseable {
    * @return false when it was stopped
    */
   public boolean verify(BooleanSupplier stopped) {
-    return new TableVerifier(this, IoClass.SCRUB, stopped, (key, value) -> {}).run();
+    if (!new TableVerifier(this, IoClass.SCRUB, stopped, (key, value) -> {}).run()) {
+      return false;
+    }
+    // These parts are in memory, but the next start or split reads them again.
+    Footer stored = readFooter(file, IoClass.SCRUB);
+    file.readBlock(stored.propertiesHandle(), IoClass.SCRUB);
+    file.readBlock(stored.topHandle(), IoClass.SCRUB);
+    if (stored.hasDictionary()) {
+      file.readBlock(stored.dictionaryHandle(), IoClass.SCRUB);
+    }
+    return true;
   }
 
   /** {@link #verify()} that also shows each key and value, valid during the call. */
@@ -386,6 +411,10 @@ public final class SSTableReader implements AutoCloseable {
     return file.readBlock(handle, why);
   }
 
+  BlobWindow blobWindow(IoClass why) {
+    return new BlobWindow(file, footer.dataEnd(), why);
+  }
+
   /** Data blocks past the cache. */
   ReadAheadBlocks readAhead(IoClass why, int firstWindowBytes) {
     return new ReadAheadBlocks(file, footer.dataEnd(), firstWindowBytes, why);
@@ -425,13 +454,13 @@ public final class SSTableReader implements AutoCloseable {
   }
 
   /** The dictionary, ready for use. It is read as an index is, and few are kept ready. */
-  private ZstdDictDecompress dictionary() {
+  private ZstdDictDecompress dictionary(IoClass why) {
     return cache.made(
         cacheId,
         ZstdDictDecompress.class,
         () -> {
           BlockHandle handle = footer.dictionaryHandle();
-          Block block = blocks.get(handle, Kind.META, IoClass.CLIENT_READ);
+          Block block = blocks.get(handle, Kind.META, why);
           try {
             int end = block.offset() + block.length();
             return new ZstdDictDecompress(Arrays.copyOfRange(block.array(), block.offset(), end));

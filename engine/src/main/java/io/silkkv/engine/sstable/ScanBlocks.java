@@ -5,11 +5,12 @@ import io.silkkv.engine.cache.BlockCache.Kind;
 import io.silkkv.engine.io.IoClass;
 
 /**
- * Data blocks for the cursor of a client. Single ones are read through the cache. After {@value
- * #SINGLE_BLOCKS} in file order it expects more and reads ahead: 32 KiB, then twice as much each
- * time, up to 256 KiB. Beyond {@value #CACHED_BYTES} bytes in order it puts nothing into the cache
- * any more: whoever reads that much hardly comes back for it, and others would lose what they come
- * back for. What is in the cache is taken from there all the same.
+ * Data blocks for a cursor. Single ones are read through the cache. After {@value #SINGLE_BLOCKS}
+ * in file order it expects more and reads ahead: 32 KiB, then twice as much each time, up to 256
+ * KiB. Beyond {@value #CACHED_BYTES} bytes in order it puts nothing into the cache any more:
+ * whoever reads that much hardly comes back for it, and others would lose what they come back for.
+ * What is in the cache is taken from there all the same. Background work reads ahead from its first
+ * block, and caches none.
  */
 final class ScanBlocks implements BlockSource {
   private static final int SINGLE_BLOCKS = 2;
@@ -41,7 +42,7 @@ final class ScanBlocks implements BlockSource {
       bytes = 0;
       ahead.restart();
     }
-    if (blocks < SINGLE_BLOCKS) {
+    if (blocks < SINGLE_BLOCKS && !why.isThrottled()) {
       target.open(table.blocks().get(handle, Kind.DATA, why), handle.offset());
     } else {
       loadAhead(handle, target);
@@ -55,7 +56,7 @@ final class ScanBlocks implements BlockSource {
     Block cached = table.blocks().cached(handle);
     if (cached != null) {
       target.open(cached, handle.offset());
-    } else if (bytes < CACHED_BYTES) {
+    } else if (bytes < CACHED_BYTES && !why.isThrottled()) {
       target.open(ahead.keep(handle, table.blocks()), handle.offset());
     } else {
       ahead.load(handle, target);

@@ -73,7 +73,7 @@ final class TableBlocks {
   }
 
   /** A block out of bytes that were read for more than one; it is in the cache from now on. */
-  Block take(BlockHandle handle, Kind kind, byte[] bytes, int start) {
+  Block take(BlockHandle handle, Kind kind, byte[] bytes, int start, IoClass why) {
     byte code = file.check(bytes, start, handle);
     boolean raw = code == SSTableFormat.RAW;
     int length = raw ? handle.length() : file.rawLength(code, bytes, start, handle);
@@ -84,7 +84,7 @@ final class TableBlocks {
         System.arraycopy(bytes, start, block.array(), block.offset(), length);
       } else {
         ByteBuffer target = ByteBuffer.wrap(block.array(), block.offset(), length);
-        file.unpack(code, bytes, start, handle, target);
+        file.unpack(code, bytes, start, handle, target, why);
       }
       done = true;
     } finally {
@@ -108,7 +108,7 @@ final class TableBlocks {
     byte[] stored = StoredBytes.take(length);
     try {
       file.read(handle.offset(), stored, 0, length, why);
-      return take(handle, kind, stored, 0);
+      return take(handle, kind, stored, 0, why);
     } finally {
       StoredBytes.give(stored);
     }
@@ -122,7 +122,7 @@ final class TableBlocks {
     try {
       file.read(handle.offset(), block.array(), block.offset(), length, why);
       if (file.check(block.array(), block.offset(), handle) != SSTableFormat.RAW) {
-        return take(handle, kind, block.array(), block.offset());
+        return take(handle, kind, block.array(), block.offset(), why);
       }
       block.cut(handle.length());
       done = true;

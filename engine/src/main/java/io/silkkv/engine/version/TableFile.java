@@ -157,6 +157,11 @@ public final class TableFile {
         : Found.put(newest.sequence(), value, reference.expiresAt());
   }
 
+  /** Like {@link #answer}, but looks the key up itself, and does not follow a reference. */
+  @Nullable Found entry(Slice key, long sequence, IoClass why) {
+    return orDeleted(reader.get(key, sequence, why), key, sequence);
+  }
+
   private @Nullable Found orDeleted(@Nullable Found found, Slice key, long sequence) {
     if (ranges.isEmpty()) {
       return found;

@@ -6,6 +6,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
 import io.silkkv.engine.sstable.BlobAccess;
+import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.sstable.SSTableReader;
@@ -18,6 +19,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -103,9 +105,9 @@ public final class Version {
   }
 
   /** The value behind a reference that one of its {@link #iterators} shows. */
-  public Slice blob(Slice key, BlobReference reference, BlobAccess access) {
+  public Slice blob(Slice key, BlobReference reference, BlobReadAhead reads) {
     SSTableReader file = Objects.requireNonNull(blobs.get(reference.file())).reader();
-    return Objects.requireNonNull(file.blob(key, reference, access, IoClass.CLIENT_READ));
+    return reads.value(file, key, reference);
   }
 
   /** The open table of a number. */
@@ -130,6 +132,11 @@ public final class Version {
             table.answer(
                 table.reader().get(key, sequence, why), key, sequence, BlobAccess.CACHING, why),
         sources);
+  }
+
+  /** {@link #get} that does not follow a reference to a blob file. */
+  public @Nullable Found entry(Slice key, long sequence, IoClass why, ReadSources sources) {
+    return find(key, table -> table.entry(key, sequence, why), sources);
   }
 
   /** {@link #get} that reads no file; {@link Found#UNKNOWN} when it would have to. */
@@ -302,7 +309,7 @@ public final class Version {
   }
 
   /** Iterators over the tables from a key on that hold entries with a lifetime. */
-  public List<InternalIterator> expiringIterators(Slice lower, IoClass why) {
+  public List<InternalIterator> expiringIterators(@Nullable Slice lower, IoClass why) {
     List<InternalIterator> all = new ArrayList<>();
     for (int level = 0; level < Levels.COUNT; level++) {
       List<TableFile> met =
@@ -310,12 +317,32 @@ public final class Version {
               .filter(file -> file.reader().hasExpiring())
               .toList();
       if (level == 0) {
-        met.forEach(file -> all.add(file.iterator(why, false)));
+        met.forEach(file -> all.add(file.iterator(why, true)));
       } else if (!met.isEmpty()) {
-        all.add(new LevelIterator(met.stream().map(TableFile::metadata).toList(), met, why, false));
+        all.add(new LevelIterator(met.stream().map(TableFile::metadata).toList(), met, why, true));
       }
     }
     return all;
+  }
+
+  /** Whether a table without TTLs has an entry of a key in {@code (after, sequence]}. */
+  public boolean changedOutsideExpiring(Slice key, long after, long sequence, IoClass why) {
+    Predicate<TableFile> changed =
+        file -> {
+          boolean may =
+              !file.reader().hasExpiring()
+                  && file.metadata().largestSequence() > after
+                  && file.metadata().covers(key);
+          Found found = may ? file.entry(key, sequence, why) : null;
+          return found != null && found.sequence() > after;
+        };
+    for (int level = 1; level < Levels.COUNT; level++) {
+      TableFile file = covering(level, key);
+      if (file != null && changed.test(file)) {
+        return true;
+      }
+    }
+    return tables.get(0).stream().anyMatch(changed);
   }
 
   private List<TableFile> meeting(

@@ -1,7 +1,9 @@
 package io.silkkv.raftsm.shard;
 
+import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineStats;
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
@@ -9,9 +11,11 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.io.IoClass;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +27,14 @@ import org.jspecify.annotations.Nullable;
 final class EngineReference implements StorageEngine {
   private volatile @Nullable StorageEngine current;
 
+  /** Set before the first read. */
+  private volatile Consumer<CorruptionException> damaged = cause -> {};
+
+  /** Sets who learns of the corruption that a reader meets. */
+  void tellDamage(Consumer<CorruptionException> listener) {
+    damaged = listener;
+  }
+
   void set(@Nullable StorageEngine engine) {
     current = engine;
   }
@@ -33,6 +45,9 @@ final class EngineReference implements StorageEngine {
     while (engine != null) {
       try {
         return question.apply(engine);
+      } catch (CorruptionException cause) {
+        damaged.accept(cause);
+        throw cause;
       } catch (EngineClosedException closed) {
         StorageEngine next = current;
         if (next == engine) {
@@ -102,6 +117,16 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public @Nullable KeyMetadata metadata(Slice key) {
+    return this.<@Nullable KeyMetadata>ask(engine -> engine.metadata(key));
+  }
+
+  @Override
+  public boolean unchangedSince(Slice key, long sequence) {
+    return ask(engine -> engine.unchangedSince(key, sequence));
+  }
+
+  @Override
   public Probe probe(Slice key) {
     return ask(engine -> engine.probe(key));
   }
@@ -109,6 +134,11 @@ final class EngineReference implements StorageEngine {
   @Override
   public ReadView view() {
     return ask(StorageEngine::view);
+  }
+
+  @Override
+  public ReadView view(IoClass why) {
+    return ask(engine -> engine.view(why));
   }
 
   @Override

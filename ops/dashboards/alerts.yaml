@@ -139,6 +139,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} started {{ $value }} times in half an hour"
           runbook: docs/runbooks.md#restarts
+      - alert: OpenFiles
+        expr: process_files_open_files{job="silkkv"} / process_files_max_files > 0.8
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors"
+          runbook: docs/runbooks.md#openfiles
       - alert: LongPauses
         expr: max by (instance) (jvm_gc_pause_seconds_max{job="silkkv"}) > 0.5
         for: 2m

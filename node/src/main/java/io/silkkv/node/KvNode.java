@@ -6,6 +6,7 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.io.DescriptorCache;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
@@ -71,6 +72,7 @@ public final class KvNode implements AutoCloseable {
   private final ControlLoop loop;
   private final DataDirectory directory;
   private final LogVolume logs;
+  private final DescriptorCache descriptors;
   private final NodeVolumes volumes;
   private final EngineResources resources;
   private final ReplicaServer server;
@@ -122,11 +124,12 @@ public final class KvNode implements AutoCloseable {
     tls = Options.tls(config);
     IoCounters io = new IoCounters();
     IoCounters firstIo = new IoCounters(io);
-    LocalFileSystem files = new LocalFileSystem(firstIo, Options.directIo(config));
+    descriptors = new DescriptorCache(config.capacity().openTableFiles());
+    FileSystem files = descriptors.over(new LocalFileSystem(firstIo, Options.directIo(config)));
     directory = closers.add("data directory", openDirectory(files));
     AdminHttp http = closers.add("HTTP", startHttp());
     logs = closers.add("log directory", openLogs(files));
-    volumes = new NodeVolumes(config, files, directory, logs, closers, nanoTime);
+    volumes = new NodeVolumes(config, files, descriptors, directory, logs, closers, nanoTime);
     Host.loadLibraries(directory.root());
     loop = closers.add("control loop", new ControlLoop(Platform.system(nanoTime)));
     TlsWatch tlsWatch = TlsWatch.start(tls, config.get(Setting.TLS_RELOAD_MILLIS), loop);
@@ -216,7 +219,7 @@ public final class KvNode implements AutoCloseable {
         () -> AdminHttp.start(address.toSocketAddress(), config.capacity().openFiles(), tls));
   }
 
-  private EngineResources resources(LocalFileSystem files, IoCounters io, LongSupplier nanoTime) {
+  private EngineResources resources(FileSystem files, IoCounters io, LongSupplier nanoTime) {
     EngineResources made =
         EngineResources.create(
             files,
@@ -254,6 +257,10 @@ public final class KvNode implements AutoCloseable {
     Meters.add(metrics, plane.turns());
     Meters.add(metrics, plane.state(), List.of(directory.root(), logs.root()));
     VolumeMeters.add(metrics, plane.state().volumes());
+    metrics.counter(
+        "silkkv.tables.reopens",
+        "SST and blob files opened again because the limit of open files is too low for all",
+        descriptors::reopens);
     access.bindTo(metrics.registry());
     new PlacementMeters(plane.placer()).bindTo(metrics.registry());
     plane.watches().bindTo(metrics.registry());

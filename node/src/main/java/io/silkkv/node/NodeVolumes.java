@@ -4,6 +4,7 @@ import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.SeveralVolumes;
 import io.silkkv.engine.VolumeProbe;
 import io.silkkv.engine.api.DeviceBudget;
+import io.silkkv.engine.io.DescriptorCache;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
@@ -47,6 +48,7 @@ final class NodeVolumes {
 
   private final NodeConfig config;
   private final FileSystem files;
+  private final DescriptorCache descriptors;
   private final DataDirectory data;
   private final LogVolume logs;
   private final DataVolumes directories;
@@ -64,6 +66,7 @@ final class NodeVolumes {
   NodeVolumes(
       NodeConfig config,
       FileSystem files,
+      DescriptorCache descriptors,
       DataDirectory data,
       LogVolume logs,
       Closers closers,
@@ -71,6 +74,7 @@ final class NodeVolumes {
       throws IOException {
     this.config = config;
     this.files = files;
+    this.descriptors = descriptors;
     this.data = data;
     this.logs = logs;
     this.closers = closers;
@@ -158,7 +162,7 @@ final class NodeVolumes {
 
   private Further watch(MeasuredDirectory directory, IoCounters counters) throws IOException {
     Path path = directory.root();
-    FileSystem system = new LocalFileSystem(counters, Options.directIo(config));
+    FileSystem system = descriptors.over(new LocalFileSystem(counters, Options.directIo(config)));
     CompletableFuture<Void> death = new CompletableFuture<>();
     // In the pool: that is gone when the volume is unmounted, while its mount point takes writes.
     DiskWatch watch =

@@ -16,6 +16,11 @@ public record Capacity(long heapBytes, long directBytes, int processors, long op
   /** For one of several nodes in a JVM: the memory of a node of {@code silkkv up}. */
   public static final Capacity SMALL = new Capacity(256L << 20, 704L << 20, 2, 4096);
 
+  /** Descriptors for SST and blob files. The rest is for connections, logs and manifests. */
+  public long openTableFiles() {
+    return openFiles / 4;
+  }
+
   /** All of this JVM, whose limits the launcher derives from the machine. */
   public static Capacity ofThisProcess() {
     long heap = Runtime.getRuntime().maxMemory();

@@ -151,7 +151,8 @@ public final class KvNode implements AutoCloseable {
     NodeDisks disks = volumes.start(resources, io, faults);
     server = closers.add("Raft server", startRaft(engine, channels, listener, disks, nanoTime));
     resources.countTraffic(
-        oneVolume ? server::loggedBytes : () -> 0, () -> server.replication().appendBytesSent());
+        oneVolume && config.get(Setting.IO_COUNT_LOG) ? server::loggedBytes : () -> 0,
+        () -> server.replication().appendBytesSent());
     var storage =
         new ControlPlane.Storage(
             server,

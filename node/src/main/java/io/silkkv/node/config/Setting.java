@@ -410,6 +410,12 @@ public final class Setting<T> {
           flag(),
           "true",
           "Staggered compaction: one follower compacts at a time. Needs `silk` on all nodes.");
+  public static final Setting<Boolean> IO_COUNT_LOG =
+      of(
+          "io.count-log",
+          flag(),
+          "true",
+          "Counts Raft log writes as client I/O. Turn it off only to measure its effect.");
 
   public static final Setting<Integer> RAFT_ELECTION_TIMEOUT_MIN_MILLIS =
       of(

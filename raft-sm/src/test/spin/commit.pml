@@ -60,6 +60,7 @@ typedef Attempt {
 /* The backup, as far as it concerns attempt 0. */
 typedef Cut {
   bool held;
+  byte yes;     /* keys whose part voted yes before the hold */
   bool due;     /* the last yes came before the hold */
   bool decided; /* so did the last acknowledgement of the commit */
   byte pinned, applied, parts, locked;
@@ -155,6 +156,15 @@ inline commit() {
 #define MAY_COMMIT (cut.held -> cut.due : COMMITS(a))
 #endif
 
+/* A part that is asked after the yes of all others may commit together with its vote. */
+#if defined(EARLY_DECISION)
+#define MAY_DECIDE true
+#elif defined(DECISION_IN_HOLD)
+#define MAY_DECIDE ((HEARD.yes | PART) == ALL)
+#else
+#define MAY_DECIDE (((cut.held -> cut.yes : HEARD.yes) | PART) == ALL)
+#endif
+
 #if defined(EARLY_FORGET)
 #define MAY_FORGET HAS(HEARD.decided, k)
 #elif defined(FORGET_IN_HOLD)
@@ -167,6 +177,7 @@ inline commit() {
 proctype Steps(byte a, k) {
   do
   :: d_step { UNDER_WAY && MAY_VOTE_YES -> vote_yes() }
+  :: d_step { UNDER_WAY && MAY_VOTE_YES && MAY_DECIDE -> vote_yes(); commit() }
   :: d_step { UNDER_WAY && MAY_VOTE_YES && k == 0 -> refuse(); HEARD.failed = true }
   :: d_step { UNDER_WAY -> refuse() }
   :: d_step { /* Inquire */
@@ -277,6 +288,7 @@ inline pin(s) {
 proctype Backup() {
   d_step {
     cut.held = true;
+    cut.yes = attempt[0].heard.yes;
     cut.due = COMMITS(0);
     cut.decided = (attempt[0].heard.decided == ALL)
   }

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -157,31 +160,66 @@ public final class RangeDeletions {
 
   /** These and one more, whose sequence is newer than all of theirs. */
   public RangeDeletions with(RangeDeletion newer) {
-    int first = firstEndingBehind(newer.start());
-    List<Fragment> next = new ArrayList<>(fragments.size() + 3);
-    next.addAll(fragments.subList(0, first));
-    Slice from = newer.start();
-    int at = first;
-    while (at < fragments.size() && fragments.get(at).start.compareTo(newer.end()) < 0) {
-      Fragment old = fragments.get(at);
-      if (old.start.compareTo(from) < 0) {
-        next.add(old.within(old.start, from));
-      } else if (old.start.compareTo(from) > 0) {
-        next.add(new Fragment(from, old.start, new Sequences(newer.sequence(), null)));
-        from = old.start;
-      }
-      Slice to = old.end.compareTo(newer.end()) < 0 ? old.end : newer.end();
-      next.add(new Fragment(from, to, new Sequences(newer.sequence(), old.sequences)));
-      if (to.compareTo(old.end) < 0) {
-        next.add(old.within(to, old.end));
-      }
-      from = to;
-      at++;
+    return with(ofBatch(List.of(newer)));
+  }
+
+  /**
+   * Deletions that become visible together, given oldest first. No reader can see the state between
+   * them, so each fragment keeps only its newest sequence. Nested ranges would take quadratic
+   * memory otherwise.
+   */
+  public static RangeDeletions ofBatch(List<RangeDeletion> batch) {
+    // The sequence from each key up to the next one; 0 where nothing is deleted.
+    NavigableMap<Slice, Long> newest = new TreeMap<>();
+    for (RangeDeletion each : batch) {
+      Map.Entry<Slice, Long> behind = newest.floorEntry(each.end());
+      newest.subMap(each.start(), each.end()).clear();
+      newest.put(each.start(), each.sequence());
+      newest.put(each.end(), behind == null ? 0 : behind.getValue());
     }
-    if (from.compareTo(newer.end()) < 0) {
-      next.add(new Fragment(from, newer.end(), new Sequences(newer.sequence(), null)));
+    List<Fragment> fragments = new ArrayList<>();
+    newest.forEach(
+        (start, sequence) -> {
+          if (sequence != 0) {
+            fragments.add(
+                new Fragment(start, newest.higherKey(start), new Sequences(sequence, null)));
+          }
+        });
+    return of(fragments);
+  }
+
+  /** These and {@linkplain #ofBatch a batch} whose sequences are newer than all of theirs. */
+  public RangeDeletions with(RangeDeletions batch) {
+    List<Fragment> rest = new ArrayList<>(fragments);
+    List<Fragment> next = new ArrayList<>(size() + 3 * batch.size());
+    int at = 0;
+    for (Fragment newer : batch.fragments) {
+      int first = firstEndingBehind(newer.start);
+      next.addAll(rest.subList(at, first));
+      at = first;
+      Slice from = newer.start;
+      while (at < rest.size() && rest.get(at).start.compareTo(newer.end) < 0) {
+        Fragment old = rest.get(at);
+        if (old.start.compareTo(from) < 0) {
+          next.add(old.within(old.start, from));
+        } else if (old.start.compareTo(from) > 0) {
+          next.add(newer.within(from, old.start));
+          from = old.start;
+        }
+        Slice to = old.end.compareTo(newer.end) < 0 ? old.end : newer.end;
+        next.add(new Fragment(from, to, new Sequences(newer.sequences.newest, old.sequences)));
+        if (to.compareTo(old.end) < 0) {
+          rest.set(at, old.within(to, old.end));
+        } else {
+          at++;
+        }
+        from = to;
+      }
+      if (from.compareTo(newer.end) < 0) {
+        next.add(newer.within(from, newer.end));
+      }
     }
-    next.addAll(fragments.subList(at, fragments.size()));
+    next.addAll(rest.subList(at, rest.size()));
     return of(next);
   }
 

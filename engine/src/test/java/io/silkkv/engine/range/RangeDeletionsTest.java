@@ -79,6 +79,29 @@ class RangeDeletionsTest {
   }
 
   @Test
+  void batchesSayWhatTheirDeletionsSayAtTheEndOfEach() {
+    for (int round = 0; round < 50; round++) {
+      List<RangeDeletion> all = new ArrayList<>();
+      List<Integer> ends = new ArrayList<>();
+      RangeDeletions batched = RangeDeletions.NONE;
+      while (ends.size() < 4) {
+        int from = all.size();
+        for (int left = seeded.random().nextInt(6); left > 0; left--) {
+          all.add(random(all.size() + 1));
+        }
+        batched = batched.with(RangeDeletions.ofBatch(all.subList(from, all.size())));
+        ends.add(all.size());
+      }
+      assertThat(RangeDeletions.decode(ByteBuffer.wrap(batched.encode()))).isEqualTo(batched);
+      for (int end : ends) {
+        for (int number = 0; number < KEYS; number++) {
+          assertThat(batched.newestOf(key(number), end)).isEqualTo(newest(all, key(number), end));
+        }
+      }
+    }
+  }
+
+  @Test
   void partIsWhatLiesInIt() {
     for (int round = 0; round < 200; round++) {
       List<RangeDeletion> all = new ArrayList<>();

@@ -8,9 +8,13 @@ import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Routing;
+import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.WriteRequest;
 import java.util.ArrayList;
@@ -39,6 +43,13 @@ record Plan(
     Slice homeKey,
     Prepare.Mode mode,
     int decider) {
+  /** Every part logs and keeps the spans of all parts, so their keys are cut to this length. */
+  private static final int SPAN_KEY_BYTES = 128;
+
+  /**
+   * Of all those copies. Only shards whose bounds share long prefixes with the keys can exceed it.
+   */
+  private static final long MAX_SPAN_BYTES = 4 << 20;
 
   /**
    * What one shard is asked to prepare.
@@ -114,6 +125,20 @@ record Plan(
         decides ? Prepare.Mode.DECIDING : mode);
   }
 
+  /** Why no part may be prepared; null when all is well. */
+  @Nullable ErrorDetail refusal() {
+    long bytes =
+        spans.stream().mapToLong(span -> span.first().length() + span.last().length()).sum();
+    return bytes * spans.size() <= MAX_SPAN_BYTES
+        ? null
+        : KvErrors.badField(
+            Reason.BATCH_TOO_LARGE,
+            writes ? "mutations" : "keys",
+            "the keys are too long for a transaction across "
+                + spans.size()
+                + " shards: split it, or use shorter keys");
+  }
+
   /** How many keys are only to be locked. */
   long reads() {
     return parts.stream().mapToLong(part -> part.reads().size()).sum();
@@ -133,7 +158,8 @@ record Plan(
 
     /** The part of a key, which spans it from now on. */
     Draft of(ByteString key) {
-      Draft part = byStart.computeIfAbsent(map.find(key).start(), start -> new Draft(key));
+      Shard shard = map.find(key);
+      Draft part = byStart.computeIfAbsent(shard.start(), start -> new Draft(shard, key));
       if (KeyOrder.compare(key, part.first) < 0) {
         part.first = key;
       } else if (KeyOrder.compare(key, part.last) > 0) {
@@ -149,7 +175,7 @@ record Plan(
         parts.add(
             new Part(
                 each.write.build(), each.mutations, each.conditions, each.counters, each.reads));
-        spans.add(new Span(slice(each.first), slice(each.last)));
+        spans.add(each.span());
       }
       int[] counting =
           IntStream.range(0, parts.size()).filter(i -> parts.get(i).counters() != 0).toArray();
@@ -165,6 +191,7 @@ record Plan(
   }
 
   private static final class Draft {
+    private final Shard shard;
     private final WriteRequest.Builder write = WriteRequest.newBuilder();
     private final List<Integer> mutations = new ArrayList<>();
     private final List<Integer> conditions = new ArrayList<>();
@@ -173,9 +200,22 @@ record Plan(
     private ByteString first;
     private ByteString last;
 
-    Draft(ByteString key) {
+    Draft(Shard shard, ByteString key) {
+      this.shard = shard;
       this.first = key;
       this.last = key;
+    }
+
+    /** Covers its keys, and stays within the shard. */
+    Span span() {
+      ByteString from = first.substring(0, Math.min(first.size(), SPAN_KEY_BYTES));
+      ByteString to =
+          last.size() > SPAN_KEY_BYTES
+              ? KeyOrder.endOfPrefix(last.substring(0, SPAN_KEY_BYTES))
+              : last;
+      return new Span(
+          slice(shard.contains(from) ? from : first),
+          slice(to != null && shard.contains(to) ? to : last));
     }
   }
 }

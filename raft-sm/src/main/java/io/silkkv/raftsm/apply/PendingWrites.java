@@ -1,6 +1,6 @@
 package io.silkkv.raftsm.apply;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mutations of one log entry so far, and the shard as its conditions see it with them.
  *
- * <p>A condition of a few bytes may name a value of megabytes. So no stored value is kept, only its
- * version and length. A key is read again only to compare it with a value of the same length, which
- * the entry had to carry. Memory is bounded by the entry's size plus one value, and the values that
- * it touches.
+ * <p>A condition of a few bytes may name a value of megabytes. So it looks only at a key's version
+ * and length. A value is fetched to compare it with one of the same length, which the entry had to
+ * carry, or if it is short enough to be a number. Memory is bounded by the entry's size plus the
+ * values that it touches.
  *
  * <p>Confined to the thread that applies.
  */
@@ -115,10 +115,15 @@ final class PendingWrites {
     return isLive(state) ? state.version() : 0;
   }
 
+  /** Of its value; negative when the key is absent. */
+  int length(Slice key) {
+    KeyState state = state(key);
+    return isLive(state) ? state.length() : -1;
+  }
+
   /** Null when the key is absent or has expired. */
   @Nullable VersionedValue get(Slice key) {
-    VersionedValue stored = stored(key);
-    return stored == null || VersionedValue.isOver(stored.expiresAt(), clock) ? null : stored;
+    return isLive(state(key)) ? stored(key) : null;
   }
 
   /** 0 when the key has no lifetime, or is absent. */
@@ -137,41 +142,36 @@ final class PendingWrites {
   }
 
   private boolean hasValue(Slice key, Slice value) {
-    KeyState state = recall(key);
-    if (state != null && state.length() != value.length()) {
+    if (length(key) != value.length()) {
       return false;
     }
     VersionedValue found = get(key);
     return found != null && found.value().equals(value);
   }
 
-  private @Nullable VersionedValue stored(Slice key) {
+  /** Also when it has expired. */
+  @Nullable VersionedValue stored(Slice key) {
     KeyState state = recall(key);
     if (state == null || (state.value() == null && state.length() >= 0)) {
-      VersionedValue stored = storedBefore(key);
-      remember(key, stored);
-      return stored;
+      return before == null ? engine.stored(key) : before.stored(key);
     }
     return state.value() == null
         ? null
         : new VersionedValue(state.value(), state.version(), state.expiresAt());
   }
 
-  private @Nullable VersionedValue storedBefore(Slice key) {
-    return before == null ? engine.stored(key) : before.stored(key);
-  }
-
   private KeyState state(Slice key) {
     KeyState state = recall(key);
-    return state != null ? state : remember(key, storedBefore(key));
-  }
-
-  @CanIgnoreReturnValue
-  private KeyState remember(Slice key, @Nullable VersionedValue stored) {
-    KeyState state =
+    if (state != null) {
+      return state;
+    } else if (before != null) {
+      return before.state(key);
+    }
+    KeyMetadata stored = engine.metadata(key);
+    state =
         stored == null
             ? ABSENT
-            : new KeyState(stored.version(), stored.value().length(), null, stored.expiresAt());
+            : new KeyState(stored.version(), stored.valueBytes(), null, stored.expiresAt());
     known.put(key, state);
     return state;
   }

@@ -2,15 +2,19 @@ package io.silkkv.raftsm.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.Fault;
+import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.Stores;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -41,6 +45,41 @@ class UpdateResolverTest {
             new CommandResult.Rejected(2, Fault.TOO_LARGE),
             new CommandResult.Deferred());
     assertThat(store.applied().sequence()).isEqualTo(2);
+  }
+
+  @Test
+  void conditionsAndIncrementsFetchNoLargeValue() {
+    List<Slice> lookups = new ArrayList<>();
+    var engine =
+        new FakeEngine(new FakeEngine.Disk(), null) {
+          @Override
+          public KeyMetadata metadata(Slice key) {
+            lookups.add(key);
+            return new KeyMetadata(1, 0, 2 << 20);
+          }
+
+          @Override
+          public VersionedValue stored(Slice key) {
+            throw new AssertionError("fetched " + key);
+          }
+        };
+    List<Command> commands =
+        List.of(
+            Command.updating(null, List.of(), List.of(new Update.Increment(KEY, 1, 0))),
+            Command.updating(null, List.of(new Condition.ValueEquals(KEY, KEY)), List.of()),
+            Command.updating(
+                null,
+                List.of(new Condition.Present(KEY)),
+                List.of(new Update.Expire(KEY), new Update.Replace(KEY, KEY))));
+    var applier =
+        new CommandApplier(engine, ShardState.decode(new byte[0], SessionOptions.DEFAULT));
+
+    assertThat(applier.apply(new ShardEntry(0, 0, commands), 1, 1))
+        .containsExactly(
+            new CommandResult.Rejected(0, Fault.NOT_A_NUMBER),
+            new CommandResult.ConditionFailed(0, 1),
+            new CommandResult.Applied(1));
+    assertThat(lookups).containsExactly(KEY);
   }
 
   @ParameterizedTest

@@ -68,7 +68,7 @@ final class Image implements AutoCloseable {
       try {
         checkView();
         if (!intents.isEmpty()) {
-          made = made.with(VotesFile.NAME, VotesFile.of(intents).toByteArray());
+          made = made.with(VotesFile.NAME, VotesFile.of(intents, view).toByteArray());
         }
       } catch (IOException | RuntimeException e) {
         made.close();

@@ -1,6 +1,7 @@
 package io.silkkv.node.backup;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.transaction.Intent;
@@ -14,8 +15,10 @@ public final class VotesFile {
 
   private VotesFile() {}
 
-  /** What it says of a shard's intents. */
-  public static ImageVotes of(List<Intent> intents) {
+  /**
+   * What it says of a shard's intents. The view that was pinned with them has their touched values.
+   */
+  public static ImageVotes of(List<Intent> intents, ReadView view) {
     ImageVotes.Builder votes = ImageVotes.newBuilder();
     for (Intent intent : intents) {
       votes
@@ -24,7 +27,7 @@ public final class VotesFile {
           .setPartCount(intent.spans().size())
           .setParts(intent.parts())
           .setCommitted(intent.committed())
-          .addAllWrites(intent.writes().stream().map(VotesFile::write).toList());
+          .addAllWrites(intent.mutations(view::stored).stream().map(VotesFile::write).toList());
     }
     return votes.build();
   }

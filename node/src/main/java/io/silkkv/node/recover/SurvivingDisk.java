@@ -14,7 +14,9 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Survivor;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -87,10 +89,14 @@ final class SurvivingDisk implements AutoCloseable {
   }
 
   void stage(RecoveryPlan plan) throws IOException {
+    Map<String, String> peers = new HashMap<>();
+    plan.survivors()
+        .forEach(each -> peers.put(each.getPeerId(), plan.after().node(each.getNodeId()).peerId()));
     for (Shard shard : plan.after().all()) {
       if (shard.replicaOn(directory.identity().nodeId()) != null) {
         Source source = plan.sources().get(shard.shardId());
-        salvage.stage(plan.after(), shard, source == null ? null : source.copy(), plan.sequence());
+        salvage.stage(
+            plan.after(), shard, source == null ? null : source.copy(), plan.sequence(), peers);
       }
     }
   }

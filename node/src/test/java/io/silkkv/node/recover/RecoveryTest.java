@@ -21,6 +21,8 @@ import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.ShardEntry;
+import io.silkkv.raftsm.command.TimeStamp;
+import io.silkkv.raftsm.command.WallOrigins;
 import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.Step;
@@ -32,6 +34,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -149,6 +152,25 @@ class RecoveryTest {
       }
     }
     return keys;
+  }
+
+  @Test
+  void aSurvivorsWallClockGoesOnCountingTtlsUnderItsNewPeerId() throws IOException {
+    Path root = disk("n1", 2, 3);
+    try (DataDirectory directory = open(root);
+        ReplicaStore store = store(root, 2)) {
+      var origins = new WallOrigins(Map.of(directory.identity().peerId(), 4711L, "lost", 5L));
+      Command stamp = Command.of(new WriteBatch()).at(new TimeStamp(1, 0, 100, origins));
+      var unused = store.apply(new ShardEntry(0, 0, List.of(stamp)), new Step(3, 1, 4));
+      store.flush().join();
+    }
+
+    RecoveryPlan plan = recover(files, List.of(), root);
+
+    try (ReplicaStore store = store(root, 2)) {
+      assertThat(store.clock().logged().origins().byPeer())
+          .containsEntry(plan.after().node("n1").peerId(), 4711L);
+    }
   }
 
   @Test

@@ -21,6 +21,7 @@ import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
@@ -42,6 +43,7 @@ public final class FakeShard {
   public final long shardId;
   public final MemoryEngine engine = new MemoryEngine();
   public final Intents intents = new Intents();
+  public volatile IntentMemory intentMemory = new IntentMemory(Long.MAX_VALUE).newShard();
 
   /** Peer id of the leader that all replicas know; null is none. */
   public volatile @Nullable String leader;
@@ -287,6 +289,11 @@ public final class FakeShard {
     @Override
     public Collection<Intent> intents() {
       return intents.all();
+    }
+
+    @Override
+    public IntentMemory intentMemory() {
+      return intentMemory;
     }
 
     @Override

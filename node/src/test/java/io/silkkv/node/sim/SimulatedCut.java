@@ -131,8 +131,8 @@ public final class SimulatedCut {
           values.put(key, found.value().toUtf8());
         }
       }
+      votes.add(VotesFile.of(pinned.intents(), view));
     }
-    votes.add(VotesFile.of(pinned.intents()));
     Slice end = replica.end();
     return end == null
         || (shard.end() != null && end.compareTo(Slice.wrap(shard.end().toByteArray())) >= 0);

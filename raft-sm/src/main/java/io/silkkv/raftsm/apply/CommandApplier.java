@@ -18,10 +18,13 @@ import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.transaction.Access;
+import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,18 +40,74 @@ public final class CommandApplier {
   private final SessionTable sessions;
   private final Intents intents;
   private final StepApplier steps;
+  private final IntentMemory memory;
 
   private WriteBatch written = NOTHING;
 
   /** Of the values that touches of the present entry have read. */
   private long touchedBytes;
 
+  /** What it has added to {@link #memory}. */
+  private long intentBytes;
+
+  /** For a shard that shares the heap with no other. */
   public CommandApplier(StorageEngine engine, ShardState state) {
+    this(engine, state, ApplyMemory.ofThisProcess().intents().newShard());
+  }
+
+  /**
+   * @param memory counts the shard's intents until {@link #close}
+   */
+  public CommandApplier(StorageEngine engine, ShardState state, IntentMemory memory) {
     this.engine = engine;
     this.state = state;
     this.sessions = state.sessions();
     this.intents = state.intents();
-    this.steps = new StepApplier(intents, sessions);
+    this.steps = new StepApplier(intents, sessions, memory);
+    this.memory = memory;
+    countIntents(intents.heapBytes());
+  }
+
+  /**
+   * Drops touched values from the stored intents, if the node is short of memory.
+   *
+   * @return whether the state has shrunk. The engine holds the stored one on the heap until a flush
+   */
+  public boolean shrinkIntents() {
+    long before = intentBytes;
+    if (steps.isShortOfMemory()) {
+      for (Intent intent : intents.all()) {
+        intents.put(intent.withoutStoredValues(Set.copyOf(intent.reads()), engine::stored));
+      }
+      countIntents(intents.heapBytes());
+    }
+    return intentBytes < before;
+  }
+
+  /** The shard's state is no longer in use. */
+  public void close() {
+    countIntents(0);
+  }
+
+  private void countIntents(long bytes) {
+    if (bytes != intentBytes) {
+      memory.add(bytes - intentBytes);
+      intentBytes = bytes;
+    }
+  }
+
+  /** Whether an entry may write stored values again. For any thread. */
+  public boolean touchesValues(ShardEntry entry) {
+    for (Command command : entry.commands()) {
+      Intent intent =
+          command.step() instanceof TransactionStep.Commit commit
+              ? intents.get(commit.attempt())
+              : null;
+      if (touches(command) || (intent != null && intent.touchedBytes() > 0)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** One result per command, in order; one for a split. */
@@ -75,6 +134,7 @@ public final class CommandApplier {
   private void write(PendingWrites pending, long term, long index) {
     written = pending.write(term, index);
     intents.written();
+    countIntents(intents.heapBytes());
   }
 
   /**
@@ -176,7 +236,8 @@ public final class CommandApplier {
   }
 
   private static boolean touches(Command command) {
-    return command.updates().stream().anyMatch(Update.Touch.class::isInstance);
+    return !command.updates().isEmpty()
+        && command.updates().stream().anyMatch(Update.Touch.class::isInstance);
   }
 
   private CommandResult execute(Command command, PendingWrites pending) {

@@ -13,6 +13,7 @@ import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.command.WallOrigins;
 import io.silkkv.raftsm.transaction.Intents;
 import java.util.Arrays;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,10 +33,11 @@ import org.jspecify.annotations.Nullable;
  *                                             (it has intents or floors; level 6)
  *       | version:u8 (7)  the same, with {@link WallOrigins} before the intents
  *                                             (it has keys with a lifetime; level 6)
+ *       | version:u8 (8)  the same            (an intent has a touch; level 7)
  * clock = run:u64  stamps:varint  millis:varint
  * </pre>
  *
- * <p>A session table begins with its own version, which is never 2 or 4 to 7. Not thread-safe:
+ * <p>A session table begins with its own version, which is never 2 or 4 to 8. Not thread-safe:
  * guarded by the mutex of the shard's store.
  */
 public final class ShardState {
@@ -44,6 +46,7 @@ public final class ShardState {
   static final int CLOCK_VERSION = 5;
   static final int INTENTS_VERSION = 6;
   static final int ORIGINS_VERSION = 7;
+  static final int TOUCHES_VERSION = 8;
 
   private final SessionTable sessions;
   private final Intents intents;
@@ -90,12 +93,17 @@ public final class ShardState {
     return clock.inUse() ? merged.clock.millis() - clock.millis() : 0;
   }
 
-  /** The state of a shard that a recovery cuts from this one's data. */
-  public ShardState recovered(Slice start, Slice behind) {
+  /**
+   * The state of a shard that a recovery cuts from this one's data.
+   *
+   * @param peers the new peer id of each survivor, by its old one
+   */
+  public ShardState recovered(Slice start, Slice behind, Map<String, String> peers) {
     var state = new ShardState(sessions, new Intents(), null);
     state.intents.absorb(intents, 0);
     state.intents.clip(start, behind);
-    state.clock = clock;
+    state.clock =
+        new ShardClock(clock.run(), clock.stamps(), clock.millis(), clock.origins().renamed(peers));
     return state;
   }
 
@@ -200,11 +208,10 @@ public final class ShardState {
     Slice bound = end == null ? Slice.EMPTY : end;
     ByteWriter out = new ByteWriter(table.length + bound.length() + 50);
     if (timed) {
-      int withoutOrigins = intents.isEmpty() ? CLOCK_VERSION : INTENTS_VERSION;
-      int version = clock.origins().isEmpty() ? withoutOrigins : ORIGINS_VERSION;
+      int version = timedVersion();
       out.u8(version).bytes(bound).u8(shared ? 1 : 0);
       out.u64(clock.run()).varint(clock.stamps()).varint(clock.millis()).varint(watchedUntil);
-      if (version == ORIGINS_VERSION) {
+      if (version >= ORIGINS_VERSION) {
         clock.origins().encode(out);
       }
       if (version >= INTENTS_VERSION) {
@@ -216,6 +223,16 @@ public final class ShardState {
     return out.raw(table, 0, table.length).finish();
   }
 
+  /** The lowest version with a clock that can hold it. */
+  private int timedVersion() {
+    if (intents.hasTouches()) {
+      return TOUCHES_VERSION;
+    } else if (!clock.origins().isEmpty()) {
+      return ORIGINS_VERSION;
+    }
+    return intents.isEmpty() ? CLOCK_VERSION : INTENTS_VERSION;
+  }
+
   /**
    * Reads a state.
    *
@@ -224,18 +241,18 @@ public final class ShardState {
    */
   public static ShardState decode(byte[] bytes, SessionOptions options) {
     if (bytes.length == 0
-        || (bytes[0] != VERSION && (bytes[0] < SHARED_VERSION || bytes[0] > ORIGINS_VERSION))) {
+        || (bytes[0] != VERSION && (bytes[0] < SHARED_VERSION || bytes[0] > TOUCHES_VERSION))) {
       return new ShardState(SessionTable.decode(bytes, options), new Intents(), null);
     }
     ByteReader in = new ByteReader("state of a shard", bytes, bytes.length);
-    int version = in.version(ORIGINS_VERSION);
+    int version = in.version(TOUCHES_VERSION);
     boolean timed = version >= CLOCK_VERSION;
     Slice end = in.bytes().copy();
     boolean shared = timed ? in.u8() != 0 : version == SHARED_VERSION;
     ShardClock clock =
         timed ? new ShardClock(in.u64(), in.varint(), in.varint()) : ShardClock.UNUSED;
     long watchedUntil = timed ? in.varint() : 0;
-    if (version == ORIGINS_VERSION) {
+    if (version >= ORIGINS_VERSION) {
       clock = new ShardClock(clock.run(), clock.stamps(), clock.millis(), WallOrigins.decode(in));
     }
     Intents intents = new Intents();

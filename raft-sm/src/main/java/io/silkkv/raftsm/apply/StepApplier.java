@@ -13,20 +13,30 @@ import io.silkkv.raftsm.command.TransactionStep.Inquire;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
+import io.silkkv.raftsm.transaction.PreparedWrite;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what the steps of transactions do to a shard's intents and sessions. Not thread-safe:
  * guarded by the mutex of the shard's store.
  */
-record StepApplier(Intents intents, SessionTable sessions) {
+record StepApplier(Intents intents, SessionTable sessions, IntentMemory memory) {
+  /** From this size of a shard's intents on, a prepare of feature level 6 is refused. */
+  private static final long CAPPED_BYTES = 4 << 20;
+
+  /** From this size on, a prepare that touches values is refused: one entry may commit them all. */
+  private static final long TOUCHING_BYTES = 8 << 20;
+
   private static final CommandResult ENDED = new CommandResult.Ended(0);
 
   /** The yes that a part has given; null when it has not. */
@@ -51,7 +61,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
     if (step.attempt().number() <= floor) {
       return new CommandResult.Refused(floor);
     }
-    if (intents.isFull()) {
+    if (step.mode() == Prepare.Mode.CAPPED && intents.bytes() >= CAPPED_BYTES) {
       return new CommandResult.Crowded();
     }
     PendingWrites draft = pending.draft();
@@ -75,16 +85,40 @@ record StepApplier(Intents intents, SessionTable sessions) {
             false,
             command.session(),
             reads,
-            draft.mutations(),
+            draft.mutations().stream().map(PreparedWrite::of).toList(),
             counters,
             expiresAt);
     if (step.decides()) {
       List<Long> values = List.copyOf(new TreeMap<>(counters).values());
       commit(intents.joined(intent), new Commit(step.attempt(), step.key(), values), pending);
+    } else if (step.mode() == Prepare.Mode.CAPPED) {
+      intents.add(isShortOfMemory() ? withoutTouchedValues(intent, command, pending) : intent);
     } else {
-      intents.add(intent);
+      Intent lean = withoutTouchedValues(intent, command, pending);
+      if (lean.touchedBytes() > 0 && intents.bytes() >= TOUCHING_BYTES) {
+        return new CommandResult.Crowded();
+      }
+      intents.add(lean);
     }
     return new CommandResult.Prepared(counters);
+  }
+
+  /**
+   * Intents of feature level 6 hold touched values, because nodes of that level can read no other
+   * checkpoint. A node gives that up before it runs out of heap. No outcome depends on it.
+   */
+  boolean isShortOfMemory() {
+    return memory.node().freeBytes() <= 0;
+  }
+
+  private static Intent withoutTouchedValues(
+      Intent intent, Command command, PendingWrites pending) {
+    Set<Slice> touched =
+        command.updates().stream()
+            .filter(Update.Touch.class::isInstance)
+            .map(Update::key)
+            .collect(Collectors.toSet());
+    return touched.isEmpty() ? intent : intent.withoutStoredValues(touched, pending::stored);
   }
 
   private static List<Slice> keysRead(Command command) {
@@ -147,7 +181,7 @@ record StepApplier(Intents intents, SessionTable sessions) {
   }
 
   private void commit(Intent intent, Commit step, PendingWrites pending) {
-    intent.writes().forEach(pending::add);
+    intent.mutations(pending::stored).forEach(pending::add);
     intents.put(intent.mark());
     SessionStamp session = intent.session();
     if (session != null) {

@@ -33,6 +33,13 @@ public record WallOrigins(Map<String, Long> byPeer) {
     return new WallOrigins(earlier);
   }
 
+  /** For voters that keep their wall clocks and get new peer ids, given by the old ones. */
+  public WallOrigins renamed(Map<String, String> peers) {
+    Map<String, Long> renamed = new TreeMap<>();
+    byPeer.forEach((peer, origin) -> renamed.put(peers.getOrDefault(peer, peer), origin));
+    return new WallOrigins(renamed);
+  }
+
   /** Those that are right for the keys of both. */
   public WallOrigins latest(WallOrigins other) {
     Map<String, Long> both = new TreeMap<>(byPeer);

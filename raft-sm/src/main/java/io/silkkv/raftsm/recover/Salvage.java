@@ -196,12 +196,18 @@ public final class Salvage {
 
   /**
    * Makes the durable files of a shard of the recovered cluster. Keys keep their versions and their
-   * time left, clients their sessions, and transactions their votes.
+   * TTLs, clients their sessions, and transactions their votes.
    *
    * @param source one of the surveyed copies; null for an empty shard
    * @param sequence new writes get versions above it
+   * @param peers the new peer id of each survivor, by its old one
    */
-  public void stage(ShardMap map, Shard shard, @Nullable ShardCopy source, long sequence)
+  public void stage(
+      ShardMap map,
+      Shard shard,
+      @Nullable ShardCopy source,
+      long sequence,
+      Map<String, String> peers)
       throws IOException {
     List<EngineMerge.Part> parts = new ArrayList<>();
     byte[] sessions = new byte[0];
@@ -210,7 +216,7 @@ public final class Salvage {
       Range range = KnownRanges.of(shard);
       parts.add(new EngineMerge.Part(from, range.start(), range.end()));
       try (StorageEngine engine = open(from, new Unheard())) {
-        sessions = state(engine).recovered(range.start(), range.end()).encode();
+        sessions = state(engine).recovered(range.start(), range.end(), peers).encode();
       }
     }
     Path directory = disk.newShard(shard.shardId());

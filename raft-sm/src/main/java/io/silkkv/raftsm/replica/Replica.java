@@ -10,6 +10,7 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
 import java.util.Collection;
@@ -78,6 +79,11 @@ public interface Replica {
 
   /** What the shard keeps of transactions now; a view, which entries change meanwhile. */
   Collection<Intent> intents();
+
+  /** The heap that those intents take. */
+  default IntentMemory intentMemory() {
+    return new IntentMemory(Long.MAX_VALUE);
+  }
 
   /** The time by which the shard's keys expire, as this replica counts it now. */
   long clockMillis();

@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.shard;
 
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.raftsm.apply.ApplyMemory;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.history.ChangeRecorder;
 import io.silkkv.raftsm.runtime.Platform;
@@ -23,7 +24,31 @@ public record StoreSetup(
     SessionOptions sessions,
     BiConsumer<String, Throwable> fatal,
     Platform platform,
-    LongFunction<ChangeRecorder> histories) {
+    LongFunction<ChangeRecorder> histories,
+    ApplyMemory memory) {
+  /** For a node that has the heap of this process. */
+  @SuppressWarnings("checkstyle:ParameterNumber")
+  public StoreSetup(
+      FileSystem files,
+      Path shardsDirectory,
+      EngineOpener opener,
+      EngineMerger merger,
+      SessionOptions sessions,
+      BiConsumer<String, Throwable> fatal,
+      Platform platform,
+      LongFunction<ChangeRecorder> histories) {
+    this(
+        files,
+        shardsDirectory,
+        opener,
+        merger,
+        sessions,
+        fatal,
+        platform,
+        histories,
+        ApplyMemory.ofThisProcess());
+  }
+
   /** For stores that no leader asks for the time, and nobody watches. */
   public StoreSetup(
       FileSystem files,

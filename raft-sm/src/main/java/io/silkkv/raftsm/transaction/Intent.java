@@ -1,18 +1,25 @@
 package io.silkkv.raftsm.transaction;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.ByteReader;
 import io.silkkv.raftsm.command.ByteWriter;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +31,16 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * intent = attempt  spans  parts:u64  flags:u8 (bit 0: committed, bit 1: session)  [session]
  *          reads:keys  count:varint  write*  counters  expires-at:varint
- * write  = 1:u8 key value expires-at:varint | 2:u8 key
  * </pre>
  *
- * <p>See {@link StepCodec}, {@link ResultCodec} and {@link EntryCodec} for the other rules.
+ * <p>See {@link PreparedWrite}, {@link StepCodec}, {@link ResultCodec} and {@link EntryCodec} for
+ * the other rules.
  *
  * @param spans of all parts of the attempt
  * @param parts a bit for each part that has voted yes and reaches into this shard
  * @param session in which a commit is recorded; only the home part has one
  * @param reads keys that are locked against writers
- * @param writes puts and deletes, whose keys are locked against all. Lifetimes end by the shard's
- *     clock
+ * @param writes in order; their keys are locked against all
  * @param counters see {@link CommandResult.Prepared}
  * @param expiresAt the first end of a lifetime among the keys that were read; 0 for none
  */
@@ -45,7 +51,7 @@ public record Intent(
     boolean committed,
     @Nullable SessionStamp session,
     List<Slice> reads,
-    List<Mutation> writes,
+    List<PreparedWrite> writes,
     Map<Integer, Long> counters,
     long expiresAt) {
   /** What an intent, and each of its keys, take of the heap beside their bytes. */
@@ -80,15 +86,67 @@ public record Intent(
         committed,
         session,
         reads.stream().map(Slice::copy).toList(),
-        writes.stream().map(Intent::copy).toList(),
+        writes.stream().map(PreparedWrite::copy).toList(),
         counters,
         expiresAt);
   }
 
-  private static Mutation copy(Mutation write) {
-    return write instanceof WriteBatch.Put put
-        ? new WriteBatch.Put(put.key().copy(), put.value().copy(), put.expiresAt())
-        : new WriteBatch.Delete(write.key().copy());
+  /**
+   * The same without the values that the shard has anyway. Values that are smaller than an item
+   * stay.
+   *
+   * @param keys whose puts may repeat their value
+   * @param stored looks a key up, also when it has expired
+   */
+  public Intent withoutStoredValues(
+      Set<Slice> keys, Function<Slice, @Nullable VersionedValue> stored) {
+    Map<Slice, Slice> latest = new HashMap<>();
+    List<PreparedWrite> lean = new ArrayList<>();
+    for (PreparedWrite write : writes) {
+      boolean repeats =
+          write.value().length() > ITEM_BYTES
+              && keys.contains(write.key())
+              && write.value().equals(valueOf(write.key(), latest, stored));
+      lean.add(repeats ? write.asTouch() : write);
+      latest.put(write.key(), write.value());
+    }
+    return new Intent(attempt, spans, parts, committed, session, reads, lean, counters, expiresAt);
+  }
+
+  /**
+   * What its commit writes.
+   *
+   * @param stored looks a key up, also when it has expired since the prepare
+   */
+  public List<Mutation> mutations(Function<Slice, @Nullable VersionedValue> stored) {
+    Map<Slice, Slice> latest = new HashMap<>();
+    List<Mutation> mutations = new ArrayList<>();
+    for (PreparedWrite write : writes) {
+      Slice value =
+          switch (write.kind()) {
+            case PUT -> write.value();
+            // A touched key is absent only in a shard that was recovered with a loss.
+            case TOUCH -> valueOf(write.key(), latest, stored);
+            case DELETE -> null;
+          };
+      if (value == null) {
+        mutations.add(new WriteBatch.Delete(write.key()));
+      } else {
+        mutations.add(new WriteBatch.Put(write.key(), value, write.expiresAt()));
+        latest.put(write.key(), value);
+      }
+    }
+    return mutations;
+  }
+
+  private static @Nullable Slice valueOf(
+      Slice key, Map<Slice, Slice> latest, Function<Slice, @Nullable VersionedValue> stored) {
+    Slice written = latest.get(key);
+    if (written != null) {
+      return written;
+    }
+    VersionedValue found = stored.apply(key);
+    return found == null ? null : found.value();
   }
 
   /** With other keys of the same attempt. If only one of the two is committed, the rest is due. */
@@ -139,14 +197,6 @@ public record Intent(
 
   /** For a shard whose clock is so much ahead. */
   Intent shifted(long millis) {
-    List<Mutation> later =
-        writes.stream()
-            .map(
-                write ->
-                    write instanceof WriteBatch.Put put && put.expiresAt() != 0
-                        ? new WriteBatch.Put(put.key(), put.value(), put.expiresAt() + millis)
-                        : write)
-            .toList();
     return new Intent(
         attempt,
         spans,
@@ -154,12 +204,41 @@ public record Intent(
         committed,
         session,
         reads,
-        later,
+        writes.stream().map(write -> write.shifted(millis)).toList(),
         counters,
         expiresAt == 0 ? 0 : expiresAt + millis);
   }
 
+  /** About the most heap that the intent of a prepare takes. */
+  public static long heapBytesOf(Command command, Prepare step) {
+    // An update may be a read and a write, with a small value.
+    long items =
+        1L
+            + step.spans().size()
+            + step.reads().size()
+            + command.conditions().size()
+            + command.mutations().count()
+            + 3L * command.updates().size();
+    return ITEM_BYTES * items + EntryCodec.encodedBytes(command);
+  }
+
   /** Its memory, about. */
+  public long heapBytes() {
+    return bytes() - touchedBytes();
+  }
+
+  /** Of the values that it does not hold, and that its commit reads. */
+  public long touchedBytes() {
+    long bytes = 0;
+    for (PreparedWrite write : writes) {
+      bytes += write.valueBytes() - write.value().length();
+    }
+    return bytes;
+  }
+
+  /**
+   * Its size with all values, held or not. Votes depend on it, so it is the same on all replicas.
+   */
   long bytes() {
     long bytes = ITEM_BYTES * (1L + spans.size() + reads.size() + writes.size() + counters.size());
     for (Span span : spans) {
@@ -168,9 +247,8 @@ public record Intent(
     for (Slice key : reads) {
       bytes += key.length();
     }
-    for (Mutation write : writes) {
-      bytes +=
-          write.key().length() + (write instanceof WriteBatch.Put put ? put.value().length() : 0);
+    for (PreparedWrite write : writes) {
+      bytes += write.key().length() + write.valueBytes();
     }
     return bytes;
   }
@@ -183,13 +261,7 @@ public record Intent(
     }
     StepCodec.writeKeys(reads, out);
     out.varint(writes.size());
-    for (Mutation write : writes) {
-      if (write instanceof WriteBatch.Put put) {
-        out.u8(1).bytes(put.key()).bytes(put.value()).varint(put.expiresAt());
-      } else {
-        out.u8(2).bytes(write.key());
-      }
-    }
+    writes.forEach(write -> write.encode(out));
     ResultCodec.writeCounters(counters, out);
     out.varint(expiresAt);
   }
@@ -206,17 +278,8 @@ public record Intent(
         (flags & COMMITTED) != 0,
         (flags & SESSION) == 0 ? null : new SessionStamp(in.uuid(), in.varint(), in.varint()),
         StepCodec.readKeys(in),
-        in.list(2, Intent::decodeWrite),
+        in.list(2, PreparedWrite::decode),
         ResultCodec.readCounters(in),
         in.varint());
-  }
-
-  private static Mutation decodeWrite(ByteReader in) {
-    int kind = in.u8();
-    return switch (kind) {
-      case 1 -> new WriteBatch.Put(in.bytes(), in.bytes(), in.varint());
-      case 2 -> new WriteBatch.Delete(in.bytes());
-      default -> throw in.corrupt("unknown kind of write " + kind);
-    };
   }
 }

@@ -22,13 +22,10 @@ import org.jspecify.annotations.Nullable;
  * intents = count:varint  intent*  lowest-floor:varint  count:varint  (coordinator:u64 floor:varint)*
  * </pre>
  *
- * <p>Changed under the mutex of the shard's store. Any thread may ask for {@link #all} and {@link
- * #locks}.
+ * <p>Changed under the mutex of the shard's store. Any thread may ask for {@link #all}, {@link
+ * #get} and {@link #locks}.
  */
 public final class Intents {
-  /** From so much memory on, no further part is prepared. */
-  private static final long MOST_BYTES = 4 << 20;
-
   /** Beyond these, the lowest floor becomes that of all coordinators. */
   private static final int MOST_FLOORS = 256;
 
@@ -37,6 +34,7 @@ public final class Intents {
   private final NavigableMap<Long, Long> floors = new TreeMap<>();
   private long lowestFloor;
   private long bytes;
+  private long touchedBytes;
 
   /** A view, in the order of the attempts. */
   public Collection<Intent> all() {
@@ -51,8 +49,19 @@ public final class Intents {
     return intents.get(attempt);
   }
 
-  public boolean isFull() {
-    return bytes >= MOST_BYTES;
+  /** Size of all intents with all their values; the same on all replicas. */
+  public long bytes() {
+    return bytes;
+  }
+
+  /** What this replica holds of those. */
+  public long heapBytes() {
+    return bytes - touchedBytes;
+  }
+
+  /** Whether an intent names a value without holding it. */
+  public boolean hasTouches() {
+    return touchedBytes > 0;
   }
 
   /** Whether there is nothing to store. */
@@ -75,6 +84,7 @@ public final class Intents {
   public void put(Intent intent) {
     Intent old = intents.put(intent.attempt(), intent);
     bytes += intent.bytes() - (old == null ? 0 : old.bytes());
+    touchedBytes += intent.touchedBytes() - (old == null ? 0 : old.touchedBytes());
     if (intent.committed()) {
       locks.free(intent.attempt());
     } else {
@@ -86,6 +96,7 @@ public final class Intents {
     Intent old = intents.remove(attempt);
     if (old != null) {
       bytes -= old.bytes();
+      touchedBytes -= old.touchedBytes();
       locks.free(attempt);
     }
   }

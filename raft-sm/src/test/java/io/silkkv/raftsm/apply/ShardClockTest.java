@@ -104,7 +104,7 @@ class ShardClockTest {
         .isEqualTo("050000" + "00000000000000010103" + "05" + "0100000000");
     ShardState read = ShardState.decode(state.encode(), SessionOptions.DEFAULT);
     assertThat(read.watched()).isTrue();
-    assertThat(read.recovered(Slice.EMPTY, Slice.utf8("z")).clock())
+    assertThat(read.recovered(Slice.EMPTY, Slice.utf8("z"), Map.of()).clock())
         .isEqualTo(new ShardClock(1, 1, 3));
   }
 

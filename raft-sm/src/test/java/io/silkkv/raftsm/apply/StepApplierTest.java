@@ -319,11 +319,110 @@ class StepApplierTest {
   }
 
   @Test
+  void strandedVotesDoNotCrowdOutAPrepareThatTheLeaderHasAdmitted() {
+    shard.apply(prepare(FIRST, 0, put("b", "x".repeat(9 << 20))));
+
+    assertThat(shard.apply(budgeted(SECOND, put("c", "1")))).isEqualTo(YES);
+  }
+
+  @Test
+  void decidingVotesShareAnEntryAndTakeNoLock() {
+    assertThat(
+            shard.applyAll(
+                deciding(FIRST, CALL, 5),
+                deciding(SECOND, null, 2),
+                deciding(new Attempt(2, 1, 0), null, Long.MAX_VALUE),
+                deciding(new Attempt(2, 2, 0), CALL, 5)))
+        .containsExactly(
+            new Prepared(Map.of(0, 5L)),
+            new Prepared(Map.of(0, 7L)),
+            new CommandResult.Rejected(0, CommandResult.Fault.OVERFLOW),
+            new Repeated(new Counted(0, List.of(5L))));
+    assertThat(shard.locks().isEmpty()).isTrue();
+
+    shard.apply(commit(FIRST, "b"));
+    assertThat(shard.engine.get(key("b")).value()).isEqualTo(key("7"));
+    assertThat(new Shard(shard.state.encode()).apply(inquire(FIRST, 0)))
+        .as("the mark")
+        .isEqualTo(new Prepared(Map.of(0, 5L)));
+  }
+
+  @Test
+  void aDecidingVoteRespectsFloorsAndLocks() {
+    shard.apply(inquire(FIRST, 0));
+    assertThat(shard.apply(deciding(FIRST, null, 1))).isEqualTo(new Refused(10));
+    shard.apply(prepare(new Attempt(2, 1, 0), 0, null, List.of(absent("b"))));
+    assertThat(shard.apply(deciding(SECOND, null, 1))).isEqualTo(LOCKED);
+    assertThat(shard.keys()).isEmpty();
+  }
+
+  @Test
+  void aDecidingVoteAlsoCommitsThePartThatAMergeHasBrought() {
+    shard.applyAll(prepare(FIRST, 1, put("p", "1")), deciding(FIRST, null, 1));
+
+    assertThat(shard.keys()).containsExactly("b", "p");
+    assertThat(shard.locks().isEmpty()).isTrue();
+  }
+
+  @Test
+  void aPreparedTouchHoldsNoValueAndOutlastsTheOldTtlASplitAndAMerge() {
+    Slice large = key("x".repeat(300));
+    shard.apply(write(new Update.PutFor(key("b"), large, 50)).at(new TimeStamp(1, 0, 100)));
+    shard.apply(budgeted(FIRST, new Update.Touch(key("b"), 900)));
+    shard.apply(write().at(new TimeStamp(1, 0, 200)));
+    assertThat(HexFormat.of().formatHex(shard.state.encode()))
+        .startsWith("08")
+        .contains("01" + "03" + "0162" + "ac02" + "e807")
+        .doesNotContain("7878");
+
+    Shard right = shard.split("d");
+    right.apply(write().at(new TimeStamp(1, 0, 207)));
+    Intent merged = shard.mergedWith(right).state.intents().get(FIRST);
+    assertThat(merged.mutations(shard.engine::stored))
+        .containsExactly(new WriteBatch.Put(key("b"), large, 1007));
+    shard.apply(commit(FIRST, "b"));
+    assertThat(shard.applier.written().mutations())
+        .containsExactly(new WriteBatch.Put(key("b"), large, 1000));
+  }
+
+  @Test
+  void aPreparedTouchSeesTheWritesBeforeIt() {
+    Update touch = new Update.Touch(key("b"), 9);
+    Update old = put("b", "x".repeat(300));
+    Update[] updates = {
+      touch,
+      put("b", "y".repeat(300)),
+      touch,
+      old,
+      new Update.Plain(new WriteBatch.Delete(key("b"))),
+      touch,
+      old,
+      touch
+    };
+    Shard direct = new Shard(new byte[0]);
+    direct.applyAll(write(old), write(updates));
+
+    shard.applyAll(write(old), budgeted(FIRST, updates), commit(FIRST, "b"));
+
+    assertThat(shard.applier.written().mutations()).isEqualTo(direct.applier.written().mutations());
+  }
+
+  @Test
+  void theCommitsOfOneEntryTouchABoundedAmount() {
+    List<CommandResult> votes = new ArrayList<>();
+    for (int i = 1; i <= 5; i++) {
+      shard.apply(write(put("c" + i, "x".repeat(2 << 20))));
+      votes.add(shard.apply(budgeted(new Attempt(2, i, 0), new Update.Touch(key("c" + i), 9))));
+    }
+    assertThat(votes).containsExactly(YES, YES, YES, YES, new Crowded());
+  }
+
+  @Test
   void aRecoveryKeepsTheVotesForItsRange() {
     shard.applyAll(
         prepare(FIRST, 0, put("b", "1"), put("f", "2")), prepare(SECOND, 1, put("p", "3")));
 
-    Shard cut = new Shard(shard.state.recovered(key("c"), key("m")).encode());
+    Shard cut = new Shard(shard.state.recovered(key("c"), key("m"), Map.of()).encode());
     cut.applyAll(commit(FIRST, "c"), commit(SECOND, "c"));
 
     assertThat(cut.keys()).containsExactly("f");
@@ -414,6 +513,15 @@ class StepApplierTest {
       Update... updates) {
     return Command.updating(session, conditions, List.of(updates))
         .as(new Prepare(attempt, SPANS, part, 0, List.of()));
+  }
+
+  private static Command budgeted(Attempt attempt, Update... updates) {
+    return write(updates).as(new Prepare(attempt, SPANS, 0, 0, List.of(), Prepare.Mode.BUDGETED));
+  }
+
+  private static Command deciding(Attempt attempt, @Nullable SessionStamp session, long delta) {
+    return Command.updating(session, List.of(), List.of(new Update.Increment(key("b"), delta, 0)))
+        .as(new Prepare(attempt, SPANS, 0, 1, List.of(), Prepare.Mode.DECIDING));
   }
 
   private static Command inquire(Attempt attempt, int part) {

@@ -29,6 +29,10 @@ class StepCodecTest {
     assertFormat(
         new Prepare(ATTEMPT, List.of(new Span(A, B), new Span(Z, Z)), 1, 5, List.of(Z)),
         "01" + ATTEMPT_HEX + "02" + "01610162" + "017a00" + "01" + "0000000000000005" + "01017a");
+    String vote = ATTEMPT_HEX + "01" + "016100" + "00" + "0000000000000001" + "00";
+    List<Span> spans = List.of(new Span(A, A));
+    assertFormat(new Prepare(ATTEMPT, spans, 0, 1, List.of(), Prepare.Mode.BUDGETED), "07" + vote);
+    assertFormat(new Prepare(ATTEMPT, spans, 0, 1, List.of(), Prepare.Mode.DECIDING), "08" + vote);
     assertFormat(new Inquire(ATTEMPT, 63, A), "02" + ATTEMPT_HEX + "3f" + "0161");
     assertFormat(
         new Commit(ATTEMPT, A, List.of(-2L)), "03" + ATTEMPT_HEX + "0161" + "01fffffffffffffffe");
@@ -82,7 +86,7 @@ class StepCodecTest {
   void aStepThatNoReplicaCouldApplyIsNotRead() {
     for (String hex :
         List.of(
-            "07",
+            "09",
             "02" + ATTEMPT_HEX + "40" + "0161",
             "05" + ATTEMPT_HEX + "0161" + "0100",
             "01" + ATTEMPT_HEX + "0101620161" + "00" + "0000000000000000" + "00")) {

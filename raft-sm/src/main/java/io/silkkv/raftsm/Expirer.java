@@ -6,8 +6,10 @@ import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Update;
+import io.silkkv.raftsm.expiry.ExpiryDebt;
 import io.silkkv.raftsm.expiry.Pace;
 import io.silkkv.raftsm.expiry.Sweep;
+import io.silkkv.raftsm.expiry.SweepQueue;
 import io.silkkv.raftsm.group.FairShare;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -20,16 +22,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the time of the shards that this node leads, and deletes their expired keys. A shard
- * without lifetimes gets no entry and no scan. One thread sweeps all shards in turn; each has one
+ * without lifetimes gets no entry and no scan. The shards take turns on a few threads; each has one
  * batch of deletes in flight at most. Thread-safe.
  */
 final class Expirer {
@@ -39,18 +41,36 @@ final class Expirer {
   private static final long MEMORY_BYTES =
       Math.min(16 << 20, Runtime.getRuntime().maxMemory() / 64);
 
+  /** A key that could not be deleted waits this long, so that it keeps no other key waiting. */
+  private static final long RETRY_MILLIS = 100;
+
   private final FairShare memory = new FairShare(MEMORY_BYTES);
 
-  private final Executor thread;
+  private final Sweep.Shared shared;
+  private final SweepQueue queue;
   private final Platform platform;
   private final LongAdder expiredKeys;
 
   /** Confined to the thread that ticks. */
   private final Map<ShardReplica, Duty> duties = new LinkedHashMap<>();
 
-  Expirer(Executor thread, LongAdder expiredKeys, Platform platform) {
+  /** Guarded by its own monitor. */
+  private final Pace pace = new Pace();
+
+  /** Written by the thread that ticks. */
+  private volatile boolean anyLate;
+
+  Expirer(Executor threads, LongAdder expiredKeys, Platform platform) {
+    this(threads, expiredKeys, platform, () -> false);
+  }
+
+  /**
+   * @param hints see {@link Sweep.Shared}
+   */
+  Expirer(Executor threads, LongAdder expiredKeys, Platform platform, BooleanSupplier hints) {
     this.expiredKeys = expiredKeys;
-    this.thread = thread;
+    this.shared = new Sweep.Shared(memory, new ExpiryDebt(), hints, platform.nanoTime());
+    this.queue = new SweepQueue(threads);
     this.platform = platform;
   }
 
@@ -64,6 +84,10 @@ final class Expirer {
       }
     }
     memory.update(duties.values().stream().mapToLong(duty -> duty.sweep.memoryBytes()));
+    anyLate = duties.values().stream().anyMatch(duty -> duty.sweep.isLate());
+    if (!anyLate) {
+      shared.debt().fade();
+    }
     for (ShardReplica replica : replicas) {
       if (replica.store().clock().logged().inUse() && serves(replica)) {
         duties.computeIfAbsent(replica, Duty::new).tick();
@@ -81,7 +105,6 @@ final class Expirer {
     private final ReplicaStore store;
     private final RunningClock clock;
     private final Sweep sweep;
-    private final Pace pace = new Pace();
 
     private final AtomicBoolean sweeping = new AtomicBoolean();
 
@@ -92,7 +115,7 @@ final class Expirer {
       this.replica = replica;
       this.store = replica.store();
       this.clock = store.clock();
-      this.sweep = new Sweep(store.engine(), memory);
+      this.sweep = new Sweep(store.engine(), shared);
       store.sweepBy(sweep);
     }
 
@@ -111,9 +134,7 @@ final class Expirer {
     }
 
     private void schedule() {
-      try {
-        thread.execute(this::step);
-      } catch (RejectedExecutionException busyOrStopped) {
+      if (!queue.offer(this::step, sweep.isLate())) {
         sweeping.set(false);
       }
     }
@@ -137,8 +158,7 @@ final class Expirer {
         LOG.warn(
             "shard {}: the search for expired keys failed, and begins again", replica.shardId(), e);
       }
-      long end = platform.nanoTime().getAsLong();
-      rest(pace.restAfter(end - start, end, sweep.isLate(clock.millis())));
+      rest(start);
     }
 
     /** A locked key would keep the others from being deleted. A later step finds it again. */
@@ -149,11 +169,16 @@ final class Expirer {
               .collect(
                   Collectors.partitioningBy(
                       delete -> locks.inTheWayOf(Access.writing(delete.key())).isEmpty()));
-      sweep.retry(free.getOrDefault(false, List.of()));
+      sweep.retry(free.getOrDefault(false, List.of()), clock.millis() + RETRY_MILLIS);
       return free.getOrDefault(true, List.of());
     }
 
-    private void rest(Duration time) {
+    private void rest(long stepStart) {
+      Duration time;
+      synchronized (pace) {
+        long now = platform.nanoTime().getAsLong();
+        time = pace.restAfter(now - stepStart, now, anyLate);
+      }
       try {
         platform.sleep(time);
       } catch (InterruptedException stopping) {
@@ -165,8 +190,9 @@ final class Expirer {
     private void goOn(List<Update> deletes, boolean applied) {
       if (applied) {
         expiredKeys.add(deletes.size());
+        sweep.applied();
       } else {
-        sweep.retry(deletes);
+        sweep.retry(deletes, clock.millis() + RETRY_MILLIS);
       }
       if (applied && isCurrent() && sweep.isBehind()) {
         schedule();

@@ -16,11 +16,13 @@ public enum IoClass {
   FLUSH,
   /** L0 into the first sorted level, and merges within L0. */
   L0,
+  /** The search for expired keys. Deep compactions need not copy what it deletes. */
+  EXPIRY,
   /** Compaction between sorted levels. */
   DEEP,
   /** Checkpoints on their way to another node. */
   TRANSFER,
-  /** Background verification. */
+  /** Background verification, and surveys of sizes and garbage. */
   SCRUB,
   /** Removal of obsolete files. */
   DELETE;

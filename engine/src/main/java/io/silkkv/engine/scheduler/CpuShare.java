@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #charge} is called by any thread, {@link #look} by one.
  */
 final class CpuShare {
-  /** The classes that it holds for. A flush frees memory that writers wait for. */
+  /**
+   * The classes that it holds for. A flush frees memory that writers wait for, and expiry paces its
+   * own threads.
+   */
   static final Set<IoClass> CLASSES =
-      Collections.unmodifiableSet(EnumSet.range(IoClass.L0, IoClass.SCRUB));
+      Collections.unmodifiableSet(
+          EnumSet.of(IoClass.L0, IoClass.DEEP, IoClass.TRANSFER, IoClass.SCRUB));
 
   /** For bytes without a job, whose checksums, copies and network are spread over threads. */
   static final int NANOS_PER_BYTE = 5;

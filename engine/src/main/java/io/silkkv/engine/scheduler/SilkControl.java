@@ -29,10 +29,11 @@ final class SilkControl implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilkControl.class);
 
   /**
-   * Classes below deeper compactions: each has this part of T for itself, or it might never end.
+   * Background work other than flushes and compactions: each has this part of T for itself, or it
+   * might never end.
    */
   private static final List<IoClass> TRICKLING =
-      List.of(IoClass.TRANSFER, IoClass.SCRUB, IoClass.DELETE);
+      List.of(IoClass.EXPIRY, IoClass.TRANSFER, IoClass.SCRUB, IoClass.DELETE);
 
   private static final int TRICKLE_PART = 100;
 

@@ -56,8 +56,20 @@ public sealed interface Update {
     }
   }
 
-  /** Deletes a key if it has expired, so one that was renewed meanwhile stays. */
-  record Expire(Slice key) implements Update {}
+  /**
+   * Deletes a key if it has expired, so one that was renewed meanwhile stays. From level 7 on it
+   * may say what the leader has read. That never changes the outcome, but a replica whose memtables
+   * show no later write of the key need not read a file.
+   *
+   * @param expiresAt of the key at {@code sequence}; 0 when the leader does not say
+   * @param sequence of the shard when the leader read the key
+   */
+  record Expire(Slice key, long expiresAt, long sequence) implements Update {
+    /** Each replica looks the key up. */
+    public Expire(Slice key) {
+      this(key, 0, 0);
+    }
+  }
 
   private static void checkLifetime(long millis, long least) {
     if (millis < least || millis > MAX_LIFETIME_MILLIS) {

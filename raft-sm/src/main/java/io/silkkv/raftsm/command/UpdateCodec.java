@@ -21,6 +21,7 @@ import java.util.List;
  *          | 6:u8 key delta:u64 lifetime:varint    (increment; two's complement)
  *          | 7:u8 key                              (delete if expired)
  *          | 8:u8 key value                        (put that keeps the lifetime)
+ *          | 9:u8 key expires-at:varint sequence:varint    (7, with what the leader has read)
  * </pre>
  */
 final class UpdateCodec {
@@ -54,6 +55,8 @@ final class UpdateCodec {
         out.u8(5).bytes(touch.key()).varint(touch.lifetimeMillis());
       } else if (update instanceof Update.Increment add) {
         out.u8(6).bytes(add.key()).u64(add.delta()).varint(add.lifetimeMillis());
+      } else if (update instanceof Update.Expire expire && expire.expiresAt() != 0) {
+        out.u8(9).bytes(expire.key()).varint(expire.expiresAt()).varint(expire.sequence());
       } else {
         out.u8(7).bytes(((Update.Expire) update).key());
       }
@@ -82,6 +85,7 @@ final class UpdateCodec {
               case 6 -> new Update.Increment(in.bytes(), in.u64(), in.varint());
               case 7 -> new Update.Expire(in.bytes());
               case 8 -> new Update.Replace(in.bytes(), in.bytes());
+              case 9 -> new Update.Expire(in.bytes(), in.varint(), in.varint());
               default -> new Update.Plain(decodeMutation(kind, in));
             });
       }
@@ -105,6 +109,12 @@ final class UpdateCodec {
         bytes += bytes(plain.mutation());
       } else if (update instanceof Update.Replace put) {
         bytes += 1 + bytes(put.key()) + bytes(put.value());
+      } else if (update instanceof Update.Expire expire && expire.expiresAt() != 0) {
+        bytes +=
+            1
+                + bytes(expire.key())
+                + varintSize(expire.expiresAt())
+                + varintSize(expire.sequence());
       } else {
         bytes += 1 + bytes(update.key());
         bytes += update instanceof Update.Expire ? 0 : varintSize(update.lifetimeMillis());

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.expiry;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
@@ -42,21 +43,24 @@ final class DueKeys {
     this.limitBytes = limitBytes;
   }
 
-  /** Takes note of the lifetimes in a batch. */
-  void addAll(WriteBatch batch) {
+  /** Takes note of the TTLs in a batch, and returns how many of their keys were unknown. */
+  int addAll(WriteBatch batch) {
+    int unknown = 0;
     for (WriteBatch.Mutation mutation : batch.mutations()) {
       if (mutation instanceof WriteBatch.Put put && put.expiresAt() != 0) {
-        add(put.key(), put.expiresAt());
+        unknown += add(put.key(), put.expiresAt()) ? 1 : 0;
       }
     }
+    return unknown;
   }
 
-  /** Copies the key. */
-  synchronized void add(Slice key, long expiresAt) {
+  /** Copies the key, and returns whether it was unknown. */
+  @CanIgnoreReturnValue
+  synchronized boolean add(Slice key, long expiresAt) {
     Due known = byKey.get(key);
     if (known != null) {
       if (known.expiresAt <= expiresAt) {
-        return;
+        return false;
       }
       remove(known);
     }
@@ -73,6 +77,7 @@ final class DueKeys {
       forgotten = Math.min(forgotten, byTime.last().expiresAt);
       remove(byTime.last());
     }
+    return known == null;
   }
 
   synchronized long bytes() {

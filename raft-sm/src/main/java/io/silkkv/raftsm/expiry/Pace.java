@@ -3,9 +3,9 @@ package io.silkkv.raftsm.expiry;
 import java.time.Duration;
 
 /**
- * How long a sweep rests between its steps. A burst is spread out, to spare the clients. A backlog
- * that lasts shows that keys come faster than they go, so the rests shrink to nothing. Confined to
- * the thread that steps.
+ * How long the sweeps of a node rest between their steps. A burst is spread out, to spare the
+ * clients. A backlog that lasts shows that keys come faster than they go, so the rests shrink to
+ * nothing. Not thread-safe.
  */
 public final class Pace {
   /** A sweep that keeps up rests so many times as long as it has worked. */
@@ -23,8 +23,8 @@ public final class Pace {
   /**
    * The rest after a step.
    *
-   * @param now by the nano clock; the time that other shards take counts too
-   * @param behind whether the step has left expired keys
+   * @param now by the nano clock
+   * @param behind whether any sweep is late
    */
   public Duration restAfter(long workedNanos, long now, boolean behind) {
     long passed = now - lastStepAt;

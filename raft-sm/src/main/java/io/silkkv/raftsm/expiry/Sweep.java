@@ -1,57 +1,104 @@
 package io.silkkv.raftsm.expiry;
 
 import io.silkkv.engine.api.Cursor;
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.expiry.DueKeys.Due;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the expired keys of one engine, in short steps. It learns of lifetimes from each write, and
- * from a scan: at its start, and again whenever a key is due that did not fit into memory.
+ * Finds the expired keys of one engine, in short steps. It learns of TTLs from each write, and from
+ * a scan: at its start, and again whenever a key is due that did not fit into memory. It reads no
+ * blob file, and its reads wait for the I/O scheduler.
+ *
+ * <p>A key that it knows costs a random read, and a scan reads in order. Which is faster depends on
+ * the data and the disk, so when the lookups fall behind, a scan gets half of each step.
  *
  * <p>One thread at a time steps. Any thread may call the other methods.
  */
 public final class Sweep {
-  /** A step deletes at most so many keys, because the whole group waits while they are applied. */
+  /**
+   * A step deletes at most this many keys, because the whole group waits while they are applied.
+   */
   static final int STEP_KEYS = 512;
 
-  /** A step ends when it has read so much of keys and values. */
-  private static final int STEP_BYTES = 512 << 10;
+  /** The steps of a late sweep are this many times larger, to save round trips through the log. */
+  private static final int LATE_FACTOR = 4;
 
-  /** What a key counts beside its bytes. */
-  private static final int KEY_BYTES = 64;
+  static final int LATE_STEP_KEYS = LATE_FACTOR * STEP_KEYS;
 
-  private final StorageEngine engine;
-  private final DueKeys keys;
+  /** Bytes of the keys that a step deletes; soft. */
+  private static final int STEP_KEY_BYTES = 256 << 10;
 
-  /** Where the scan goes on; null between scans. Written by the thread that steps. */
-  private volatile @Nullable Slice scanFrom = Slice.EMPTY;
+  /** For the lookups of a step, and again for its scan. */
+  private static final long PART_NANOS = 5_000_000;
 
-  /** Whether the last step ended at its limits. Written by the thread that steps. */
-  private volatile boolean full;
+  /** A scan goes on at least this many times as long as its first seek took. */
+  private static final int SCAN_PER_SEEK = 3;
 
-  private long readBytes;
-  private boolean foundExpired;
+  /** The lookups are behind when a key has been due for this long. */
+  private static final long OVERDUE_MILLIS = 1_000;
 
   /**
-   * @param memoryBytes how much heap it may take now
+   * A sweep is not late while fewer than one in this many of the keys that it meets are expired.
    */
-  public Sweep(StorageEngine engine, LongSupplier memoryBytes) {
+  private static final int LATE_ONE_IN = 8;
+
+  private final StorageEngine engine;
+  private final Shared node;
+  private final DueKeys keys;
+
+  // Written by the thread that steps.
+  /** Where the scan goes on; null between scans. */
+  private volatile @Nullable Slice scanFrom = Slice.EMPTY;
+
+  private volatile boolean behind;
+  private volatile boolean late;
+
+  /** The stored keys that the last step met. */
+  private volatile int sweptKeys;
+
+  /** Whether the scan must reach its end, because memory lacks keys. Confined to the steps. */
+  private boolean learning = true;
+
+  /**
+   * What the sweeps of a node share.
+   *
+   * @param memoryBytes how much heap each may take now
+   * @param hints whether all nodes understand an {@link Update.Expire} with what the leader read
+   */
+  public record Shared(
+      LongSupplier memoryBytes, ExpiryDebt debt, BooleanSupplier hints, LongSupplier nanoTime) {}
+
+  public Sweep(StorageEngine engine, Shared node) {
     this.engine = engine;
-    this.keys = new DueKeys(memoryBytes);
+    this.node = node;
+    this.keys = new DueKeys(node.memoryBytes());
   }
 
   /** Must be told of every batch that is written after the first step begins. */
   public void written(WriteBatch batch) {
-    keys.addAll(batch);
+    int newKeys = keys.addAll(batch);
+    if (late) {
+      node.debt().written(newKeys);
+    }
+  }
+
+  /** Whether the leader may propose a command now; see {@link ExpiryDebt}. */
+  public boolean admits(Command command) {
+    return !late || node.debt().admits(command);
   }
 
   /** The heap that it takes now. */
@@ -70,82 +117,147 @@ public final class Sweep {
   }
 
   /**
-   * Reads a little, and returns deletes of keys that have expired; {@link #retry} them unless they
-   * are applied. Their blocks are cached then, so applying them reads no file. After an exception
-   * keys may be missed: begin another sweep.
+   * Reads a little, and returns deletes of keys that have expired. Call {@link #applied} or {@link
+   * #retry} before the next step. After an exception keys may be missed: begin another sweep.
    */
   public List<Update> step(long now) {
-    readBytes = 0;
-    List<Update> deletes = new ArrayList<>();
-    while (hasRoom(deletes)) {
-      Due due = keys.poll(now);
-      if (due == null) {
-        break;
-      }
-      check(due.key(), now, deletes);
-    }
+    Search search = new Search(now);
+    search.lookUpDueKeys();
+    planScan(now);
     Slice from = scanFrom;
-    if (from == null && keys.takeForgotten(now)) {
-      from = Slice.EMPTY;
-      scanFrom = from;
+    if (from != null && search.hasRoom()) {
+      scanFrom = search.scan(from);
+      learning &= scanFrom != null;
     }
-    if (from != null && hasRoom(deletes)) {
-      scanFrom = scan(from, now, deletes);
+    int expired = search.deletes.size();
+    sweptKeys = expired + search.liveKeys;
+    behind = hasWork(now);
+    late = behind && expired > 0 && expired * LATE_ONE_IN >= sweptKeys;
+    return List.copyOf(search.deletes.values());
+  }
+
+  private void planScan(long now) {
+    if (learning) {
+      return;
     }
-    full = !hasRoom(deletes);
-    foundExpired = !deletes.isEmpty();
-    return deletes;
+    learning = keys.takeForgotten(now);
+    if (learning || (scanFrom == null && keys.earliest() < now - OVERDUE_MILLIS)) {
+      scanFrom = Slice.EMPTY;
+    } else if (keys.earliest() >= now) {
+      scanFrom = null;
+    }
   }
 
   /** Whether the last step left work undone. */
   public boolean isBehind() {
-    return full;
+    return behind;
   }
 
-  /**
-   * Whether expired keys wait for it, unlike in a scan that only learns of lifetimes. For the
-   * thread that steps.
-   */
-  public boolean isLate(long now) {
-    return full && (foundExpired || keys.earliest() < now);
+  /** Whether it is behind among many expired keys, unlike a scan that mostly learns of TTLs. */
+  public boolean isLate() {
+    return late;
   }
 
-  /** Looks at the keys again in a later step. */
-  public void retry(List<Update> deletes) {
-    deletes.forEach(delete -> keys.add(delete.key(), 0));
+  /** The deletes of the last step are applied. */
+  public void applied() {
+    if (late) {
+      node.debt().swept(sweptKeys);
+    }
   }
 
-  /** Returns where it stopped; null at the end. */
-  private @Nullable Slice scan(Slice from, long now, List<Update> deletes) {
-    try (ReadView view = engine.view();
-        Cursor cursor = view.expiring(from)) {
-      for (cursor.first(); cursor.valid() && hasRoom(deletes); cursor.next()) {
-        long expiresAt = cursor.expiresAt();
-        readBytes += KEY_BYTES + cursor.key().length() + cursor.value().length();
-        if (expiresAt >= now && expiresAt != 0) {
-          keys.add(cursor.key(), expiresAt);
-        } else if (expiresAt != 0) {
-          check(cursor.key().copy(), now, deletes);
+  /** Looks at the keys again once a time has passed. */
+  public void retry(List<Update> deletes, long after) {
+    deletes.forEach(delete -> keys.add(delete.key(), after));
+  }
+
+  /** The reads of one step. */
+  private final class Search {
+    private final long now;
+    private final boolean hints = node.hints().getAsBoolean();
+
+    /** Without hints each delete costs the followers a read, so batches stay small. */
+    private final int factor = late && hints ? LATE_FACTOR : 1;
+
+    /** By key: a lookup and the scan may find the same. */
+    private final Map<Slice, Update> deletes = new LinkedHashMap<>();
+
+    private long keyBytes;
+    private int liveKeys;
+
+    Search(long now) {
+      this.now = now;
+    }
+
+    void lookUpDueKeys() {
+      long deadline = nanos() + factor * PART_NANOS;
+      do {
+        Due due = keys.poll(now);
+        if (due == null) {
+          return;
         }
+        // A view from before the poll could miss a write that relied on the polled entry.
+        try (ReadView view = engine.view(IoClass.EXPIRY)) {
+          lookUp(view, due.key());
+        }
+      } while (hasRoom() && nanos() - deadline < 0);
+    }
+
+    /** Passes at least one key. Returns where it stopped; null at the end. */
+    @Nullable Slice scan(Slice from) {
+      long start = nanos();
+      try (ReadView view = engine.view(IoClass.EXPIRY);
+          Cursor cursor = view.expiring(from)) {
+        cursor.first();
+        long sought = nanos();
+        long deadline = sought + Math.max(factor * PART_NANOS, SCAN_PER_SEEK * (sought - start));
+        for (boolean more = true; more && cursor.valid(); cursor.next()) {
+          if (cursor.live()) {
+            meet(view, cursor);
+          }
+          more = hasRoom() && nanos() - deadline < 0;
+        }
+        return cursor.valid() ? cursor.key().copy() : null;
       }
-      return cursor.valid() ? cursor.key().copy() : null;
     }
-  }
 
-  private void check(Slice key, long now, List<Update> deletes) {
-    VersionedValue stored = engine.stored(key);
-    readBytes += KEY_BYTES + key.length() + (stored == null ? 0 : stored.value().length());
-    if (stored == null || stored.expiresAt() == 0) {
-      return;
+    private void meet(ReadView view, Cursor cursor) {
+      long expiresAt = cursor.expiresAt();
+      if (!hints && VersionedValue.isOver(expiresAt, now)) {
+        // Caches the blocks that the apply thread will need.
+        lookUp(view, cursor.key());
+      } else {
+        judge(view, cursor.key(), expiresAt);
+      }
     }
-    if (stored.expiresAt() < now) {
-      deletes.add(new Update.Expire(key));
-    } else {
-      keys.add(key, stored.expiresAt());
-    }
-  }
 
-  private boolean hasRoom(List<Update> deletes) {
-    return deletes.size() < STEP_KEYS && readBytes < STEP_BYTES;
+    private void lookUp(ReadView view, Slice key) {
+      KeyMetadata stored = view.metadata(key);
+      if (stored != null) {
+        judge(view, key, stored.expiresAt());
+      }
+    }
+
+    private void judge(ReadView view, Slice key, long expiresAt) {
+      if (VersionedValue.isOver(expiresAt, now)) {
+        Slice kept = key.copy();
+        deletes.put(
+            kept,
+            hints ? new Update.Expire(kept, expiresAt, view.sequence()) : new Update.Expire(kept));
+        keyBytes += key.length();
+        return;
+      }
+      liveKeys++;
+      if (expiresAt != 0) {
+        keys.add(key, expiresAt);
+      }
+    }
+
+    boolean hasRoom() {
+      return deletes.size() < factor * STEP_KEYS && keyBytes < STEP_KEY_BYTES;
+    }
+
+    private long nanos() {
+      return node.nanoTime().getAsLong();
+    }
   }
 }

@@ -30,7 +30,7 @@ public final class ReplicaThreads implements AutoCloseable {
     LOG_REPLAY(2),
     LOG_RECLAIM(1),
     SNAPSHOT(1),
-    EXPIRY(1),
+    EXPIRY(Math.max(1, Runtime.getRuntime().availableProcessors() / 8)),
     PROPOSE(Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())));
 
     private final int threads;

@@ -34,7 +34,11 @@ class SweepTest {
     try (EngineResources resources =
             EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, 3);
         ReplicaStore store = Stores.open(Stores.setup(files, Stores.lsm(resources)))) {
-      Sweep sweep = new Sweep(store.engine(), () -> 20L * DueKeys.ENTRY_BYTES);
+      Sweep sweep =
+          new Sweep(
+              store.engine(),
+              new Sweep.Shared(
+                  () -> 20L * DueKeys.ENTRY_BYTES, new ExpiryDebt(), () -> true, () -> 0));
       long[] expiresAt = new long[KEYS];
       for (int now = 0; now <= 600; now += 50) {
         for (int i = 0; now <= 200 && i < KEYS; i++) {

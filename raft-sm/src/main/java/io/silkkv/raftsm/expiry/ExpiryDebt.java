@@ -1,0 +1,56 @@
+package io.silkkv.raftsm.expiry;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.Update;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the writers of a node from outrunning its sweeps. While a shard's sweep is {@linkplain
+ * Sweep#isLate late}, each new key with a TTL adds to the debt, and every four keys that the sweep
+ * gets through pay for three. Beyond a limit, late shards refuse such keys. So a backlog shrinks
+ * however slow the disk or the log is, and writers that are slower than the sweeps notice nothing.
+ *
+ * <p>Thread-safe.
+ */
+public final class ExpiryDebt {
+  /** Room for a burst, and for the writes that arrive during a few steps. */
+  static final long LIMIT_KEYS = 16L * Sweep.LATE_STEP_KEYS;
+
+  private final AtomicLong keys = new AtomicLong();
+
+  void written(int newKeys) {
+    keys.addAndGet(newKeys);
+  }
+
+  void swept(int sweptKeys) {
+    keys.updateAndGet(debt -> Math.max(0, debt - (sweptKeys - sweptKeys / 4)));
+  }
+
+  /** For each tick at which no sweep is late. One good step must not cancel the whole debt. */
+  public void fade() {
+    keys.updateAndGet(debt -> debt * 7 / 8);
+  }
+
+  /** Whether a late shard may take a command. */
+  boolean admits(Command command) {
+    return keys.get() < LIMIT_KEYS || !mayCreateExpiringKey(command);
+  }
+
+  /** False for renewals, such as those of locks: they touch a key, or require that it exists. */
+  private static boolean mayCreateExpiringKey(Command command) {
+    Set<Slice> existing =
+        command.conditions().stream()
+            .filter(
+                each ->
+                    each.match(absent -> false, present -> true, version -> true, value -> true))
+            .map(Condition::key)
+            .collect(Collectors.toSet());
+    return command.updates().stream()
+        .filter(update -> update.lifetimeMillis() > 0 && !(update instanceof Update.Touch))
+        .anyMatch(update -> !existing.contains(update.key()));
+  }
+}

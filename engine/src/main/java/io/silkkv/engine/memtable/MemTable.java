@@ -7,6 +7,7 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletion;
 import io.silkkv.engine.range.RangeDeletions;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
@@ -122,18 +123,29 @@ public final class MemTable {
 
   /** Deletes the keys of {@code [start, end)} that are older than a sequence. */
   public void addRange(Slice start, Slice end, long sequence) {
+    addRanges(List.of(new RangeDeletion(start.copy(), end.copy(), sequence)));
+  }
+
+  /**
+   * Adds the range deletions of one batch, oldest first, after its other entries. Keeps their keys.
+   */
+  public void addRanges(List<RangeDeletion> deletions) {
     checkHeld();
-    RangeDeletion deletion = new RangeDeletion(start.copy(), end.copy(), sequence);
+    RangeDeletions batch = RangeDeletions.ofBatch(deletions);
     RangeDeletions before = ranges;
-    long bytesBefore = rangeBytes;
-    ranges = before.with(deletion);
-    rangeBytes =
-        bytesBefore
-            + RANGE_OVERHEAD_BYTES
-            + start.length()
-            + end.length()
-            + (long) FRAGMENT_BYTES * before.fragmentsIn(start, end);
-    lastTombstone.setRelease(sequence);
+    long bytes = rangeBytes;
+    for (RangeDeletion each : batch.deletions()) {
+      bytes += RANGE_OVERHEAD_BYTES + each.start().length() + each.end().length();
+      bytes += (long) FRAGMENT_BYTES * before.fragmentsIn(each.start(), each.end());
+    }
+    ranges = before.with(batch);
+    rangeBytes = bytes;
+    lastTombstone.setRelease(Math.max(lastTombstone.getPlain(), batch.largestSequence()));
+  }
+
+  /** The heap that its range deletions take, weighted to compare with memtable memory. */
+  public long rangeWeight() {
+    return HEAP_WEIGHT * rangeBytes;
   }
 
   /** Sequence of the last point or range tombstone; 0 when there is none. */

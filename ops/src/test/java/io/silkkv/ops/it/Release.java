@@ -7,25 +7,25 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 
 /** The commits that the promises of API and data hold for, built from git's history. */
 enum Release {
-  E2A20C6(""),
-  A75FBF78("-Dno-release -Psdk --projects=ops,client/sdk --also-make");
+  FIRST("e2a20c6"),
+  SECOND("a75fbf78"),
+  THIRD("6977bedb");
 
+  private static final String WITH_SDK = "-Dno-release -Psdk --projects=ops,client/sdk --also-make";
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
 
-  /** What chooses the distribution and the SDK, with spaces between. */
-  private final String mavenOptions;
+  private final String commit;
 
-  Release(String mavenOptions) {
-    this.mavenOptions = mavenOptions;
+  Release(String commit) {
+    this.commit = commit;
   }
 
   /** Unpacks what a killed cluster of this release has left; see {@link SampleData#main}. */
   void unpackCluster(Path dir) throws IOException, InterruptedException {
-    Path stored = Checkout.file("ops/src/test/data/cluster-" + commit() + ".tar.gz");
+    Path stored = Checkout.file("ops/src/test/data/cluster-" + commit + ".tar.gz");
     Programs.output(dir, "tar", "-xzf", stored.toString());
   }
 
@@ -38,7 +38,7 @@ enum Release {
       throws IOException, InterruptedException {
     Path lib = tree().resolve("ops/target/dist/lib");
     Path sdk = tree().resolve("client/sdk/target/silkkv-sdk-0.1.0.jar");
-    String client = this == E2A20C6 ? lib + "/*" : sdk + File.pathSeparator + logging(lib);
+    String client = this == FIRST ? lib + "/*" : sdk + File.pathSeparator + logging(lib);
     ProcessBuilder program =
         new ProcessBuilder(
             JAVA_HOME.resolve("bin/java").toString(),
@@ -58,19 +58,16 @@ enum Release {
     }
   }
 
-  private String commit() {
-    return name().toLowerCase(Locale.ROOT);
-  }
-
   /** Builds it when it is not there yet, which takes git, Maven and a minute. */
   private Path tree() throws IOException, InterruptedException {
-    Path tree = Checkout.file("ops/target/release-" + commit());
+    Path tree = Checkout.file("ops/target/release-" + commit);
     Path built = tree.resolve("built");
     if (!Files.exists(built)) {
       String sources = Files.createDirectories(tree).resolve("sources.tar").toString();
-      Programs.output(Checkout.file(""), "git", "archive", "--output=" + sources, commit());
+      Programs.output(Checkout.file(""), "git", "archive", "--output=" + sources, commit);
       Programs.output(tree, "tar", "-xf", sources, "--exclude=*/src/test");
-      String maven = "mvn -B -ntp -q -Dquick -DskipTests package " + mavenOptions;
+      String maven =
+          "mvn -B -ntp -q -Dquick -DskipTests package " + (this == FIRST ? "" : WITH_SDK);
       ProcessBuilder build = new ProcessBuilder(maven.strip().split(" ", -1));
       build.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
       Programs.output(build.directory(tree.toFile()));

@@ -14,18 +14,19 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** A {@link SteadyLoad} from the client of a {@link Release}, in a process of its own. */
+/** Load from the client of a {@link Release}, in a process of its own. */
 final class ReleaseLoad implements AutoCloseable {
   private final Process process;
   private final BufferedReader answers;
   private final Path log;
 
-  ReleaseLoad(Release release, List<String> endpoints, Path log)
+  /** The program is {@link Program}, or answers as that does. */
+  ReleaseLoad(Release release, Class<?> program, List<String> endpoints, Path log)
       throws IOException, InterruptedException {
     this.log = log;
     this.process =
         release
-            .application(Program.class, String.join(",", endpoints))
+            .application(program, String.join(",", endpoints))
             .redirectError(log.toFile())
             .start();
     this.answers = process.inputReader(UTF_8);

@@ -73,7 +73,7 @@ class RunbooksIT {
 
   @Test
   void oneKilledNodeOfAnOlderBuildHasAllThatWasInItsLog() throws Exception {
-    Release.E2A20C6.unpackCluster(dir);
+    Release.FIRST.unpackCluster(dir);
     try (ClusterDirectory stored = new ClusterDirectory(dir)) {
       clusterId = stored.read().orElseThrow().spec().clusterId();
     }

@@ -36,14 +36,21 @@ final class SampleData {
     Release release = Release.valueOf(args[0]);
     Launcher build = release.launcher();
     Path dir = Path.of(args[1]);
-    if (release == Release.E2A20C6) {
+    if (release == Release.FIRST) {
       try (TestCluster cluster = TestCluster.start(dir, STORED_CLUSTER, build, List.of())) {
         write(cluster);
       }
     } else {
       try (TestCluster cluster = SampleFeatures.start(dir, STORED_CLUSTER, build)) {
-        new SampleFeatures(cluster).write(build);
+        if (release == Release.THIRD) {
+          new SampleLevelSix(cluster).write(build);
+        } else {
+          new SampleFeatures(cluster).write(build);
+        }
       }
+    }
+    if (release == Release.THIRD) {
+      SampleIntents.write(dir, build);
     }
   }
 

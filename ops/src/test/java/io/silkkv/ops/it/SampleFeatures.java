@@ -125,6 +125,11 @@ final class SampleFeatures {
 
   /** Every replica has all of it. */
   void assertWhole() throws IOException {
+    assertWhole(() -> {});
+  }
+
+  /** The further check runs once for each node, while that leads all shards. */
+  void assertWhole(Runnable further) throws IOException {
     SampleData.assertWhole(cluster);
     assertThat(map().shards()).hasSize(4);
     assertThat(map().pinned(shardOf("c"))).as("after its handover").isTrue();
@@ -138,6 +143,7 @@ final class SampleFeatures {
       assertThat(new RawCalls(cluster).write(node, incrementOnce()).getCountersList())
           .containsExactly(42L);
       assertHolds(cluster, expected);
+      further.run();
       assertWatchResumes(node);
       try (Stream<Path> tables = Files.list(SecondVolume.of(root, node).resolve("tables"))) {
         assertThat(tables).as("on the second volume of %s", node).isNotEmpty();
@@ -145,10 +151,11 @@ final class SampleFeatures {
     }
   }
 
-  /** The backup fills an empty cluster. */
-  void assertRestoresInto(TestCluster empty) {
+  /** The backup fills an empty cluster, also with the keys that came before {@link #write}. */
+  void assertRestoresInto(TestCluster empty, int earlierKeys) {
     silkkv("backup", "verify", backups()).ends(0, "");
-    silkkv("restore", backups(), empty).ends(0, "restored " + BACKED_UP.size() + " keys");
+    silkkv("restore", backups(), empty)
+        .ends(0, "restored " + (BACKED_UP.size() + earlierKeys) + " keys");
     assertHolds(empty, BACKED_UP);
   }
 
@@ -202,7 +209,7 @@ final class SampleFeatures {
     return map().find(ByteString.copyFromUtf8(key)).shardId();
   }
 
-  private void run(Launcher build, Object... arguments) throws Exception {
+  void run(Launcher build, Object... arguments) throws Exception {
     ProcessBuilder command = build.command(Invocation.words(arguments));
     command.command().addAll(Invocation.words(cluster, "--deadline=60"));
     Programs.output(command);

@@ -17,7 +17,7 @@ class StoredDataIT {
 
   @Test
   void aKilledClusterOfTheFirstReleaseGoesOn() throws Exception {
-    Release.E2A20C6.unpackCluster(dir);
+    Release.FIRST.unpackCluster(dir);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER)) {
       assertThat(cluster.admin().map().shards().shards()).hasSize(2);
       assertReplayed(cluster);
@@ -28,14 +28,14 @@ class StoredDataIT {
 
   @Test
   void aKilledClusterWithAllFeaturesGoesOnAndItsBackupRestores() throws Exception {
-    Release.A75FBF78.unpackCluster(dir);
+    Release.SECOND.unpackCluster(dir);
     ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
         TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
       SampleFeatures features = new SampleFeatures(cluster);
       assertReplayed(cluster);
       features.assertWhole();
-      features.assertRestoresInto(empty);
+      features.assertRestoresInto(empty, 0);
       assertVersionsGoOn(cluster);
       silkkv("backup", features.backups(), cluster).ends(0, "");
       silkkv("backup", "prune", features.backups(), "--keep=1").ends(0, "");
@@ -44,8 +44,28 @@ class StoredDataIT {
   }
 
   @Test
+  void aKilledClusterWithBlobFilesAndHashesGoesOnAndItsBackupRestores() throws Exception {
+    Release.THIRD.unpackCluster(dir);
+    ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
+        TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
+      SampleLevelSix sample = new SampleLevelSix(cluster);
+      assertReplayed(cluster);
+      sample.assertWhole();
+      sample.assertRestoresInto(empty);
+      assertVersionsGoOn(cluster);
+    }
+  }
+
+  @Test
+  void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay() throws Exception {
+    Release.THIRD.unpackCluster(dir);
+    SampleIntents.assertDecided(dir);
+  }
+
+  @Test
   void aStoredUsersTokenHasItsRightsAndNoMore() throws Exception {
-    Release.A75FBF78.unpackCluster(dir);
+    Release.SECOND.unpackCluster(dir);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER.withTls())) {
       Map<String, String> trust = Map.of("SILKKV_CACERT", cluster.credentials().ca().toString());
       String token = "--token-file=" + new SampleFeatures(cluster).userToken();

@@ -11,6 +11,7 @@ import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
+import io.silkkv.router.Feature;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
@@ -40,8 +41,8 @@ class UpgradeIT {
   @Test
   void aClusterIsUpgradedNodeByNodeUnderLoadAndOldClientsGoOn() throws Exception {
     Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(Release.E2A20C6, 3, List.of());
-        ReleaseLoad load = load(Release.E2A20C6, cluster)) {
+    try (TestCluster cluster = oldCluster(Release.FIRST, 3, List.of());
+        ReleaseLoad load = load(Release.FIRST, cluster)) {
       load.assertGoesOn();
       SampleData.write(cluster);
       install(current);
@@ -62,7 +63,7 @@ class UpgradeIT {
       load.assertGoesOn();
       splitMergeAndHandOver(cluster, load);
       Map<String, String> acknowledged = load.stop();
-      assertOldClientWorks(Release.E2A20C6, cluster);
+      assertOldClientWorks(Release.FIRST, cluster);
       TestCluster.within(SETTLE_LIMIT).untilAsserted(() -> assertNoOrphans(cluster));
 
       cluster.killAll();
@@ -76,7 +77,7 @@ class UpgradeIT {
 
   @Test
   void aClusterWithAllFeaturesIsUpgradedNodeByNodeAndItsSdkGoesOn() throws Exception {
-    Release release = Release.A75FBF78;
+    Release release = Release.SECOND;
     Launcher current = TestCluster.launcher();
     ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
     try (TestCluster cluster =
@@ -111,6 +112,49 @@ class UpgradeIT {
     }
   }
 
+  @Test
+  void transactionsAndALockOfTheReleasedSdkGoOnThroughAnUpgrade() throws Exception {
+    Release release = Release.THIRD;
+    Launcher current = TestCluster.launcher();
+    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    try (TestCluster cluster =
+        SampleFeatures.start(dir.resolve("cluster"), wish, install(release.launcher()))) {
+      SampleLevelSix sample = new SampleLevelSix(cluster);
+      sample.write(release.launcher());
+      List<String> endpoints = cluster.local().spec().endpoints();
+      Map<String, String> acknowledged;
+      try (ReleaseLoad load =
+          new ReleaseLoad(release, TransactionLoad.class, endpoints, dir.resolve("load.log"))) {
+        load.assertGoesOn();
+        install(current);
+        for (String node : cluster.local().spec().nodeIds()) {
+          assertThat(map(cluster).featureLevel()).as("beside an old node").isEqualTo(6);
+          stop(cluster, node);
+          cluster.restart(node);
+          leadAndServeAShortLivedClient(cluster, node);
+          load.assertGoesOn();
+          sample.assertWhole();
+        }
+        TestCluster.within(SETTLE_LIMIT)
+            .until(() -> map(cluster).featureLevel() == Feature.SUPPORTED_LEVEL);
+        load.assertGoesOn();
+        acknowledged = load.stop();
+      }
+      String token = Files.readString(new SampleFeatures(cluster).watchToken()).strip();
+      assertThat(
+              Programs.output(
+                  release.application(SdkApplication.class, String.join(",", endpoints), token)))
+          .isEqualTo(SdkApplication.PRINTS);
+      assertOldClientWorks(release, cluster);
+
+      cluster.killAll();
+      cluster.restartAll();
+      for (String node : cluster.local().spec().nodeIds()) {
+        assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
+      }
+    }
+  }
+
   @ParameterizedTest
   @EnumSource
   void checkpointsPassBetweenAnOldAndANewNode(Release release) throws Exception {
@@ -137,7 +181,11 @@ class UpgradeIT {
   }
 
   private ReleaseLoad load(Release release, TestCluster cluster) throws Exception {
-    return new ReleaseLoad(release, cluster.local().spec().endpoints(), dir.resolve("load.log"));
+    return new ReleaseLoad(
+        release,
+        ReleaseLoad.Program.class,
+        cluster.local().spec().endpoints(),
+        dir.resolve("load.log"));
   }
 
   private static ShardMap map(TestCluster cluster) {

@@ -1,0 +1,141 @@
+package io.silkkv.ops.it;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.TextFormat;
+import io.grpc.stub.BlockingClientCall;
+import io.silkkv.client.KvClient;
+import io.silkkv.client.KvEntry;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.ops.local.Launcher;
+import io.silkkv.raftsm.command.Attempt;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.StepCodec;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.router.Feature;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.PartRequest;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import io.silkkv.v1.StreamRequest;
+import io.silkkv.v1.StreamResponse;
+import io.silkkv.v1.WriteRequest;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A cluster that was killed with open intents, in shard states and in logs. Its two shards have one
+ * replica each, and each votes while the other is down, so no node can finish a transaction. Stored
+ * directories were written with it, so what it writes must not change.
+ */
+final class SampleIntents {
+  private static final String DIRECTORY = "intents";
+  private static final ClusterWish CLUSTER = ClusterWish.exactly(3, 23_400, 2);
+  private static final String[] SETTINGS = {"cluster.groups=2", "placement.automatic=false"};
+  private static final List<String> SHARDS = List.of("0/", "z/");
+  private static final String LARGE = "touched".repeat(10_000);
+  private static final String CHANGES =
+      """
+      mutations { increment { key: "KEY/count" delta: 5 } }
+      mutations { put { key: "KEY/put" value: "new" } }
+      mutations { touch { key: "KEY/touch" ttl_millis: 3000000000000 } }
+      """;
+
+  /** The half ones lack the vote of the second shard, and so must abort. */
+  private enum Transaction {
+    FLUSHED,
+    FLUSHED_HALF,
+    LOGGED,
+    LOGGED_HALF;
+
+    boolean commits() {
+      return this == FLUSHED || this == LOGGED;
+    }
+
+    Span span(String shard) {
+      return new Span(Slice.utf8(shard + this + "/count"), Slice.utf8(shard + this + "/touch"));
+    }
+  }
+
+  private SampleIntents() {}
+
+  static void write(Path root, Launcher build) throws Exception {
+    try (TestCluster cluster =
+        TestCluster.start(root.resolve(DIRECTORY), CLUSTER, build, List.of(SETTINGS))) {
+      TestCluster.within(TestCluster.START_LIMIT)
+          .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
+      for (Transaction transaction : Transaction.values()) {
+        SHARDS.forEach(shard -> cluster.client().put(shard + transaction + "/touch", LARGE));
+      }
+      removeReplicas(cluster, TestCluster.DATA_SHARD, "n2", "n3");
+      removeReplicas(cluster, TestCluster.DATA_SHARD + 1, "n1", "n3");
+      cluster.node("n2").kill();
+      vote(cluster, "n1", 0);
+      cluster.node("n1").kill();
+      cluster.restart("n2");
+      vote(cluster, "n2", 1);
+      cluster.killAll();
+    }
+  }
+
+  private static void removeReplicas(TestCluster cluster, long shard, String... nodes) {
+    for (String node : nodes) {
+      Invocation.silkkv("shard", "remove-replica", shard, node, "--deadline=60", cluster)
+          .ends(0, "");
+    }
+  }
+
+  private static void vote(TestCluster cluster, String node, int part) throws Exception {
+    String address = cluster.local().spec().address(node);
+    BlockingClientCall<StreamRequest, StreamResponse> stream =
+        KvGrpc.newBlockingV2Stub(cluster.admin().channel(address)).withWaitForReady().stream();
+    for (Transaction transaction : Transaction.values()) {
+      if (transaction == Transaction.LOGGED) {
+        cluster.admin().flush(address);
+      }
+      if (part == 0 || transaction.commits()) {
+        StreamCall.Builder call = StreamCall.newBuilder().setPart(prepare(transaction, part));
+        stream.write(StreamRequest.newBuilder().addCalls(call).build());
+        StreamReply reply = stream.read().getReplies(0);
+        assertThat(reply.hasPart()).as("%s", reply).isTrue();
+      }
+    }
+    assertThat(cluster.metrics(node))
+        .contains("silkkv_transactions_locked_keys " + (part == 0 ? 12 : 6));
+  }
+
+  private static PartRequest prepare(Transaction transaction, int part) throws Exception {
+    List<Span> spans = SHARDS.stream().map(transaction::span).toList();
+    Attempt attempt = new Attempt(transaction.name().hashCode(), 1, 0);
+    Prepare step = new Prepare(attempt, spans, part, 1L << part, List.of());
+    return PartRequest.newBuilder()
+        .setStep(ByteString.copyFrom(StepCodec.encode(step)))
+        .setWrite(
+            TextFormat.parse(
+                CHANGES.replace("KEY", SHARDS.get(part) + transaction), WriteRequest.class))
+        .build();
+  }
+
+  /** Starts the stored cluster, which must commit or abort each transaction in both shards. */
+  static void assertDecided(Path root) throws Exception {
+    try (TestCluster cluster = TestCluster.inThisJvm(root.resolve(DIRECTORY), CLUSTER, SETTINGS)) {
+      KvClient client = cluster.client();
+      for (Transaction transaction : Transaction.values()) {
+        boolean commits = transaction.commits();
+        for (String shard : SHARDS) {
+          String key = shard + transaction;
+          KvEntry touched = client.get(key + "/touch").orElseThrow();
+          assertThat(touched.valueText()).as(key).isEqualTo(LARGE);
+          assertThat(touched.timeLeft().isPresent()).as(key).isEqualTo(commits);
+          assertThat(client.get(key + "/put").map(KvEntry::valueText))
+              .as(key)
+              .isEqualTo(commits ? Optional.of("new") : Optional.empty());
+          assertThat(client.increment(key + "/count", 1)).as(key).isEqualTo(commits ? 6 : 1);
+        }
+      }
+    }
+  }
+}

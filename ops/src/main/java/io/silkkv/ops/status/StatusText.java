@@ -61,6 +61,7 @@ public final class StatusText {
         Stream.of(
                 placement,
                 fullDisks(),
+                garbage(),
                 regrowth(),
                 groupChanges(),
                 shardChanges(shown),
@@ -103,6 +104,22 @@ public final class StatusText {
                     + ByteSize.rounded(node.getDisk().getReservedBytes())
                     + "; see 'silkkv placement explain'")
         .toList();
+  }
+
+  /** One line for all nodes whose blob files hold dead values. */
+  private List<String> garbage() {
+    String nodes =
+        status.nodes().values().stream()
+            .map(StatusOrFailure::status)
+            .filter(Objects::nonNull)
+            .filter(node -> garbageBytes(node) > 0)
+            .map(node -> ByteSize.rounded(garbageBytes(node)) + " on " + node.getNodeId())
+            .collect(Collectors.joining(", "));
+    return nodes.isEmpty() ? List.of() : List.of("garbage in blob files: " + nodes);
+  }
+
+  private static long garbageBytes(NodeStatus node) {
+    return node.getReplicasList().stream().mapToLong(ReplicaStatus::getBlobGarbageBytes).sum();
   }
 
   private List<String> regrowth() {

@@ -144,6 +144,17 @@ class ClusterStatusTest {
   }
 
   @Test
+  void garbageIsSummedByNode() {
+    ShardMap map = cluster(2, 1);
+    assertThat(StatusText.of(status(map), false)).doesNotContain("garbage");
+
+    n2.getReplicasBuilder(1).setBlobGarbageBytes(1 << 20);
+    n2.getReplicasBuilder(2).setBlobGarbageBytes(2 << 20);
+
+    assertThat(StatusText.of(status(map), false)).contains("garbage in blob files: 3.0MiB on n2\n");
+  }
+
+  @Test
   void aFullDiskIsNamedAndIsNotHealthy() {
     ShardMap map = cluster(2, 1);
     n2.getDiskBuilder().setFull(true).setFreeBytes(1 << 20).setReservedBytes(8 << 20);

@@ -27,6 +27,9 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
   /** For a server: 64 MiB memtables, 32 MiB files, 256 MiB on the base level. */
   public static final EngineOptions DEFAULTS = new EngineOptions(Map.of());
 
+  /** A flush below this part of the target size writes no blob file. */
+  private static final int SMALL_FLUSH_ONE_IN = 16;
+
   private static final Pattern WORD_START = Pattern.compile("-(.)");
 
   /**
@@ -245,6 +248,7 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
     return number(EngineOption.MANIFEST_ROLL_BYTES);
   }
 
+  @Override
   public long blobMinBytes() {
     return number(EngineOption.BLOB_MIN_BYTES);
   }
@@ -270,12 +274,13 @@ public record EngineOptions(Map<EngineOption, Object> values) implements Compact
 
   /** The same with blob files, if they are allowed. */
   TableLayout layout(Tier tier, boolean blobs) {
-    // What a flush puts into a blob file may stay there for good, unlike the rest of level 0.
-    Compression packing = compression().of(tier == Tier.UPPER ? Tier.MIDDLE : tier);
+    // A blob file stays as it is while its keys move down to the last level.
+    Compression packing = compression().of(Tier.LAST);
     return new TableLayout(
         tableOptions(tier),
         new SSTableOptions(blockBytes(), restartInterval(), 0, packing, 0, PrefixRule.NONE),
-        blobs ? blobMinBytes() : 0);
+        blobs ? blobMinBytes() : 0,
+        targetFileBytes() / SMALL_FLUSH_ONE_IN);
   }
 
   /** Names the options as their accessors do. */

@@ -1,6 +1,7 @@
 package io.silkkv.engine;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.engine.compaction.NodeWrites;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +18,7 @@ final class Heartbeat implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
 
   private final List<Runnable> engines = new CopyOnWriteArrayList<>();
+  private final NodeWrites writes = new NodeWrites();
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition wake = lock.newCondition();
 
@@ -37,8 +39,14 @@ final class Heartbeat implements AutoCloseable {
     engines.remove(look);
   }
 
+  /** Where engines report their writes during a beat. */
+  NodeWrites writes() {
+    return writes;
+  }
+
   /** Lets all engines look once. */
   void beat() {
+    writes.beat();
     for (Runnable engine : engines) {
       try {
         engine.run();

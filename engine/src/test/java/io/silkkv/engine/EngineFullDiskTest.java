@@ -113,6 +113,26 @@ class EngineFullDiskTest {
     assertThat(deleted).allMatch(key -> fixture.get(key) == null);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0", "1000"})
+  void aSmallDeleteMakesRoomOnceWritesAreRefused(String blobMinBytes) {
+    fixture.settings.change(Map.of("blob-min-bytes", blobMinBytes, "target-file-bytes", "1MiB"));
+    for (int i = 0; i < 100; i++) {
+      fixture.put("key" + (100 + i), "v".repeat(2000));
+    }
+    fixture.rotate("");
+    idle(30);
+    otherData = free() - RESERVE + (20 << 10);
+    long before = free();
+
+    fixture.write(new WriteBatch().deleteRange(Slice.utf8("key110"), Slice.utf8("key114")));
+    fixture.rotate("");
+    idle(30);
+
+    assertThat(free() - before).isGreaterThan(3 * 2000);
+    assertThat(fixture.get("key114")).hasSize(2000);
+  }
+
   @Test
   void deletesAreTakenThoughLevelZeroCannotGoDown() {
     fill();

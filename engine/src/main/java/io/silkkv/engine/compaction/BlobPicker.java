@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 
 /**
  * Chooses a table whose values should move to a new blob file: to free files with much garbage, or
- * because it refers to too many. No other job moves a value that is in a blob file. A pure function
- * of the {@link Situation} and the room on the disk.
+ * because it refers to too many. With {@code blob-min-bytes} 0, all values return to the tables. A
+ * pure function of the {@link Situation} and the room on the disk.
  *
  * <p>A file goes only when no table refers to it, and one that a flush wrote may be spread over
  * all. So the few files with most garbage are drained together, table after table. Each step makes
@@ -28,6 +28,9 @@ final class BlobPicker {
 
   /** The same while nothing is written, or the disk is short of room. */
   private static final int QUIET_PERCENT = 10;
+
+  /** Percent of a file that may be garbage while the disk is full, whatever the others hold. */
+  private static final double FULL_PERCENT = 0.2;
 
   /** From here on a peak is no reason to wait. Above the half that a split leaves to each side. */
   private static final int URGENT_PERCENT = 60;
@@ -61,15 +64,12 @@ final class BlobPicker {
 
   /** A job that may be paused and put off; none while an {@link #urgent} one is due. */
   Optional<Compaction> pick(TableRoom.Offer room) {
-    boolean thrifty = now.quiet() || census.garbageBytes() > room.bytes();
-    return urgent(room).isPresent()
-        ? Optional.empty()
-        : job(thrifty ? QUIET_PERCENT : DUE_PERCENT, mostFiles(), room);
+    return urgent(room).isPresent() ? Optional.empty() : job(wasteful(room), mostFiles(), room);
   }
 
   /** A job that keeps space or open files bounded. */
   Optional<Compaction> urgent(TableRoom.Offer room) {
-    return job(URGENT_PERCENT, 2 * mostFiles(), room);
+    return job(beyond(URGENT_PERCENT, room), 2 * mostFiles(), room);
   }
 
   private int mostFiles() {
@@ -77,12 +77,11 @@ final class BlobPicker {
     return (int) Math.max(FEWEST_FILES, Math.min(MOST_FILES, byBytes));
   }
 
-  private Optional<Compaction> job(int percent, int crowd, TableRoom.Offer room) {
+  private Optional<Compaction> job(Set<Long> wasteful, int crowd, TableRoom.Offer room) {
     if (census.files().isEmpty()
         || now.running().stream().anyMatch(job -> job.reason() == Compaction.Reason.BLOBS)) {
       return Optional.empty();
     }
-    Set<Long> wasteful = wasteful(percent, room);
     return first(table -> wasteful)
         .or(() -> first(table -> table.blobs().size() > crowd ? smallest(table, room) : Set.of()));
   }
@@ -104,22 +103,36 @@ final class BlobPicker {
     return Optional.empty();
   }
 
-  /** Only files that fit into the room whole: one that is drained in part frees nothing. */
-  private Set<Long> wasteful(int percent, TableRoom.Offer room) {
-    Set<Long> chosen = new HashSet<>();
-    if (census.garbageBytes() * 100.0 < (double) allBytes * percent) {
-      return chosen;
+  private Set<Long> wasteful(TableRoom.Offer room) {
+    if (room.full()) {
+      return worst(FULL_PERCENT, room);
     }
+    // Values that return to the tables free no space, so they must not take the last of it.
+    if (options.blobMinBytes() == 0 && batchBytes() <= room.bytes()) {
+      return worst(0, room);
+    }
+    boolean thrifty = now.quiet() || census.garbageBytes() > room.bytes();
+    return beyond(thrifty ? QUIET_PERCENT : DUE_PERCENT, room);
+  }
+
+  /** The worst files, if the engine as a whole has this many percent of garbage. */
+  private Set<Long> beyond(int percent, TableRoom.Offer room) {
+    return census.garbageBytes() * 100.0 < (double) allBytes * percent
+        ? Set.of()
+        : worst(percent, room);
+  }
+
+  /** Only files that fit into the room whole: one that is drained in part frees nothing. */
+  private Set<Long> worst(double percent, TableRoom.Offer room) {
+    Set<Long> chosen = new HashSet<>();
     Set<Long> held = held();
     List<BlobShare> worstFirst =
         census.files().values().stream()
             .filter(file -> !held.contains(file.number()))
             .filter(file -> file.garbageBytes() * 100.0 >= (double) file.valueBytes() * percent)
-            .sorted(
-                Comparator.comparingDouble(file -> (double) file.liveBytes() / file.valueBytes()))
+            .sorted(Comparator.comparingLong(BlobPicker::grade).thenComparing(BlobShare::number))
             .toList();
-    // All tables may have to be written anew, which few bytes would not pay for.
-    long wanted = Math.max(allBytes / ONE_IN, now.levels().tableBytes());
+    long wanted = batchBytes();
     long moved = 0;
     for (BlobShare file : worstFirst) {
       long limit = chosen.isEmpty() ? room.atMost() : room.bytes();
@@ -130,6 +143,20 @@ final class BlobPicker {
       }
     }
     return chosen;
+  }
+
+  /** All tables may have to be written anew, which few bytes would not pay for. */
+  private long batchBytes() {
+    return Math.max(allBytes / ONE_IN, now.levels().tableBytes());
+  }
+
+  /**
+   * Bytes to move for each byte freed, in powers of two. The two sides of a split share their
+   * files, and a file is freed only when both have drained it. By exact shares they would begin at
+   * opposite ends, because the garbage of one side is the live data of the other.
+   */
+  private static long grade(BlobShare file) {
+    return Math.round(Math.log((double) file.liveBytes() / file.garbageBytes()) / Math.log(2));
   }
 
   /** Files that cannot be drained to their end. */

@@ -48,7 +48,9 @@ public record Compaction(
     /** Range tombstones have deleted all keys of the tables, so they go without a successor. */
     COVERED,
     /** Blob files are mostly garbage, or a table refers to too many. */
-    BLOBS
+    BLOBS,
+    /** Adjacent tables, or the blob files of one, are {@link SmallFiles small}. */
+    FILES
   }
 
   public Compaction {
@@ -76,6 +78,11 @@ public record Compaction(
   static Compaction draining(Levels shape, int level, TableMetadata table, Set<Long> files) {
     return new Compaction(
         shape, level, level, List.of(table), List.of(), List.of(), Reason.BLOBS, files);
+  }
+
+  /** The same job, which also moves the values out of some blob files. */
+  Compaction draining(Set<Long> files) {
+    return new Compaction(shape, level, outputLevel, inputs, between, overlapped, reason, files);
   }
 
   /** Whether the result goes back to the level of the inputs. */
@@ -110,7 +117,7 @@ public record Compaction(
   /** Their size, and that of the values that move. */
   long bytes() {
     return Levels.bytes(tables())
-        + inputs.stream()
+        + tables().stream()
             .flatMap(table -> table.blobs().stream())
             .filter(share -> drained.contains(share.number()))
             .mapToLong(BlobShare::liveBytes)

@@ -33,4 +33,6 @@ public interface CompactionOptions {
   long fileTtlSeconds();
 
   boolean keyVersions();
+
+  long blobMinBytes();
 }

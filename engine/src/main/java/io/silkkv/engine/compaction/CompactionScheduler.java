@@ -28,7 +28,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,7 +48,8 @@ import org.jspecify.annotations.Nullable;
  * them.
  *
  * <p>Blob files are drained by deeper jobs when nothing else is due, and on the lane of level 0, in
- * turns with its jobs, when that is urgent ({@link BlobPicker}).
+ * turns with its jobs, when that is urgent ({@link BlobPicker}). {@link SmallFiles} are merged
+ * along with other jobs, or last of all.
  *
  * <p>A job leases its room on the disk first. One that does not fit becomes a {@link Portion}, or
  * waits ({@link Shortage}).
@@ -57,12 +57,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. Under its lock it asks for the open views and looks at jobs; no file is touched.
  */
 public final class CompactionScheduler {
-  /** So long without a flush or many writes, an engine counts as one that is not written to. */
-  private static final long QUIET_SECONDS = 10;
-
-  /** Writes between two heartbeats, a second apart, that are many. */
-  private static final long MANY_BYTES = 64 << 10;
-
   /** A peak may pause the jobs of a trim for any time. */
   private static final long TRIM_SECONDS = 60;
 
@@ -77,7 +71,7 @@ public final class CompactionScheduler {
   private final Callbacks callbacks;
   private final List<BackgroundJobs.Slot> slots = new ArrayList<>();
   private final List<BackgroundJobs.Slot> levelZeroSlots = new ArrayList<>();
-  private final AtomicLong yielded = new AtomicLong();
+  private final WriteActivity activity;
   private final WritePeak peak = new WritePeak();
   private final Object lock = new Object();
 
@@ -103,12 +97,6 @@ public final class CompactionScheduler {
   /** Level 0 has stopped to wait without a job of its own: nobody else would wake the others. */
   @GuardedBy("lock")
   private boolean deeperMayGoOn;
-
-  /** When the engine was last flushed, in seconds since 1970. */
-  private volatile long flushedSeconds;
-
-  /** When it was last written to a lot. */
-  private volatile long busySeconds;
 
   /** Replaced as a whole by {@link #reclaim}. */
   private volatile Set<Long> reclaimable = Set.of();
@@ -173,7 +161,7 @@ public final class CompactionScheduler {
     this.options = options;
     this.clock = clock;
     this.callbacks = callbacks;
-    this.busySeconds = clock.instant().getEpochSecond();
+    this.activity = new WriteActivity(clock.instant().getEpochSecond());
     Arrays.fill(passedOver, 0);
     Arrays.fill(written, Written.NONE);
     CompactionOptions first = options.get();
@@ -224,13 +212,14 @@ public final class CompactionScheduler {
           && blobs.urgent(room).or(() -> blobs.pick(room)).isEmpty()
           && CoveredTables.pick(now, version.ranges()).isEmpty()
           && new LevelZeroPicker(use).pick(now, waitsForOverlap(version)).job().isEmpty()
-          && new DeepPicker(use).pick(now, false).isEmpty();
+          && new DeepPicker(use).pick(now, false).isEmpty()
+          && new SmallFiles(now, use).pick(room).isEmpty();
     }
   }
 
   /** A memtable has become a table. The caller holds no lock. */
   public void flushed() {
-    flushedSeconds = clock.instant().getEpochSecond();
+    activity.flushed(clock.instant().getEpochSecond());
     request();
   }
 
@@ -239,10 +228,8 @@ public final class CompactionScheduler {
    *
    * @param total bytes written since the start
    */
-  public void noteWrites(long total) {
-    if (total - notedBytes >= MANY_BYTES) {
-      busySeconds = clock.instant().getEpochSecond();
-    }
+  public void noteWrites(long total, NodeWrites node) {
+    activity.follow(total - notedBytes, node, clock.instant().getEpochSecond());
     boolean wasPeak = peak.lasts();
     peak.follow(total - notedBytes, options.get().levelBaseBytes());
     notedBytes = total;
@@ -252,12 +239,17 @@ public final class CompactionScheduler {
     }
   }
 
-  /** For how long the engine has had few writes. */
-  public long idleSeconds() {
-    return clock.instant().getEpochSecond() - busySeconds;
+  /** The same for an engine that is alone on its node. */
+  public void noteWrites(long total) {
+    noteWrites(total, new NodeWrites());
   }
 
-  /** Compacts the tables of these numbers for their tombstones. The caller holds no lock. */
+  /** For how long the engine has had few writes. */
+  public long idleSeconds() {
+    return activity.idleSeconds(clock.instant().getEpochSecond());
+  }
+
+  /** Compacts the tables of these numbers for the garbage under them. The caller holds no lock. */
   public void reclaim(Set<Long> tables) {
     reclaimable = Set.copyOf(tables);
     if (!tables.isEmpty()) {
@@ -305,11 +297,6 @@ public final class CompactionScheduler {
     synchronized (lock) {
       return List.of(written);
     }
-  }
-
-  /** Jobs that gave up in favour of level 0 since the start, and had finished nothing. */
-  public long yielded() {
-    return yielded.get();
   }
 
   /** Sizes that the levels of a tree may have. */
@@ -452,7 +439,7 @@ public final class CompactionScheduler {
     long room = callbacks.room().offer().atMost() + work.job().place().room().written();
     Levels levels = versions.durable().version().levels();
     synchronized (lock) {
-      shortage.add(work.compaction(), levels, new TableRoom.Offer(0, room));
+      shortage.add(work.compaction(), levels, new TableRoom.Offer(0, room, false));
     }
   }
 
@@ -483,9 +470,7 @@ public final class CompactionScheduler {
   private void keepFinished(RunningJob work) {
     RangeMerge part = work.parts().get(0);
     Slice end = part.keepFinished();
-    if (end == null) {
-      yielded.incrementAndGet();
-    } else {
+    if (end != null) {
       work.job().commitBefore(end, part.outputs(), callbacks.install());
       count(work);
     }
@@ -554,6 +539,9 @@ public final class CompactionScheduler {
         next = relief == null ? next : relief;
       }
       shortage.review(version.levels(), room);
+      if (next != null) {
+        next = new SmallFiles(shortage.shownIn(now), use).widen(next, room);
+      }
       Portion portion = fit(next, version, room);
       if (next != null && portion == null) {
         portion = shortage.mergeNewest(now, room);
@@ -612,12 +600,13 @@ public final class CompactionScheduler {
         }
         passedOver[choice.reason()] = 0;
         choice.passedOver().forEach(reason -> passedOver[reason]++);
-        portion = fit(choice.compaction(), version, room);
+        portion = fit(new SmallFiles(now, use).widen(choice.compaction(), room), version, room);
       }
       Situation now = situation(version.levels(), live);
       if (portion == null && !isLevelZeroNext(now, version)) {
         BlobPicker blobs = new BlobPicker(shortage.shownIn(now), use);
-        portion = fit(blobs.pick(room).orElse(null), version, room);
+        SmallFiles small = new SmallFiles(shortage.shownIn(now), use);
+        portion = fit(blobs.pick(room).or(() -> small.pick(room)).orElse(null), version, room);
       }
       return start(version, portion, use, live, false);
     }
@@ -669,7 +658,7 @@ public final class CompactionScheduler {
         live,
         now,
         List.of(passedOver),
-        now - Math.max(busySeconds, flushedSeconds) >= QUIET_SECONDS,
+        activity.isQuiet(now),
         peak.lasts(),
         toMove);
   }

@@ -26,10 +26,12 @@ final class OutputCuts {
    * @param from first key of the outputs; null for that of the compaction
    */
   OutputCuts(Compaction compaction, @Nullable Slice from, CompactionOptions options) {
-    boolean cut = compaction.outputLevel() > 0 && compaction.outputLevel() < Levels.LAST;
+    // These merges are there to make one table out of several.
+    boolean single =
+        compaction.outputLevel() == 0 || compaction.reason() == Compaction.Reason.FILES;
+    boolean cut = !single && compaction.outputLevel() < Levels.LAST;
     this.below = cut ? compaction.shape().tables(compaction.outputLevel() + 1) : List.of();
-    // The result of a merge within level 0 is one table: more would not help any read.
-    this.targetBytes = compaction.outputLevel() == 0 ? Long.MAX_VALUE : options.targetFileBytes();
+    this.targetBytes = single ? Long.MAX_VALUE : options.targetFileBytes();
     this.maxBelowBytes = maxGrandparentBytes(options);
     this.next = Levels.firstEndingAtOrAfter(below, from == null ? compaction.smallest() : from);
   }

@@ -19,7 +19,7 @@ import java.util.Set;
  * @param passedOver how often each reason of {@link DeepPicker} was due and another was preferred
  * @param quiet whether nothing has been flushed and little written for a while
  * @param peak whether writes are at a peak
- * @param reclaimable numbers of tables whose tombstones are worth a compaction
+ * @param reclaimable numbers of tables whose tombstones or shrunk values are worth a compaction
  */
 public record Situation(
     Levels levels,
@@ -77,7 +77,7 @@ public record Situation(
         .toList();
   }
 
-  /** Whether a table should move down for its tombstones. */
+  /** Whether a table should move down for the garbage under it. */
   boolean deletesMuch(TableMetadata table, int tombstonePercent) {
     return table.isDense(tombstonePercent)
         || (reclaimable.contains(table.number()) && live.noneBelow(table.largestSequence()));
@@ -90,6 +90,10 @@ public record Situation(
   boolean refersToMuch(int level, TableMetadata table, CompactionOptions options) {
     if (table.blobs().isEmpty()) {
       return false;
+    }
+    if (level == 0 && options.blobMinBytes() == 0) {
+      // Its values return to the tables, which a drain does only on deeper levels.
+      return true;
     }
     long below = 0;
     for (int deeper = level + 1; deeper < Levels.COUNT && below == 0; deeper++) {

@@ -115,7 +115,7 @@ public final class FlushJob {
         new TableOutput(
             store,
             versions::newFileNumber,
-            store.layout(Tier.UPPER),
+            store.layout(Tier.UPPER).forFlush(memtable.sizeBytes()),
             IoClass.FLUSH,
             () -> Overlap.ofFlush(versions.durable().version(), memtable.iterator()));
     boolean finished = false;

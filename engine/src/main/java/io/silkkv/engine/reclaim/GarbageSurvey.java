@@ -23,30 +23,46 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * Weighs the {@link Garbage} of tombstones against the cost of moving them one level down. Reads
- * index blocks where a range tombstone ends within a table, and no data. Used by one thread, which
- * holds the version and the memtable.
+ * Weighs the {@link Garbage} under tombstones and {@link ShrunkValues} against the cost of moving
+ * them one level down. For tombstones it reads only index blocks, where a range ends within a
+ * table. Used by one thread, which holds the version and the memtable.
  */
 final class GarbageSurvey {
-  /** What a flush counts as at least: it takes 2,560 dead entries or 1 MiB of garbage. */
+  /**
+   * What a flush counts as at least: an idle engine needs 2,560 dead entries or 1 MiB of garbage.
+   */
   private static final long LEAST_FLUSH_COST = 10L << 20;
 
-  private final Levels levels;
-  private final Map<Long, TableFile> files = new HashMap<>();
+  /** Tables that one survey samples. It holds a version, and so keeps obsolete files on disk. */
+  private static final int MOST_SAMPLED = 8;
 
-  GarbageSurvey(Version version) {
+  private final Levels levels;
+  private final Effort effort;
+  private final ShrunkValues shrunk;
+  private final Map<Long, TableFile> files = new HashMap<>();
+  private int samplesWanted;
+
+  GarbageSurvey(Version version, Effort effort) {
     this.levels = version.levels();
+    this.effort = effort;
+    this.shrunk = new ShrunkValues(version);
     for (int level = 0; level < Levels.COUNT; level++) {
       version.tables(level).forEach(file -> files.put(file.metadata().number(), file));
     }
   }
 
-  /** Numbers of the tables whose tombstones pay for a compaction. */
-  Set<Long> worthCompacting() {
+  /**
+   * Numbers of the tables whose garbage pays for a compaction.
+   *
+   * @param samples what earlier surveys found under each table; this one updates it
+   */
+  Set<Long> worthCompacting(Map<Long, Garbage> samples) {
+    samples.keySet().retainAll(files.keySet());
     Set<Long> numbers = new HashSet<>();
     for (int level = 0; level < Levels.LAST; level++) {
       for (TableMetadata table : levels.tables(level)) {
-        if (table.hasDeletions() && isWorthCompacting(level, table)) {
+        long cost = cost(level, table.smallest(), table.largest());
+        if (tombstonesPay(level, table, cost) || shrunkValuesPay(level, table, cost, samples)) {
           numbers.add(table.number());
         }
       }
@@ -54,22 +70,50 @@ final class GarbageSurvey {
     return numbers;
   }
 
-  private boolean isWorthCompacting(int level, TableMetadata table) {
+  /** Whether {@link #worthCompacting} has left no table for the next survey to sample. */
+  boolean isComplete() {
+    return samplesWanted <= MOST_SAMPLED;
+  }
+
+  private boolean tombstonesPay(int level, TableMetadata table, long cost) {
+    if (!table.hasDeletions()) {
+      return false;
+    }
     List<TableMetadata> met = met(level, table.smallest(), table.largest());
-    Garbage points = new Garbage(table.deletions(), table.deletions() * entryBytes(met));
-    return points
-        .plus(under(level, file(table).ranges()))
-        .paysFor(cost(level, table.smallest(), table.largest()));
+    // The mean entry is a generous guess. Under load, only a sample may speak for point tombstones.
+    Garbage points =
+        effort == Effort.BUSY
+            ? Garbage.NONE
+            : new Garbage(table.deletions(), table.deletions() * entryBytes(met));
+    return effort.pays(points.plus(under(level, file(table).ranges())), cost);
+  }
+
+  private boolean shrunkValuesPay(
+      int level, TableMetadata table, long cost, Map<Long, Garbage> samples) {
+    if (!effort.pays(shrunk.atMost(level, file(table)), cost)) {
+      return false;
+    }
+    if (!samples.containsKey(table.number()) && ++samplesWanted <= MOST_SAMPLED) {
+      samples.put(table.number(), shrunk.under(level, file(table)));
+    }
+    return effort.pays(samples.getOrDefault(table.number(), Garbage.NONE), cost);
+  }
+
+  /** Whether the shrunk values of a memtable pay for its flush and the compaction after it. */
+  boolean shrunkValuesPayFlush(MemTable memtable) {
+    long cost = flushCost(memtable);
+    long all = files.values().stream().mapToLong(file -> file.metadata().dataBytes()).sum();
+    return effort.pays(new Garbage(0, all), cost) && effort.pays(shrunk.under(memtable), cost);
   }
 
   /** Whether the tombstones of a memtable pay for its flush and the compaction after it. */
-  boolean isWorthFlushing(MemTable memtable) {
+  boolean tombstonesPayFlush(MemTable memtable) {
+    long cost = flushCost(memtable);
     RangeDeletions ranges = memtable.ranges();
     Garbage garbage = under(0, ranges);
     try (InternalIterator entries = memtable.iterator()) {
-      long cost = Math.max(LEAST_FLUSH_COST, memtable.sizeBytes() + cost(entries, ranges));
       Slice deleted = null;
-      for (entries.seekToFirst(); entries.valid() && !garbage.paysFor(cost); entries.next()) {
+      for (entries.seekToFirst(); entries.valid() && !effort.pays(garbage, cost); entries.next()) {
         Slice key = entries.key();
         if (deleted != null && key.equals(deleted)) {
           garbage = garbage.plus(new Garbage(0, entries.value().length()));
@@ -80,7 +124,7 @@ final class GarbageSurvey {
           garbage = garbage.plus(new Garbage(1, entryBytes(met(0, key, key))));
         }
       }
-      return garbage.paysFor(cost);
+      return effort.pays(garbage, cost);
     }
   }
 
@@ -114,6 +158,12 @@ final class GarbageSurvey {
       bytes += table.dataBytes();
     }
     return sum / Math.max(1, bytes);
+  }
+
+  private long flushCost(MemTable memtable) {
+    try (InternalIterator entries = memtable.iterator()) {
+      return Math.max(LEAST_FLUSH_COST, memtable.sizeBytes() + cost(entries, memtable.ranges()));
+    }
   }
 
   /** The cost for the key range of a memtable, which is not empty. */

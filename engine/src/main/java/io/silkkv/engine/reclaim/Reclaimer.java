@@ -4,6 +4,8 @@ import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.Version;
 import io.silkkv.engine.version.VersionSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -11,10 +13,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Makes deletes take effect when no writes push them down the tree. Once an engine is idle, it asks
- * for the flushes and compactions that a {@link GarbageSurvey} finds worth their cost. A range
- * tombstone that frees a memtable's worth of tables is flushed under load too. Nothing is stored,
- * so a restart comes to the same result.
+ * Frees the space of deleted and shrunk values when no writes push them down the tree. It asks for
+ * the flushes and compactions that a {@link GarbageSurvey} finds worth the {@link Effort}. Under
+ * load it flushes only for a range tombstone that frees a memtable's worth of tables. Nothing is
+ * stored, so a restart comes to the same result.
  *
  * <p>One thread at a time calls {@link #due}, and one at a time {@link #run}.
  */
@@ -24,6 +26,12 @@ public final class Reclaimer {
 
   /** Least time between two surveys of memtables, and so between two flushes for tombstones. */
   private static final long PAUSE_SECONDS = 10;
+
+  /** Least time between two surveys of a tree under load, which changes all the time. */
+  private static final long BUSY_PAUSE_SECONDS = 30;
+
+  /** A memtable is sampled again when this part of its entries is new. */
+  private static final int NEW_ONE_IN = 4;
 
   /**
    * The engine whose deletes are meant.
@@ -40,15 +48,26 @@ public final class Reclaimer {
       Consumer<Set<Long>> compact) {}
 
   /** What a survey of a memtable depends on. */
-  private record Question(long lastTombstone, boolean idle) {}
+  private record Question(long lastTombstone, Effort effort) {}
+
+  /** What a survey of the tables depends on. */
+  private record Tree(Levels levels, Effort effort) {}
+
+  /** The last sample of a memtable, which is told from the next by the flush before it. */
+  private record Sampled(long flushedSequence, long entries, Effort effort) {}
 
   private final VersionSet versions;
   private final LongSupplier nanoTime;
   private final Engine engine;
 
+  /** What lies under each sampled table. Confined to {@link #run}. */
+  private final Map<Long, Garbage> samples = new HashMap<>();
+
   // Written by run only.
-  private volatile Levels surveyedTree = Levels.EMPTY;
-  private volatile Question answered = new Question(0, false);
+  private volatile Tree surveyed = new Tree(Levels.EMPTY, Effort.BUSY);
+  private volatile long surveyedAt;
+  private volatile Question answered = new Question(0, Effort.BUSY);
+  private volatile Sampled sampled = new Sampled(0, 0, Effort.BUSY);
   private volatile long pausedUntil;
 
   /**
@@ -59,23 +78,28 @@ public final class Reclaimer {
     this.nanoTime = nanoTime;
     this.engine = engine;
     this.pausedUntil = nanoTime.getAsLong();
+    this.surveyedAt = pausedUntil;
   }
 
   /** Whether something has changed since the last {@link #run}. Does not wait. */
-  public boolean due() {
-    return isOpen(question(engine.active.get())) || isTreeDue();
+  public boolean due(boolean diskFull) {
+    Effort effort = effort(diskFull);
+    MemTable memtable = engine.active.get();
+    return isOpen(new Question(memtable.lastTombstone(), effort))
+        || isSampleDue(memtable, effort)
+        || isTreeDue(effort);
   }
 
   /** Surveys what has changed, and asks for the work that pays. May read files. */
-  public void run() {
+  public void run(boolean diskFull) {
+    Effort effort = effort(diskFull);
     Version version = versions.pin().version();
     try {
-      if (isTreeDue()) {
-        surveyedTree = version.levels();
-        engine.compact.accept(new GarbageSurvey(version).worthCompacting());
+      if (isTreeDue(effort)) {
+        surveyTree(version, effort);
       }
       MemTable memtable = engine.active.get();
-      if (isWorthFlushing(memtable, version) && memtable == engine.active.get()) {
+      if (isWorthFlushing(memtable, version, effort) && memtable == engine.active.get()) {
         engine.flush.run();
       }
     } finally {
@@ -83,41 +107,92 @@ public final class Reclaimer {
     }
   }
 
-  private boolean isWorthFlushing(MemTable memtable, Version version) {
-    Question question = question(memtable);
-    if (!isOpen(question) || !memtable.tryRetain()) {
+  private void surveyTree(Version version, Effort effort) {
+    var survey = new GarbageSurvey(version, effort);
+    Set<Long> tables = survey.worthCompacting(samples);
+    surveyedAt = nanoTime.getAsLong();
+    if (survey.isComplete()) {
+      surveyed = new Tree(version.levels(), effort);
+    }
+    engine.compact.accept(tables);
+  }
+
+  private boolean isWorthFlushing(MemTable memtable, Version version, Effort effort) {
+    if (!memtable.tryRetain()) {
       return false;
     }
     try {
-      answered = question;
-      boolean freesMuch =
-          version.levels().bytesCovered(0, memtable.ranges()) >= memtable.limitBytes();
-      if (!freesMuch && !question.idle) {
-        return false;
-      }
-      pausedUntil = nanoTime.getAsLong() + TimeUnit.SECONDS.toNanos(PAUSE_SECONDS);
-      return freesMuch || new GarbageSurvey(version).isWorthFlushing(memtable);
+      // Asked first, because a survey of tombstones begins a pause.
+      boolean sampleIsDue = isSampleDue(memtable, effort);
+      return tombstonesPay(memtable, version, effort)
+          || (sampleIsDue && shrunkValuesPay(memtable, version, effort));
     } finally {
       memtable.release();
     }
   }
 
-  private Question question(MemTable memtable) {
-    return new Question(memtable.lastTombstone(), isIdle());
+  private boolean tombstonesPay(MemTable memtable, Version version, Effort effort) {
+    var question = new Question(memtable.lastTombstone(), effort);
+    if (!isOpen(question)) {
+      return false;
+    }
+    answered = question;
+    boolean freesMuch =
+        version.levels().bytesCovered(0, memtable.ranges()) >= memtable.limitBytes();
+    if (!freesMuch && effort == Effort.BUSY) {
+      return false;
+    }
+    pause();
+    return freesMuch || new GarbageSurvey(version, effort).tombstonesPayFlush(memtable);
+  }
+
+  private boolean shrunkValuesPay(MemTable memtable, Version version, Effort effort) {
+    sampled = new Sampled(flushedSequence(), memtable.entryCount(), effort);
+    boolean pays = new GarbageSurvey(version, effort).shrunkValuesPayFlush(memtable);
+    if (pays) {
+      pause();
+    }
+    return pays;
   }
 
   private boolean isOpen(Question question) {
+    return question.lastTombstone > 0 && !question.equals(answered) && !isPaused();
+  }
+
+  private boolean isSampleDue(MemTable memtable, Effort effort) {
+    Sampled last = sampled;
+    long known =
+        last.flushedSequence == flushedSequence() && last.effort == effort ? last.entries : 0;
+    return effort != Effort.BUSY
+        && memtable.entryCount() > known + known / NEW_ONE_IN
+        && !isPaused();
+  }
+
+  private boolean isTreeDue(Effort effort) {
+    Levels levels = versions.durable().version().levels();
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(nanoTime.getAsLong() - surveyedAt);
+    return (effort != Effort.BUSY || seconds >= BUSY_PAUSE_SECONDS)
+        && levels.count() > 0
+        && !new Tree(levels, effort).equals(surveyed);
+  }
+
+  private void pause() {
+    pausedUntil = nanoTime.getAsLong() + TimeUnit.SECONDS.toNanos(PAUSE_SECONDS);
+  }
+
+  private boolean isPaused() {
     // Compared by difference: the clock may overflow.
-    return question.lastTombstone > 0
-        && !question.equals(answered)
-        && nanoTime.getAsLong() - pausedUntil >= 0;
+    return nanoTime.getAsLong() - pausedUntil < 0;
   }
 
-  private boolean isTreeDue() {
-    return isIdle() && !versions.durable().version().levels().equals(surveyedTree);
+  private long flushedSequence() {
+    return versions.durable().flushed().position().sequence();
   }
 
-  private boolean isIdle() {
-    return engine.idleSeconds.getAsLong() >= IDLE_SECONDS;
+  private Effort effort(boolean diskFull) {
+    if (engine.idleSeconds.getAsLong() < IDLE_SECONDS) {
+      return Effort.BUSY;
+    }
+    return diskFull ? Effort.DISK_FULL : Effort.IDLE;
   }
 }

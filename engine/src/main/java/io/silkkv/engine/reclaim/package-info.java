@@ -1,4 +1,4 @@
-/** Finds the tombstones that are worth a flush or a compaction which no write would bring about. */
+/** Finds the garbage that is worth a flush or a compaction which no write would bring about. */
 @NullMarked
 package io.silkkv.engine.reclaim;
 

@@ -30,6 +30,12 @@ public record BlobCensus(Map<Long, BlobShare> files) {
     return files.values().stream().mapToLong(BlobShare::fileBytes).sum();
   }
 
+  /** What all tables together refer to in one file. */
+  public long liveBytes(long number) {
+    BlobShare file = files.get(number);
+    return file == null ? 0 : file.liveBytes();
+  }
+
   /** Values that no table refers to. Those that newer entries hide are not known yet. */
   public long garbageBytes() {
     return files.values().stream().mapToLong(BlobShare::garbageBytes).sum();

@@ -164,6 +164,12 @@ public record TableMetadata(
     return bytes;
   }
 
+  /** What compression leaves of a byte of its keys and values; at most 1. */
+  public double storedPerRawByte() {
+    long stored = dataBytes();
+    return stored >= rawBytes ? 1 : (double) stored / rawBytes;
+  }
+
   /** Of a table that was just written: its own blob file, which alone is younger than it. */
   Optional<BlobShare> ownBlobs() {
     return blobs.stream().filter(share -> share.number() > number).findFirst();

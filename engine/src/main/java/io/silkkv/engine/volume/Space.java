@@ -5,8 +5,15 @@ package io.silkkv.engine.volume;
  *
  * @param reserveBytes what must stay free
  * @param slow whether small writes have taken too long lately
+ * @param full whether the owner refuses writes until space is freed
  */
-public record Space(long totalBytes, long freeBytes, long reserveBytes, boolean slow) {
+public record Space(
+    long totalBytes, long freeBytes, long reserveBytes, boolean slow, boolean full) {
+  /** A volume that is full when its reserve is touched. */
+  public Space(long totalBytes, long freeBytes, long reserveBytes, boolean slow) {
+    this(totalBytes, freeBytes, reserveBytes, slow, freeBytes < reserveBytes);
+  }
+
   /** Free bytes beyond the reserve; may be negative. */
   long room() {
     return freeBytes - reserveBytes;

@@ -25,6 +25,9 @@ public final class TableRoom {
   /** Set before the first engine opens. */
   private volatile Supplier<Space> space = () -> UNLIMITED;
 
+  /** Written by whoever asks for an offer. */
+  private volatile boolean full;
+
   /** Leased and not written yet. */
   @GuardedBy("this")
   private long leased;
@@ -34,8 +37,9 @@ public final class TableRoom {
    *
    * @param bytes without bringing the node much nearer to refusing writes
    * @param atMost if nothing smaller is possible; may be negative
+   * @param full whether writes are refused until space is freed
    */
-  public record Offer(long bytes, long atMost) {}
+  public record Offer(long bytes, long atMost, boolean full) {}
 
   /**
    * @param unflushedBytes of all memtables
@@ -61,7 +65,14 @@ public final class TableRoom {
     synchronized (this) {
       usable -= leased;
     }
-    return new Offer(Math.min(usable, (usable + floor(now) - now.reserveBytes()) / 2), usable);
+    full = now.full();
+    long bytes = Math.min(usable, (usable + floor(now) - now.reserveBytes()) / 2);
+    return new Offer(bytes, usable, now.full());
+  }
+
+  /** Whether the disk was full at the last {@link #offer}. Does not ask the file system. */
+  public boolean isFull() {
+    return full;
   }
 
   private long beyondFloor(Space now) {

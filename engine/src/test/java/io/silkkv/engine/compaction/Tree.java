@@ -27,7 +27,12 @@ final class Tree {
       int tombstonePercent,
       long fileTtlSeconds,
       boolean keyVersions)
-      implements CompactionOptions {}
+      implements CompactionOptions {
+    @Override
+    public long blobMinBytes() {
+      return 4096;
+    }
+  }
 
   /** Base size 1000, factor 10, tables of 100, 4 tables start a merge of level 0. */
   static final CompactionOptions OPTIONS = options(0, 0);

@@ -34,7 +34,8 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
         first.totalBytes(),
         data.freeBytesNow() + further().mapToLong(DiskWatch::room).sum(),
         first.reserveBytes(),
-        false);
+        false,
+        first.full());
   }
 
   /** What runs when the node may have become full, or has room again. */

@@ -1,0 +1,30 @@
+package io.silkkv.engine.compaction;
+
+/**
+ * What all engines of a node wrote between two heartbeats, for their {@link WriteActivity}.
+ * Confined to the thread of the heartbeat.
+ */
+public final class NodeWrites {
+  /** The reports of one heartbeat. */
+  record Total(long bytes, int engines) {
+    static final Total NONE = new Total(0, 0);
+  }
+
+  private Total current = Total.NONE;
+  private Total last = Total.NONE;
+
+  /** Begins a heartbeat, before any engine reports. */
+  public void beat() {
+    last = current;
+    current = Total.NONE;
+  }
+
+  void report(long bytes) {
+    current = new Total(current.bytes + bytes, current.engines + 1);
+  }
+
+  /** The total of the previous heartbeat, which is complete. */
+  Total last() {
+    return last;
+  }
+}

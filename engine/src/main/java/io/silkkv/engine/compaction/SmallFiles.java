@@ -1,0 +1,280 @@
+package io.silkkv.engine.compaction;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.compaction.Compaction.Reason;
+import io.silkkv.engine.version.BlobCensus;
+import io.silkkv.engine.version.BlobShare;
+import io.silkkv.engine.version.Levels;
+import io.silkkv.engine.version.TableMetadata;
+import io.silkkv.engine.volume.TableRoom;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Keeps the number of files in proportion to the data. Tables of ascending or descending keys
+ * overlap nothing, so no other rule would ever merge them, however small they are.
+ *
+ * <p>A job that moves small tables down takes their small neighbours and blob files along ({@link
+ * #widen}). That needs no job of its own, so it also works while deeper jobs are paused. Small
+ * files that no write comes near are merged in place ({@link #pick}).
+ *
+ * <p>A file is rewritten only together with at least half as many other bytes. Sizes therefore grow
+ * geometrically, and both the small files and the rewrites of a byte are logarithmic in number.
+ * Sizes count before compression, because that is the work of a rewrite.
+ *
+ * <p>A pure function of the {@link Situation}.
+ */
+final class SmallFiles {
+  /** A file is small below this part of the target size. */
+  private static final int SMALL_ONE_IN = 4;
+
+  /** Rewriting this part of the target size costs no more than the fsyncs of another file. */
+  private static final int NEGLIGIBLE_ONE_IN = 256;
+
+  private static final int REWRITTEN_PER_BYTE = 2;
+
+  /** As in the output of a merge, this many bytes in blob files count as one of the table. */
+  private static final int REFERRED_PER_BYTE = 8;
+
+  /** Files that a job of its own must save. */
+  private static final int LEAST_SAVED = 3;
+
+  /** Small tables of one level that a job takes. */
+  private static final int MOST_TABLES = 128;
+
+  /** What the tables of a job refer to in one blob file. */
+  private record Values(long file, long storedBytes, long rawBytes) {
+    Values plus(Values other) {
+      return new Values(file, storedBytes + other.storedBytes, rawBytes + other.rawBytes);
+    }
+  }
+
+  private final Situation now;
+  private final Levels levels;
+  private final CompactionOptions options;
+  private final Set<Long> busy;
+  private final BlobCensus census;
+  private final long smallBytes;
+
+  SmallFiles(Situation now, CompactionOptions options) {
+    this.now = now;
+    this.levels = now.levels();
+    this.options = options;
+    this.busy = now.busy();
+    this.census = BlobCensus.of(levels);
+    this.smallBytes = options.targetFileBytes() / SMALL_ONE_IN;
+  }
+
+  /** The job with the small files that it should take along, if the disk has room for them. */
+  Compaction widen(Compaction job, TableRoom.Offer room) {
+    if (job.isFree()
+        || job.isRewrite()
+        || !job.between().isEmpty()
+        || !job.inputs().stream().allMatch(this::isSmall)) {
+      return job;
+    }
+    Compaction wider = withBlobFiles(withNeighbours(job.level() == 0 ? withLevelZero(job) : job));
+    return canStart(wider, room) ? wider : job;
+  }
+
+  /** A merge of adjacent small tables, or of the small blob files of one table. */
+  Optional<Compaction> pick(TableRoom.Offer room) {
+    for (int level = Levels.LAST; level > 0; level--) {
+      int first = 0;
+      while (first < levels.tables(level).size()) {
+        List<TableMetadata> run = runFrom(level, first);
+        if (!run.isEmpty()) {
+          Compaction job =
+              withBlobFiles(new Compaction(levels, level, level, run, List.of(), Reason.FILES));
+          int saved = run.size() - 1 + Math.max(0, job.drained().size() - 1);
+          if (saved >= LEAST_SAVED && canStart(job, room)) {
+            return Optional.of(job);
+          }
+        }
+        first += Math.max(1, run.size());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Fewer files free no space, so they must not take the last of it. */
+  private boolean canStart(Compaction job, TableRoom.Offer room) {
+    return job.bytes() <= room.bytes() && !now.conflicts(job, busy);
+  }
+
+  /** Adds the oldest small tables of level 0, unless much of the base level lies between them. */
+  private Compaction withLevelZero(Compaction job) {
+    List<TableMetadata> newestFirst = levels.tables(0);
+    int from = newestFirst.size();
+    long bytes = 0;
+    while (from > 0 && isSmall(newestFirst.get(from - 1)) && bytes < options.targetFileBytes()) {
+      from--;
+      bytes += cost(newestFirst.get(from));
+    }
+    List<TableMetadata> inputs = newestFirst.subList(from, newestFirst.size());
+    if (!inputs.containsAll(job.inputs())) {
+      return job;
+    }
+    List<TableMetadata> met =
+        levels.overlapping(job.outputLevel(), KeyRange.smallest(inputs), KeyRange.largest(inputs));
+    return pays(bytes, cost(met) - cost(job.overlapped()))
+        ? new Compaction(levels, 0, job.outputLevel(), inputs, met, job.reason())
+        : job;
+  }
+
+  /** Adds small tables of the output level on both sides, up to half of the target size. */
+  private Compaction withNeighbours(Compaction job) {
+    int level = job.outputLevel();
+    List<TableMetadata> tables = levels.tables(level);
+    int from = Levels.firstEndingAtOrAfter(tables, job.smallest());
+    int to = from + job.overlapped().size();
+    Compaction wider = job;
+    while (to - from < MOST_TABLES && size(wider.tables()) < options.targetFileBytes() / 2) {
+      if (from > 0
+          && takes(wider, tables.get(from - 1))
+          && maySpan(level, tables.get(from - 1).largest(), wider.smallest())) {
+        from--;
+      } else if (to < tables.size()
+          && takes(wider, tables.get(to))
+          && maySpan(level, wider.largest(), tables.get(to).smallest())) {
+        to++;
+      } else {
+        break;
+      }
+      List<TableMetadata> met = tables.subList(from, to);
+      wider = new Compaction(levels, job.level(), level, job.inputs(), met, job.reason());
+    }
+    return wider;
+  }
+
+  private boolean takes(Compaction job, TableMetadata neighbour) {
+    return isSmall(neighbour) && pays(cost(job.tables()), cost(neighbour));
+  }
+
+  /** Drains the smallest blob files, as long as each is comparable to one that the job writes. */
+  private Compaction withBlobFiles(Compaction job) {
+    List<Values> smallestFirst = smallBlobFiles(job);
+    long outputs = 1 + size(job.tables()) / options.targetFileBytes();
+    long separated = cost(job.inputs().stream().filter(this::holdsLargeValues).toList());
+    long bytes = separated;
+    int count = 0;
+    for (int i = 0; i < smallestFirst.size() && bytes < options.targetFileBytes(); i++) {
+      long next = smallestFirst.get(i).rawBytes;
+      count = pays(bytes / outputs, next) ? i + 1 : count;
+      bytes += next;
+    }
+    // Each output gets a blob file, which it may not have needed otherwise.
+    return separated == 0 && count <= outputs
+        ? job
+        : job.draining(
+            smallestFirst.stream().limit(count).map(Values::file).collect(Collectors.toSet()));
+  }
+
+  /** Only files that the job can free, because no other table refers to them. */
+  private List<Values> smallBlobFiles(Compaction job) {
+    Map<Long, Values> byFile = new TreeMap<>();
+    for (TableMetadata table : job.tables()) {
+      smallShares(table).forEach(values -> byFile.merge(values.file, values, Values::plus));
+    }
+    return byFile.values().stream()
+        .filter(values -> !busy.contains(values.file))
+        .filter(values -> values.storedBytes == census.liveBytes(values.file))
+        .sorted(Comparator.comparingLong(Values::rawBytes))
+        .toList();
+  }
+
+  /** The most small tables from an index on that are worth merging into one; may be empty. */
+  private List<TableMetadata> runFrom(int level, int first) {
+    List<TableMetadata> tables = levels.tables(level);
+    int limit = Math.min(tables.size(), first + MOST_TABLES);
+    int end = first;
+    long size = 0;
+    long bytes = 0;
+    long largest = 0;
+    for (int at = first; at < limit && isSmall(tables.get(at)); at++) {
+      TableMetadata next = tables.get(at);
+      size += Math.max(size(next), smallShares(next).stream().mapToLong(Values::rawBytes).sum());
+      if (at > first && (size > options.targetFileBytes() || !mayExtend(level, first, at))) {
+        break;
+      }
+      bytes += cost(next);
+      largest = Math.max(largest, cost(next));
+      end = at == first || pays(bytes - largest, largest) ? at + 1 : end;
+    }
+    return tables.subList(first, end);
+  }
+
+  /** Whether a run that takes one more table can still move down in a bounded job. */
+  private boolean mayExtend(int level, int first, int next) {
+    List<TableMetadata> tables = levels.tables(level);
+    return maySpan(level, tables.get(next - 1).largest(), tables.get(next).smallest())
+        && Levels.bytes(below(level, tables.get(first).smallest(), tables.get(next).largest()))
+            <= OutputCuts.maxGrandparentBytes(options);
+  }
+
+  /** A table that spans a gap would later rewrite the tables that lie below the gap. */
+  private boolean maySpan(int level, Slice from, Slice to) {
+    return below(level, from, to).stream()
+        .allMatch(table -> table.covers(from) || table.covers(to));
+  }
+
+  private List<TableMetadata> below(int level, Slice from, Slice to) {
+    return level == Levels.LAST ? List.of() : levels.overlapping(level + 1, from, to);
+  }
+
+  /** Whether a job that writes some bytes anyway should rewrite more to save a file. */
+  private boolean pays(long bytes, long more) {
+    return more
+        <= Math.max(REWRITTEN_PER_BYTE * bytes, options.targetFileBytes() / NEGLIGIBLE_ONE_IN);
+  }
+
+  /** False for a table that no job may take. */
+  private boolean isSmall(TableMetadata table) {
+    return size(table) < smallBytes && !busy.contains(table.number());
+  }
+
+  /** Whether most of a table goes to a blob file when it is rewritten, as after a small flush. */
+  private boolean holdsLargeValues(TableMetadata table) {
+    return options.blobMinBytes() > 0
+        && table.blobs().isEmpty()
+        && table.rawBytes() / Math.max(1, table.entries() - table.deletions())
+            >= options.blobMinBytes();
+  }
+
+  /** Its shares of small blob files. A large file with few live values is the collector's. */
+  private List<Values> smallShares(TableMetadata table) {
+    double stored = table.storedPerRawByte();
+    return table.blobs().stream()
+        .filter(share -> share.valueBytes() / stored < smallBytes)
+        .map(share -> values(share, stored))
+        .toList();
+  }
+
+  private static Values values(BlobShare share, double storedPerRawByte) {
+    return new Values(
+        share.number(), share.liveBytes(), (long) (share.liveBytes() / storedPerRawByte));
+  }
+
+  /** What a table counts towards the target size. */
+  private static long size(TableMetadata table) {
+    return Math.max(cost(table), table.rawBytes() / REFERRED_PER_BYTE);
+  }
+
+  private static long size(List<TableMetadata> tables) {
+    return tables.stream().mapToLong(SmallFiles::size).sum();
+  }
+
+  /** Bytes to rewrite a table while its blob files stay. */
+  private static long cost(TableMetadata table) {
+    return (long) (table.fileBytes() / table.storedPerRawByte());
+  }
+
+  private static long cost(List<TableMetadata> tables) {
+    return tables.stream().mapToLong(SmallFiles::cost).sum();
+  }
+}

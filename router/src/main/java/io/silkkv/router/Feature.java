@@ -50,7 +50,9 @@ public enum Feature {
    */
   INTENT_BUDGET(7),
   /** Prepares that cast the last vote of a transaction, and commit their part at once. */
-  DECIDING_VOTES(7);
+  DECIDING_VOTES(7),
+  /** Deletes of expired keys that say what the leader has read. */
+  EXPIRY_HINTS(7);
 
   /** The highest level that this build understands. */
   public static final int SUPPORTED_LEVEL = 7;

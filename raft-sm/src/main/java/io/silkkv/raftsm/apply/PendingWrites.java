@@ -8,6 +8,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.api.WriteBatch.Mutation;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.command.Update;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -132,9 +133,20 @@ final class PendingWrites {
     return isLive(state) ? state.expiresAt() : 0;
   }
 
-  /** Whether its time has passed, and nothing has deleted it yet. */
-  boolean hasExpired(Slice key) {
-    return VersionedValue.isOver(state(key).expiresAt(), clock);
+  /** Whether the key's time has passed, and nothing has deleted it yet. */
+  boolean hasExpired(Update.Expire expire) {
+    Slice key = expire.key();
+    // A shortcut to the same answer, which reads no file.
+    return (VersionedValue.isOver(expire.expiresAt(), clock)
+            && unchangedSince(key, expire.sequence()))
+        || VersionedValue.isOver(state(key).expiresAt(), clock);
+  }
+
+  private boolean unchangedSince(Slice key, long sequence) {
+    return recall(key) == null
+        && (before == null
+            ? engine.unchangedSince(key, sequence)
+            : before.unchangedSince(key, sequence));
   }
 
   private boolean isLive(KeyState state) {

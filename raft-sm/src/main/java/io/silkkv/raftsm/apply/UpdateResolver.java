@@ -69,7 +69,7 @@ final class UpdateResolver {
       own.add(new WriteBatch.Put(put.key(), put.value(), own.expiresAt(put.key())));
     } else if (update instanceof Update.Plain plain) {
       own.add(plain.mutation());
-    } else if (own.hasExpired(update.key())) {
+    } else if (own.hasExpired((Update.Expire) update)) {
       own.add(new WriteBatch.Delete(update.key(), true));
     }
     return null;

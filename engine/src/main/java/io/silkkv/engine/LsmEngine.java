@@ -249,7 +249,7 @@ public final class LsmEngine implements StorageEngine {
 
   private void note() {
     stalls.note(stallCause());
-    compactions.noteWrites(writer.writtenBytes());
+    compactions.noteWrites(writer.writtenBytes(), resources.heartbeat().writes());
     store.findLoss(versions.durable().version(), damaged);
     resumeAfterShortage();
   }

@@ -7,9 +7,12 @@ import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.flush.FlushQueue;
 import io.silkkv.engine.flush.PendingFlush;
 import io.silkkv.engine.memtable.MemTable;
+import io.silkkv.engine.range.RangeDeletion;
 import io.silkkv.engine.read.PublishedState;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.VersionEdit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -65,17 +68,24 @@ final class EngineWriter {
     MemTable memtable = active;
     long before = memtable.sizeBytes();
     long sequence = lastSequence - batch.count();
+    List<RangeDeletion> ranges = new ArrayList<>();
     for (WriteBatch.Mutation mutation : batch.mutations()) {
       long at = ++sequence;
       mutation.accept(
           put -> memtable.add(put, at),
           delete -> memtable.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
-          range -> memtable.addRange(range.start(), range.end(), at));
+          range -> ranges.add(new RangeDeletion(range.start().copy(), range.end().copy(), at)));
+    }
+    if (!ranges.isEmpty()) {
+      memtable.addRanges(ranges);
     }
     writtenBytes.setRelease(writtenBytes.getPlain() + memtable.sizeBytes() - before);
     state.publish(position, batch.clock());
     if (!batch.isEmpty()) {
       memory.wrote();
+    }
+    if (!ranges.isEmpty()) {
+      memory.wroteRanges(memtable.rangeWeight());
     }
   }
 

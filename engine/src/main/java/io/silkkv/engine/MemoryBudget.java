@@ -3,8 +3,10 @@ package io.silkkv.engine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.memtable.SlabPool;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The victim is the memtable with the largest product of size and age. By age alone, tiny
  * memtables would free too little for their fsyncs. By size alone, idle ones would keep their
  * memory and leave none to a busy one. Close to a stall only size counts.
+ *
+ * <p>Range deletions are on the heap, and take no slab. Their weights have a budget of the same
+ * size.
  *
  * <p>Thread-safe; its lock is a leaf.
  */
@@ -37,6 +42,10 @@ final class MemoryBudget {
   /** Those that were asked or have rotated, until they are seen to have flushed. */
   @GuardedBy("lock")
   private final Set<Account> flushing = new LinkedHashSet<>();
+
+  /** Sum over the accounts. */
+  @GuardedBy("lock")
+  private long allRangeWeight;
 
   /**
    * @param nanoTime a clock that never goes back, in nanoseconds
@@ -142,6 +151,9 @@ final class MemoryBudget {
     /** Size of the memtable at the last check. Confined to the engine's writer. */
     private long checkedBytes;
 
+    /** Of the memtable's range deletions. Guarded by the lock. */
+    private long rangeWeight;
+
     private Account(LongSupplier activeBytes, LongSupplier waitingBytes, Runnable wanted) {
       this.activeBytes = activeBytes;
       this.waitingBytes = waitingBytes;
@@ -166,6 +178,28 @@ final class MemoryBudget {
         checkedBytes = held;
         check();
       }
+    }
+
+    /** The range deletions of the engine's memtable have grown to a weight. */
+    void wroteRanges(long weight) {
+      Optional<Account> heaviest;
+      synchronized (lock) {
+        setRangeWeight(weight);
+        if (allRangeWeight < limitBytes) {
+          return;
+        }
+        heaviest =
+            accounts.stream()
+                .filter(each -> each.rangeWeight > 0 && each.mayBeAsked())
+                .max(Comparator.comparingLong(each -> each.rangeWeight));
+      }
+      heaviest.ifPresent(Account::ask);
+    }
+
+    @GuardedBy("lock")
+    private void setRangeWeight(long weight) {
+      allRangeWeight += weight - rangeWeight;
+      rangeWeight = weight;
     }
 
     /** Asks for a rotation if there are writes. */
@@ -195,6 +229,7 @@ final class MemoryBudget {
       checkedBytes = 0;
       synchronized (lock) {
         hasWrites = false;
+        setRangeWeight(0);
         rotationWanted = false;
         flushing.add(this);
       }
@@ -215,6 +250,7 @@ final class MemoryBudget {
     /** The engine is gone. */
     void close() {
       synchronized (lock) {
+        setRangeWeight(0);
         accounts.remove(this);
         flushing.remove(this);
       }

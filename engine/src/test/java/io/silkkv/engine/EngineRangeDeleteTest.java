@@ -89,6 +89,22 @@ class EngineRangeDeleteTest {
     }
   }
 
+  /** With a sequence for every range in every fragment, these would take 30 GB. */
+  @Test
+  void nestedRangesOfOneBatchTakeLinearMemory() {
+    try (EngineFixture fixture = open(BackgroundJobs.inline())) {
+      fill(fixture, 50);
+      WriteBatch batch = new WriteBatch();
+      for (int end = 11; end < 50_000; end++) {
+        batch.deleteRange(key(10), key(end));
+      }
+      fixture.write(batch);
+      assertThat(count(fixture)).isEqualTo(10);
+      fixture.rotate("").join();
+      assertThat(count(fixture)).isEqualTo(10);
+    }
+  }
+
   @Test
   void viewFromBeforeSeesWhatWasDeleted() {
     try (EngineFixture fixture = open(BackgroundJobs.inline())) {

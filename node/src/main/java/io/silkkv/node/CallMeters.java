@@ -77,6 +77,10 @@ final class CallMeters {
         "silkkv.transactions.locked.keys",
         "Keys that are locked in the shards that this node leads",
         transactions::lockedKeys);
+    metrics.gauge(
+        "silkkv.transactions.oldest.lock.seconds",
+        "Age of the oldest lock of a transaction in the shards that this node leads",
+        () -> transactions.report().oldest().toSeconds());
   }
 
   /** Most pairs of kind and stage never occur, and each would be 34 series. */

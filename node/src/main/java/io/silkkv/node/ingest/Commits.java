@@ -58,8 +58,18 @@ record Commits(
       }
     }
     return locks
-        .inTurn(replica, Access.of(ingest), false, LOCK_WAIT_NANOS, () -> replica.ingest(ingest))
-        .thenApply(result -> response(shardId, result).build());
+        .inTurn(replica, Access.of(ingest), LOCK_WAIT_NANOS, () -> replica.ingest(ingest))
+        .thenApply(waited -> response(shardId, result(shardId, waited)).build());
+  }
+
+  private static CommandResult result(long shardId, LockQueue.Outcome waited) {
+    if (waited instanceof LockQueue.Outcome.Logged logged) {
+      return logged.result();
+    }
+    throw KvErrors.toStatus(
+        waited instanceof LockQueue.Outcome.Refused refused
+            ? KvErrors.overloaded(refused.why() + "; retry later")
+            : KvErrors.notLeader(shardId, null));
   }
 
   /** Past the end of a split, the replica decides: only it knows whether this is a repeat. */
@@ -89,12 +99,6 @@ record Commits(
       return outcome(Outcome.NOT_STAGED);
     } else if (result instanceof CommandResult.Moved) {
       return outcome(Outcome.SPLIT);
-    } else if (result instanceof CommandResult.Locked) {
-      throw KvErrors.toStatus(
-          KvErrors.overloaded(
-              "a transaction keeps a key locked in this range of shard "
-                  + shardId
-                  + "; retry later"));
     }
     throw KvErrors.toStatus(
         KvErrors.detail(

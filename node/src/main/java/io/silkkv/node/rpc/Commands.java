@@ -101,14 +101,6 @@ final class Commands {
         : Limits.DEFAULT.checkKey("close_session.key", close.getKey());
   }
 
-  /** The keys whose values a write rewrites with a new TTL. */
-  static List<ByteString> keysTouched(WriteRequest request) {
-    return request.getMutationsList().stream()
-        .filter(Mutation::hasTouch)
-        .map(Routing::key)
-        .toList();
-  }
-
   /** Whether a write adds data. Deletes and touches take room too, but only until a compaction. */
   static boolean needsRoom(WriteRequest request) {
     return request.getMutationsList().stream().anyMatch(Commands::needsRoom);
@@ -166,10 +158,12 @@ final class Commands {
     }
     return Stream.concat(
             request.getConditionsList().stream().map(io.silkkv.v1.Condition::getKey),
-            request.getMutationsList().stream()
-                .filter(each -> each.hasTouch() || each.hasIncrement() || each.hasPutKeepingTtl())
-                .map(Routing::key))
+            request.getMutationsList().stream().filter(Commands::readsItsKey).map(Routing::key))
         .toList();
+  }
+
+  static boolean readsItsKey(Mutation mutation) {
+    return mutation.hasTouch() || mutation.hasIncrement() || mutation.hasPutKeepingTtl();
   }
 
   private static Update update(Mutation mutation) {

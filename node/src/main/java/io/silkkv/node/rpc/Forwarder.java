@@ -1,6 +1,5 @@
 package io.silkkv.node.rpc;
 
-import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.LeaderHints;
@@ -9,9 +8,9 @@ import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.StreamReply;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -35,8 +34,7 @@ final class Forwarder implements AutoCloseable {
   private final LongAdder forwarded = new LongAdder();
   private final AtomicInteger turn = new AtomicInteger();
 
-  @GuardedBy("streams")
-  private final Map<Route, PeerStream> streams = new HashMap<>();
+  private final Map<Route, PeerStream> streams = new ConcurrentHashMap<>();
 
   private record Route(String nodeId, Link link) {}
 
@@ -60,7 +58,7 @@ final class Forwarder implements AutoCloseable {
 
   /** Sends the call to the shard's leader, or answers why not. */
   void forward(PendingCall call, Shard shard) {
-    String leader = leaders.leaderOf(shard);
+    String leader = leaderOf(shard, call);
     if (nodeId.equals(leader)) {
       // The shard, or the lead of its group, is just coming or going.
       locator.moved(call, shard.shardId());
@@ -96,6 +94,24 @@ final class Forwarder implements AutoCloseable {
       call.timeline().enter(Stage.FORWARD, nanoTime.getAsLong());
       stream(node, call).send(call, shard);
     }
+  }
+
+  /**
+   * A leader that hangs breaks no connection, so nothing would replace a hint at it. Another
+   * replica knows who leads, and asking it costs one hop at worst.
+   */
+  private @Nullable String leaderOf(Shard shard, PendingCall call) {
+    String leader = leaders.leaderOf(shard);
+    if (leader == null || call.header().getHops() != 0 || !isSilent(leader, call)) {
+      return leader;
+    }
+    leaders.disappointed(shard, leader);
+    return leaders.leaderOf(shard);
+  }
+
+  private boolean isSilent(String peer, PendingCall call) {
+    PeerStream stream = streams.get(new Route(peer, Link.of(call.call())));
+    return stream != null && stream.isSilent();
   }
 
   /** Whether that is this node. */
@@ -140,29 +156,21 @@ final class Forwarder implements AutoCloseable {
   }
 
   private PeerStream stream(NodeInfo node, PendingCall call) {
-    Route route = new Route(node.nodeId(), Link.of(call.call()));
-    synchronized (streams) {
-      @Nullable PeerStream known = streams.get(route);
-      if (known == null) {
-        known =
+    return streams.computeIfAbsent(
+        new Route(node.nodeId(), Link.of(call.call())),
+        route ->
             new PeerStream(
-                node.nodeId(),
+                route.nodeId(),
                 () -> channels.channel(route.nodeId(), route.link()),
                 leaders,
                 locator,
                 channels.threads(),
-                nanoTime);
-        streams.put(route, known);
-      }
-      return known;
-    }
+                nanoTime));
   }
 
   @Override
   public void close() {
-    synchronized (streams) {
-      streams.values().forEach(PeerStream::close);
-      streams.clear();
-    }
+    streams.values().forEach(PeerStream::close);
+    streams.clear();
   }
 }

@@ -57,8 +57,13 @@ record InnerCalls(Consumer<PendingCall> route, EventLoops threads, LongSupplier 
     }
 
     @Override
-    public long nanosLeft() {
-      return whole.isAnswered() ? 0 : whole.deadlineNanos() - node.nanoTime.getAsLong();
+    public long ageNanos() {
+      return node.nanoTime.getAsLong() - whole.arrivalNanos();
+    }
+
+    @Override
+    public long patienceNanos() {
+      return LockWaits.patienceNanos(whole, node.nanoTime.getAsLong());
     }
 
     @Override
@@ -83,7 +88,8 @@ record InnerCalls(Consumer<PendingCall> route, EventLoops threads, LongSupplier 
               answer.complete(kept(Answer.of(reply.build())));
             }
           };
-      if (call.getPart().getWait()) {
+      // A deciding part may wait in any attempt, but it is never the first of one.
+      if (call.getPart().getWait() && !call.getPart().getHoldsLocks()) {
         contended = true;
       }
       if (contended) {

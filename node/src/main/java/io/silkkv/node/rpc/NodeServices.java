@@ -171,12 +171,12 @@ public final class NodeServices implements AutoCloseable {
     maps.onUpdate(loads::retain);
     maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
-    this.lockQueue = new LockQueue(channels.threads(), nanoTime);
-    LockWaits locks = new LockWaits(lockQueue, work, nanoTime, this::dispatch);
-    this.reads =
-        new ReadSites(replicas, locator, forwarder, work, loads, locks, channels.threads());
     InnerCalls inner = new InnerCalls(this::dispatch, channels.threads(), nanoTime);
     this.transactions = new Transactions(nodeId, inner, locator::map, replicas, loop);
+    this.lockQueue = new LockQueue(channels.threads(), nanoTime, transactions.report());
+    LockWaits locks = new LockWaits(lockQueue, transactions, work, forwarder, this::dispatch);
+    this.reads =
+        new ReadSites(replicas, locator, forwarder, work, loads, locks, channels.threads());
     this.readTotals = new ReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
@@ -288,7 +288,7 @@ public final class NodeServices implements AutoCloseable {
   /** Begins to read the shard map and to end calls whose deadline passes. */
   public void start() {
     bootstrap.start();
-    transactions.start();
+    transactions.start(reads::proveCurrent);
     counters.waits().slowLog().start(loop);
     Runnable sweep =
         () -> {

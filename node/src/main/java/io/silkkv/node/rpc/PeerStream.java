@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
 final class PeerStream implements AutoCloseable {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
+  private static final long SILENT_AFTER_NANOS = 500 * NANOS_PER_MILLI;
+
   private final String peerNode;
   private final Supplier<Channel> channel;
   private final LeaderHints leaders;
@@ -43,8 +45,8 @@ final class PeerStream implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final AtomicLong lastCallId = new AtomicLong();
 
-  @GuardedBy("this")
-  private @Nullable Connection current;
+  /** Written under the monitor. */
+  private volatile @Nullable Connection current;
 
   @GuardedBy("this")
   private boolean closed;
@@ -84,6 +86,13 @@ final class PeerStream implements AutoCloseable {
     } else {
       connection.send(forwarded);
     }
+  }
+
+  /** Whether the node owes an answer, and has sent none at all for a while. */
+  boolean isSilent() {
+    Connection open = current;
+    Long since = open == null ? null : open.owesSinceNanos;
+    return since != null && nanoTime.getAsLong() - since > SILENT_AFTER_NANOS;
   }
 
   private synchronized @Nullable Connection connection() {
@@ -154,6 +163,9 @@ final class PeerStream implements AutoCloseable {
           leaders.learn(shard.groupNumber(), named);
         } else if (!reply.hasError()) {
           answer.setLeaderNodeId(peerNode);
+        } else if (error.getReason() == Reason.NO_LEADER) {
+          // It may be cut off from the rest of its group.
+          leaders.disappointed(shard, peerNode);
         } else if (error.getReason() == Reason.SHUTTING_DOWN) {
           leaders.disappointed(shard, peerNode);
           if (error.getApplied() == Applied.NEVER) {
@@ -193,6 +205,9 @@ final class PeerStream implements AutoCloseable {
     private volatile @Nullable ClientCallStreamObserver<StreamRequest> requests;
     private volatile boolean broken;
 
+    /** The first call since the last reply; null without one. A race only costs a hint. */
+    private volatile @Nullable Long owesSinceNanos;
+
     void start() {
       try {
         // Not in the context of the call that happens to open it, whose end would cancel it.
@@ -213,6 +228,9 @@ final class PeerStream implements AutoCloseable {
       // The outbox keeps a call beyond its deadline while the other node does not read.
       if (!forwarded.call.hold()) {
         return;
+      }
+      if (owesSinceNanos == null) {
+        owesSinceNanos = nanoTime.getAsLong();
       }
       pending.put(forwarded.id, forwarded);
       forwarded.call.onAnswered(() -> pending.remove(forwarded.id));
@@ -241,6 +259,7 @@ final class PeerStream implements AutoCloseable {
         }
       }
       if (stream == null || message.getCallsCount() == 0) {
+        owesSinceNanos = null;
         return;
       }
       try {
@@ -253,6 +272,7 @@ final class PeerStream implements AutoCloseable {
 
     @Override
     public void onNext(StreamResponse response) {
+      owesSinceNanos = null;
       for (StreamReply reply : response.getRepliesList()) {
         Forwarded forwarded = pending.remove(reply.getCallId());
         if (forwarded != null) {

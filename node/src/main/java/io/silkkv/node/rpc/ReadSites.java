@@ -16,6 +16,7 @@ import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -30,6 +31,9 @@ final class ReadSites {
 
   /** Longer than a replica's reads wait for the answer. */
   private static final Duration INDEX_TIMEOUT = Duration.ofSeconds(1);
+
+  /** A follower with transactions asks its leader for a new proof after half of this. */
+  private static final Duration PROOF_AGE = Duration.ofSeconds(10);
 
   private final ReplicaDirectory replicas;
   private final ShardLocator locator;
@@ -64,6 +68,24 @@ final class ReadSites {
    * or on an event loop, so it must not wait for a file. Otherwise forwards or fails the call.
    */
   void whenReadable(PendingCall call, Shard shard, Consumer<ReadSite> read) {
+    whenFresh(call, shard, site -> locks.read(call, shard, site, () -> read.accept(site)));
+  }
+
+  /** The same for a page that may end before a locked key; see {@link LockWaits#readPage}. */
+  void whenPageReadable(PendingCall call, Shard shard, BiConsumer<ReadSite, Shard> read) {
+    whenFresh(
+        call, shard, site -> locks.readPage(call, shard, site, part -> read.accept(site, part)));
+  }
+
+  /** Keeps a follower's proof of freshness recent, whether anybody reads there or not. */
+  void proveCurrent(Replica replica) {
+    Shard shard = locator.map().byId(replica.shardId());
+    if (shard != null) {
+      var unused = replica.reads().freshWithin(PROOF_AGE, () -> leadersIndex(replica, shard));
+    }
+  }
+
+  private void whenFresh(PendingCall call, Shard shard, Consumer<ReadSite> read) {
     Replica replica = replicas.replica(shard.shardId());
     RequestHeader header = call.header();
     switch (header.getRead()) {
@@ -98,14 +120,15 @@ final class ReadSites {
         call,
         shard,
         replicas.replica(shard.shardId()),
-        site -> {
-          long index = site.replica().appliedIndex();
-          // Or the asking replica would wait for the next heartbeat before it applies up to there.
-          site.replica().tellCommitted();
-          call.answer(
-              StreamReply.newBuilder()
-                  .setReadIndex(ReadIndexResponse.newBuilder().setIndex(index)));
-        });
+        site -> work.run(call, shard.shardId(), () -> answerIndex(call, site.replica())));
+  }
+
+  private static void answerIndex(PendingCall call, Replica leader) {
+    long index = leader.appliedIndex();
+    // Or the asking replica would wait for the next heartbeat before it applies up to there.
+    leader.tellCommitted();
+    call.answer(
+        StreamReply.newBuilder().setReadIndex(ReadIndexResponse.newBuilder().setIndex(index)));
   }
 
   private void atLeader(
@@ -150,7 +173,7 @@ final class ReadSites {
     } else if (what.hasScan()) {
       loads.read(shard, what.getScan().getStart());
     }
-    locks.read(call, site.replica(), () -> read.accept(site));
+    read.accept(site);
   }
 
   private void refused(PendingCall call, Shard shard, Throwable failure) {

@@ -82,17 +82,31 @@ final class ScanPath {
         reverse && KeyOrder.compare(request.getStart(), shard.start()) < 0
             ? shard.start()
             : request.getStart();
-    if (locator.fits(call, map, shard, inShard)) {
-      reads.whenReadable(
-          call,
-          shard,
-          site ->
-              submit(
-                  call,
-                  request.getPin()
-                      ? new PinningPage(call, site, shard)
-                      : new PassingPage(call, site, shard)));
+    if (!locator.fits(call, map, shard, inShard)) {
+      return;
     }
+    if (request.getPin() && request.getLimit() == 0) {
+      pinWhenFree(call, shard);
+    } else {
+      reads.whenPageReadable(
+          call, shard, (site, free) -> submit(call, firstPage(call, site, shard, free)));
+    }
+  }
+
+  /**
+   * @param free the part of the shard that the scan passes before a locked key
+   */
+  private Page firstPage(PendingCall call, ReadSite site, Shard shard, Shard free) {
+    if (!call.call().getScan().getPin()) {
+      return new PassingPage(call, site, free);
+    }
+    return free.equals(shard)
+        ? new PinningPage(call, site, shard)
+        : new OnlyPage(call, site, shard, free);
+  }
+
+  private void pinWhenFree(PendingCall call, Shard shard) {
+    reads.whenReadable(call, shard, site -> submit(call, new PinningPage(call, site, shard)));
   }
 
   private void submit(PendingCall call, Page page) {
@@ -224,7 +238,7 @@ final class ScanPath {
   }
 
   /** A page with a view of its own. */
-  private final class PassingPage extends Page {
+  private class PassingPage extends Page {
     private final ReadSite site;
     private final Shard shard;
 
@@ -251,6 +265,29 @@ final class ScanPath {
     void answer(ScanPage page) {
       close();
       call.answer(StreamReply.newBuilder().setScan(page));
+    }
+  }
+
+  /**
+   * The page of a snapshot scan that has a locked key ahead. It counts only if it reaches the
+   * scan's limit: a view that is pinned now might lack an acknowledged commit.
+   */
+  private final class OnlyPage extends PassingPage {
+    private final Shard whole;
+
+    OnlyPage(PendingCall call, ReadSite site, Shard whole, Shard free) {
+      super(call, site, free);
+      this.whole = whole;
+    }
+
+    @Override
+    void answer(ScanPage page) {
+      if (page.getMore()) {
+        close();
+        pinWhenFree(call, whole);
+      } else {
+        super.answer(page);
+      }
     }
   }
 

@@ -1,10 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.api.StorageEngine;
-import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.RequestClass;
@@ -26,7 +23,6 @@ import io.silkkv.v1.WriteRequest;
 import io.silkkv.v1.WriteResponse;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,12 +35,6 @@ import org.slf4j.LoggerFactory;
  */
 final class WritePath {
   private static final Logger LOG = LoggerFactory.getLogger(WritePath.class);
-
-  /** A probe may copy a large value: more of them would hold up the event loop. */
-  private static final int MOST_PROBES = 8;
-
-  /** Values up to this size may be touched on a full disk, so that locks can be renewed there. */
-  private static final int SMALL_TOUCH_BYTES = 4 << 10;
 
   private final Limits limits;
   private final ShardLocator locator;
@@ -176,21 +166,10 @@ final class WritePath {
     }
   }
 
-  /**
-   * Brings what conditions, touches and increments need into the cache. All shards of the group
-   * wait while an entry is applied, so that is no time to read a file, or to find it damaged.
-   *
-   * @param noRoom why the shard's disks are full; empty when they are not
-   */
   private void prefetch(
       PendingCall call, Shard shard, Replica replica, List<ByteString> keys, String noRoom) {
-    StorageEngine engine = replica.engine();
-    Set<ByteString> mustBeSmall =
-        noRoom.isEmpty() ? Set.of() : Set.copyOf(Commands.keysTouched(call.write()));
-    if (mustBeSmall.isEmpty()
-        && keys.size() <= MOST_PROBES
-        && keys.stream()
-            .noneMatch(each -> engine.probe(Bytes.slice(each)) instanceof Probe.Unknown)) {
+    Prefetch prefetch = new Prefetch(call, replica.engine(), noRoom);
+    if (!prefetch.isNeeded(keys)) {
       submit(call, shard, replica);
       return;
     }
@@ -201,14 +180,7 @@ final class WritePath {
         call.call().getSerializedSize(),
         () -> {
           call.became(CallKind.SHORT_WRITE);
-          for (int i = 0; i < keys.size() && !call.isAnswered(); i++) {
-            VersionedValue found = engine.get(Bytes.slice(keys.get(i)));
-            if (found != null
-                && found.value().length() > SMALL_TOUCH_BYTES
-                && mustBeSmall.contains(keys.get(i))) {
-              call.fail(Failures.diskFull(noRoom));
-            }
-          }
+          prefetch.run();
           if (!call.isAnswered()) {
             submit(call, shard, replica);
           }
@@ -240,7 +212,7 @@ final class WritePath {
         inTurn(call, shard, replica, command);
       } else if (call.call().hasPart()
           && !command.finishes()
-          && locks.wouldOvertake(replica, command)) {
+          && locks.wouldOvertake(call, replica, command)) {
         end(call, shard, replica, new CommandResult.Locked(), null);
       } else {
         atOnce(call, shard, replica, command);
@@ -294,7 +266,7 @@ final class WritePath {
   private CompletableFuture<CommandResult> log(PendingCall call, Replica replica, Command command) {
     work.enter(call, Stage.OTHER);
     try {
-      return replica.propose(command, call.account());
+      return locks.propose(call, replica, command);
     } catch (RuntimeException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -326,14 +298,16 @@ final class WritePath {
     } else if (result instanceof CommandResult.Moved || missedSplit(call, shard, replica)) {
       locator.moved(call, shard.shardId());
     } else if (result instanceof CommandResult.Locked) {
-      locks.stillLocked(call, shard.shardId());
+      locks.routeAgain(call);
     } else {
       Outcomes.answer(call, result, shard.shardId());
     }
   }
 
   private void refused(PendingCall call, Shard shard, Throwable failure) {
-    if (!(failure instanceof ProposalException refusal)) {
+    if (failure instanceof CallRefusedException refused) {
+      call.fail(refused.error());
+    } else if (!(failure instanceof ProposalException refusal)) {
       LOG.warn("Shard {}: a write failed", shard.shardId(), failure);
       call.fail(Failures.internal(call, "a write to shard " + shard.shardId()));
     } else if (refusal.reason() == ProposalException.Reason.NOT_LEADER && !refusal.maybeApplied()) {

@@ -28,7 +28,11 @@ public interface Calls {
     /** For each of them. */
     RequestHeader header();
 
-    long nanosLeft();
+    /** Since the call arrived at this node. */
+    long ageNanos();
+
+    /** How much longer the call may wait for locks; see {@link Patience}. */
+    long patienceNanos();
 
     /** The event loop of its connection. */
     Executor loop();

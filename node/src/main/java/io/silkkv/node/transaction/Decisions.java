@@ -49,6 +49,7 @@ final class Decisions {
 
   private final Calls calls;
   private final Supplier<ShardMap> map;
+  private final SilentShards silent;
   private final ControlLoop loop;
 
   /** By shard; the commits of the last {@link #FORGET_AFTER}. */
@@ -57,9 +58,10 @@ final class Decisions {
 
   private record Marks(Slice key, List<Attempt> attempts) {}
 
-  Decisions(Calls calls, Supplier<ShardMap> map, ControlLoop loop) {
+  Decisions(Calls calls, Supplier<ShardMap> map, SilentShards silent, ControlLoop loop) {
     this.calls = calls;
     this.map = map;
+    this.silent = silent;
     this.loop = loop;
   }
 
@@ -162,7 +164,7 @@ final class Decisions {
         .send(here)
         .thenCompose(
             first ->
-                first instanceof Answer.Failed
+                first instanceof Answer.Failed && !silent.isSilent(from)
                     ? insist(here)
                     : CompletableFuture.completedFuture(first))
         .thenCompose(
@@ -189,11 +191,15 @@ final class Decisions {
     if (result.isDone()) {
       return;
     }
+    silent.asked(step.key());
     var unused =
         calls
             .send(step)
             .thenAccept(
                 answer -> {
+                  if (answer instanceof Answer.Logged) {
+                    silent.answered(step.key());
+                  }
                   if (sends == 1 || answer instanceof Answer.Logged) {
                     result.complete(answer);
                   }

@@ -4,6 +4,7 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.router.Shard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,7 +28,8 @@ final class Finisher {
   /** For marks, which hold up nobody, and for attempts whose coordinator is known to live. */
   private static final long LONG_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private static final int AT_ONCE = 1024;
+  /** Each part takes several calls, which count against the node's limit like those of clients. */
+  private static final int PARTS_AT_ONCE = 1024;
 
   private final Transactions node;
   private final ReplicaDirectory replicas;
@@ -35,6 +37,11 @@ final class Finisher {
 
   /** Attempts leave it on the same thread. */
   private final Set<Attempt> finishing = new HashSet<>();
+
+  private int finishingParts;
+
+  /** The silent shards that kept the last try of an attempt from ending it. */
+  private final Map<Attempt, List<Shard>> strandedBy = new HashMap<>();
 
   /** When each attempt was first seen here, or last tried. */
   private Map<Attempt, Long> since = new HashMap<>();
@@ -59,13 +66,28 @@ final class Finisher {
       }
     }
     since = seen;
+    strandedBy.keySet().retainAll(seen.keySet());
     // Those that wait for a group without a majority must not keep the others from their turn.
     due.sort(Comparator.comparingLong(intent -> seen.getOrDefault(intent.attempt(), now) - now));
+    Set<List<Shard>> probed = new HashSet<>();
+    finishing.forEach(attempt -> probed.add(strandedBy.getOrDefault(attempt, List.of())));
     for (Intent intent : due) {
-      if (finishing.size() < AT_ONCE && finishing.add(intent.attempt())) {
+      if (finishingParts < PARTS_AT_ONCE
+          && !finishing.contains(intent.attempt())
+          && isWorthATry(intent, probed)) {
         finish(intent);
       }
     }
+  }
+
+  /**
+   * Of the attempts that wait for the same silent shards, one at a time finds out if they are back.
+   */
+  private boolean isWorthATry(Intent intent, Set<List<Shard>> probed) {
+    List<Shard> silent = strandedBy.getOrDefault(intent.attempt(), List.of());
+    return silent.isEmpty()
+        || !silent.equals(node.silent().among(intent.spans()))
+        || probed.add(silent);
   }
 
   private long patienceNanos(Intent intent) {
@@ -75,12 +97,16 @@ final class Finisher {
   }
 
   private void finish(Intent intent) {
+    finishing.add(intent.attempt());
+    finishingParts += intent.spans().size();
     var unused =
         node.decisions()
             .finish(intent.attempt(), intent.spans())
             .thenAcceptAsync(
                 verdict -> {
                   finishing.remove(intent.attempt());
+                  finishingParts -= intent.spans().size();
+                  strandedBy.put(intent.attempt(), node.silent().among(intent.spans()));
                   since.put(intent.attempt(), nanoTime.getAsLong());
                   if (verdict instanceof Answer.Logged && !intent.committed()) {
                     node.counts().finished().increment();

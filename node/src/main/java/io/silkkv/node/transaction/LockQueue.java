@@ -1,53 +1,78 @@
 package io.silkkv.node.transaction;
 
-import com.google.common.collect.Lists;
 import io.silkkv.node.runtime.EventLoops;
+import io.silkkv.node.transaction.LockLines.Place;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.raftsm.command.Span;
+import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.transaction.Access;
 import io.silkkv.raftsm.transaction.Latch;
+import io.silkkv.raftsm.transaction.Locks.Held;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where reads and writes wait for locks. Nothing waits in the log: it answers {@code Locked}, and
- * the write is proposed again when the lock has ended. Until then it has a place in its shard's
- * line, and later transactions yield to it. So a stream of them cannot starve it.
+ * the write is proposed again when the lock has ended. Until then it has a place in {@link
+ * LockLines}.
  *
  * <p>Every wait has a limit, because a replica that is merged, replaced or cut off never ends its
  * locks. Thread-safe.
  */
 public final class LockQueue {
-  private static final CommandResult LOCKED = new CommandResult.Locked();
-
-  /** Of one shard. Further writes wait without a place. */
-  private static final int PLACES = 64;
+  private static final long FIRST_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long LONGEST_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final EventLoops threads;
   private final LongSupplier nanoTime;
+  private final LockReport report;
+  private final LockLines lines = new LockLines();
 
-  /** By shard, the newest last. No line is empty, and none changes. */
-  private final ConcurrentMap<Long, List<Place>> lines = new ConcurrentHashMap<>();
+  /** How the wait of a write has ended. */
+  public sealed interface Outcome {
+    /** The log has a result other than {@code Locked}. */
+    record Logged(CommandResult result) implements Outcome {}
 
-  private record Place(Latch left, Access access) {}
+    /**
+     * Nothing has changed, and the shard may have another leader or owner, or the wait be a
+     * deadlock.
+     */
+    record StartOver() implements Outcome {}
 
-  public LockQueue(EventLoops threads, LongSupplier nanoTime) {
-    this.threads = threads;
-    this.nanoTime = nanoTime;
+    /** Nothing has changed, and the write can wait no longer. */
+    record Refused(String why) implements Outcome {}
   }
 
-  /** Completes on an event loop, with whether all have opened within the limit. */
-  public CompletableFuture<Boolean> await(List<Latch> latches, long limitNanos) {
+  public LockQueue(EventLoops threads, LongSupplier nanoTime, LockReport report) {
+    this.threads = threads;
+    this.nanoTime = nanoTime;
+    this.report = report;
+  }
+
+  public LockReport report() {
+    return report;
+  }
+
+  /** How long a call waits before it checks its route again, after this many earlier checks. */
+  public static long checkAfterNanos(int checks) {
+    return Math.min(FIRST_CHECK_NANOS * (checks + 1L), LONGEST_CHECK_NANOS);
+  }
+
+  /** Completes on an event loop, with whether all locks have ended within the limit. */
+  public CompletableFuture<Boolean> await(List<Held> locks, long limitNanos) {
+    return awaitOpen(locks.stream().map(Held::released).distinct().toList(), limitNanos);
+  }
+
+  private CompletableFuture<Boolean> awaitOpen(List<Latch> latches, long limitNanos) {
     CompletableFuture<Boolean> over = new CompletableFuture<>();
     AtomicInteger closed = new AtomicInteger(latches.size() + 1);
     Runnable opened =
@@ -68,96 +93,175 @@ public final class LockQueue {
         threads.current());
   }
 
-  /** Whether the locks of a prepare would be in the way of a write that waits. */
-  public boolean wouldOvertake(long shardId, Command prepare) {
-    List<Place> line = lines.get(shardId);
-    return line != null && !ahead(line, Access.of(prepare)).isEmpty();
+  /** Whether the locks of a prepare would be in the way of an older write that waits. */
+  public boolean wouldOvertake(long shardId, Command prepare, long beganNanos) {
+    return !lines.isEmpty(shardId) && lines.placeOf(shardId, prepare, beganNanos).ahead() != null;
   }
 
   /**
    * Proposes a write as soon as its keys are free, and as often as it meets a new lock.
    *
-   * @param takesLocks whether it is a prepare, which yields to those before it
-   * @return its result; {@code Locked} at the limit
+   * @param beganNanos when its call arrived
+   * @param nanosLeft how much longer it may wait
    */
-  public CompletableFuture<CommandResult> inTurn(
+  public CompletableFuture<Outcome> inTurn(
       Replica replica,
-      Access access,
-      boolean takesLocks,
+      Command write,
+      long beganNanos,
+      LongSupplier nanosLeft,
+      Supplier<CompletableFuture<CommandResult>> propose) {
+    Prepare prepare = write.step() instanceof Prepare step ? step : null;
+    Place place =
+        prepare != null && !prepare.decides()
+            ? lines.placeOf(replica.shardId(), write, beganNanos)
+            : lines.placeOf(replica.shardId(), Access.of(write), beganNanos);
+    return new Turn(replica, place, prepare, nanosLeft, propose).begin();
+  }
+
+  /** The same for an ingest that arrives now. */
+  public CompletableFuture<Outcome> inTurn(
+      Replica replica,
+      Access ingest,
       long limitNanos,
       Supplier<CompletableFuture<CommandResult>> propose) {
-    long shardId = replica.shardId();
-    List<Latch> ahead =
-        takesLocks ? ahead(lines.getOrDefault(shardId, List.of()), access) : List.of();
-    Place place = new Place(new Latch(), access);
-    lines.merge(
-        shardId,
-        List.of(place),
-        (line, last) ->
-            line.size() == PLACES ? line : Stream.concat(line.stream(), last.stream()).toList());
-    Turn turn = new Turn(replica, access, nanoTime.getAsLong() + limitNanos, propose);
-    return (ahead.isEmpty() ? turn.take() : turn.after(ahead))
-        .whenComplete((result, failure) -> leave(shardId, place));
+    long now = nanoTime.getAsLong();
+    Place place = lines.placeOf(replica.shardId(), ingest, now);
+    return new Turn(replica, place, null, () -> now + limitNanos - nanoTime.getAsLong(), propose)
+        .begin();
   }
 
-  /** The last place that a prepare must wait for, if any. That one waits for those before it. */
-  private static List<Latch> ahead(List<Place> line, Access prepare) {
-    Predicate<Access> blocked = prepare.wouldBlock();
-    return Lists.reverse(line).stream()
-        .filter(place -> blocked.test(place.access()))
-        .limit(1)
-        .map(Place::left)
-        .toList();
-  }
-
-  private void leave(long shardId, Place place) {
-    lines.computeIfPresent(
-        shardId,
-        (id, line) -> {
-          List<Place> rest =
-              line.stream().filter(other -> !other.left().equals(place.left())).toList();
-          return rest.isEmpty() ? null : rest;
-        });
-    place.left().open();
-  }
-
+  /** The wait of one write. One thread at a time works on it. */
   private final class Turn {
     private final Replica replica;
-    private final Access access;
-    private final long untilNanos;
+    private final Place place;
+
+    /** Null for a write that is no part of a transaction. */
+    private final @Nullable Prepare prepare;
+
+    private final LongSupplier nanosLeft;
     private final Supplier<CompletableFuture<CommandResult>> propose;
+    private final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+
+    /** The last lock that was in its way: a hot key is free for a moment between two holders. */
+    private List<Held> met = List.of();
+
+    private int checks;
 
     Turn(
         Replica replica,
-        Access access,
-        long untilNanos,
+        Place place,
+        @Nullable Prepare prepare,
+        LongSupplier nanosLeft,
         Supplier<CompletableFuture<CommandResult>> propose) {
       this.replica = replica;
-      this.access = access;
-      this.untilNanos = untilNanos;
+      this.place = place;
+      this.prepare = prepare;
+      this.nanosLeft = nanosLeft;
       this.propose = propose;
     }
 
-    CompletableFuture<CommandResult> take() {
-      List<Latch> locks = replica.locks().inTheWayOf(access);
-      if (!locks.isEmpty()) {
-        return after(locks);
+    CompletableFuture<Outcome> begin() {
+      if (takesLocks() && place.isCrowdedOut()) {
+        refuse(", and " + LockLines.MOST_RIVALS + " writes wait already, which is the limit");
+        return outcome;
       }
-      return propose
-          .get()
-          .thenCompose(
-              result ->
-                  result instanceof CommandResult.Locked
-                      ? after(List.of())
-                      : CompletableFuture.completedFuture(result));
+      place.enter();
+      then(CompletableFuture.completedFuture(place), entered -> advance());
+      return outcome.whenComplete((ended, failure) -> place.leave());
     }
 
-    CompletableFuture<CommandResult> after(List<Latch> latches) {
-      long left = untilNanos - nanoTime.getAsLong();
-      return left <= 0
-          ? CompletableFuture.completedFuture(LOCKED)
-          : await(latches, left)
-              .thenCompose(open -> open ? take() : CompletableFuture.completedFuture(LOCKED));
+    private void advance() {
+      List<Held> locks = replica.locks().heldAgainst(place.access());
+      if (locks.stream().anyMatch(report::isStranded)) {
+        // Neither its place nor its locks in other shards may hold up others through an outage.
+        place.leave();
+        if (prepare != null) {
+          refuse("");
+          return;
+        }
+      }
+      if (locks.stream().anyMatch(this::mayWaitForThis)) {
+        outcome.complete(new Outcome.StartOver());
+        return;
+      }
+      Latch next = takesLocks() ? place.ahead() : null;
+      if (!locks.isEmpty()) {
+        Held last = locks.get(locks.size() - 1);
+        met = List.of(last);
+        next = next == null ? last.released() : next;
+      }
+      if (next != null) {
+        advanceAfter(List.of(next));
+        return;
+      }
+      CompletableFuture<CommandResult> logged = propose.get();
+      place.markProposed();
+      then(
+          logged,
+          result -> {
+            if (result instanceof CommandResult.Locked) {
+              advanceAfter(List.of());
+            } else {
+              outcome.complete(new Outcome.Logged(result));
+            }
+          });
+    }
+
+    private void advanceAfter(List<Latch> latches) {
+      long limit = Math.min(Math.max(0, nanosLeft.getAsLong()), checkAfterNanos(checks));
+      then(
+          awaitOpen(latches, limit),
+          open -> {
+            if (nanosLeft.getAsLong() <= 0) {
+              refuse("");
+            } else if (open || (replica.canReadNow() && heldOutOfOrder().isEmpty())) {
+              checks += open ? 0 : 1;
+              advance();
+            } else {
+              outcome.complete(new Outcome.StartOver());
+            }
+          });
+    }
+
+    private boolean takesLocks() {
+      return prepare != null && !prepare.decides();
+    }
+
+    /** The later keys that its attempt holds. Waits in key order cannot deadlock; this one can. */
+    private List<Span> heldOutOfOrder() {
+      return prepare != null && prepare.decides()
+          ? prepare.spans().subList(prepare.part() + 1, prepare.spans().size())
+          : List.of();
+    }
+
+    /** Finds a deadlock of two at once. The first check of the route ends a longer cycle. */
+    private boolean mayWaitForThis(Held lock) {
+      return heldOutOfOrder().stream()
+          .anyMatch(held -> lock.spans().stream().anyMatch(wanted -> overlap(held, wanted)));
+    }
+
+    private static boolean overlap(Span one, Span other) {
+      return one.first().compareTo(other.last()) <= 0 && other.first().compareTo(one.last()) <= 0;
+    }
+
+    private void refuse(String addition) {
+      List<Held> locks = replica.locks().heldAgainst(place.access());
+      outcome.complete(
+          new Outcome.Refused(
+              report.describe(replica.shardId(), locks.isEmpty() ? met : locks) + addition));
+    }
+
+    /** Any failure ends the wait, or its place would stay for ever. */
+    private <T> void then(CompletableFuture<T> first, Consumer<T> next) {
+      var unused =
+          first
+              .thenAccept(next)
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure != null) {
+                      outcome.completeExceptionally(failure);
+                    }
+                  });
     }
   }
 }

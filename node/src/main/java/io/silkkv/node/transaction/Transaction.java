@@ -1,5 +1,6 @@
 package io.silkkv.node.transaction;
 
+import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.CommandResult.ConditionFailed;
@@ -13,13 +14,14 @@ import io.silkkv.raftsm.command.CommandResult.SessionExpired;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.TransactionStep.Abort;
 import io.silkkv.raftsm.command.TransactionStep.Commit;
-import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.raftsm.command.TransactionStep.Forget;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.PartRequest;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.WriteRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -30,13 +32,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Coordinates one call, attempt after attempt.
+ * Coordinates the two-phase commit of one call, attempt after attempt.
  *
  * <p>An attempt asks each part once. So when one has refused for certain, the attempt can never
  * commit. When a vote is unknown, only that part's log can tell.
@@ -44,13 +45,12 @@ import org.jspecify.annotations.Nullable;
  * <p>At first all parts are asked at once, and a lock is a no. Later attempts begin with the parts
  * that have met one: one by one, in key order, waiting for locks. That order prevents deadlocks.
  *
+ * <p>The {@link Plan#decider} is asked last, unless it has met a lock that it could not wait for.
+ *
  * <p>Confined to the event loop of the call.
  */
 final class Transaction {
   private static final int MOST_ATTEMPTS = 100;
-
-  /** A conflict must be told before the deadline, which would leave the outcome unknown. */
-  private static final long LAST_ATTEMPT_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
 
   private static final int RETRY_MILLIS = 20;
 
@@ -87,7 +87,11 @@ final class Transaction {
 
   /** Completes with the outcome, with {@code Moved} when the plan is outdated, or with an error. */
   CompletableFuture<Answer> run() {
-    if (attempts == MOST_ATTEMPTS || (attempts > 0 && calls.nanosLeft() < LAST_ATTEMPT_NANOS)) {
+    ErrorDetail refusal = plan.refusal();
+    if (refusal != null) {
+      return fail(refusal);
+    }
+    if (attempts == MOST_ATTEMPTS || (attempts > 0 && calls.patienceNanos() <= 0)) {
       return fail(
           KvErrors.retryLater(
               Reason.CONFLICT,
@@ -96,41 +100,100 @@ final class Transaction {
                   + attempts
                   + " attempts; retry"));
     }
+    for (Span span : plan.spans()) {
+      if (node.silent().isSilent(span.first())) {
+        return runIfBack(span.first());
+      }
+    }
     attempts++;
     return ask(node.attempts().next(), new TreeMap<>(), contended.nextSetBit(0));
+  }
+
+  /**
+   * Sends a step without effect to a silent shard first. An attempt would lock keys in healthy
+   * shards, and might not learn its outcome until that shard is back.
+   */
+  private CompletableFuture<Answer> runIfBack(Slice key) {
+    SilentShards silent = node.silent();
+    silent.asked(key);
+    CompletableFuture<Boolean> back =
+        calls
+            .send(new Forget(List.of(node.attempts().next()), key), request())
+            .thenApply(
+                answer -> {
+                  if (answer instanceof Answer.Logged) {
+                    silent.answered(key);
+                  }
+                  return !silent.isSilent(key);
+                });
+    Duration patience = Duration.ofNanos(Math.max(0, calls.patienceNanos()));
+    return then(
+        node.loop().within(patience, back.copy()).exceptionally(late -> false),
+        answers ->
+            answers
+                ? run()
+                : fail(
+                    KvErrors.retryLater(
+                        Reason.NO_LEADER,
+                        RETRY_MILLIS,
+                        "the transaction needs " + SilentShards.describe(silent.shardOf(key)))));
   }
 
   /** Asks a contended part, or after the last of them all others. */
   private CompletableFuture<Answer> ask(Attempt attempt, Map<Integer, Answer> votes, int next) {
     if (next >= 0) {
       return then(
-          prepare(attempt, next),
+          prepare(attempt, next, false),
           vote -> {
             votes.put(next, vote);
-            return vote.is(Prepared.class) || vote.is(Rejected.class)
+            return conditionsHold(vote)
                 ? ask(attempt, votes, contended.nextSetBit(next + 1))
                 : count(attempt, votes);
           });
     }
     Map<Integer, CompletableFuture<Answer>> asked = new TreeMap<>();
     for (int part = 0; part < plan.parts().size(); part++) {
-      if (!contended.get(part)) {
-        asked.put(part, prepare(attempt, part));
+      if (!contended.get(part) && part != plan.decider()) {
+        asked.put(part, prepare(attempt, part, false));
       }
     }
     return then(
         CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new)),
         all -> {
           asked.forEach((part, vote) -> votes.put(part, vote.join()));
+          return askDecider(attempt, votes);
+        });
+  }
+
+  /** After a rejected update it still votes, because a failed condition would outrank that. */
+  private CompletableFuture<Answer> askDecider(Attempt attempt, Map<Integer, Answer> votes) {
+    int decider = plan.decider();
+    if (decider < 0
+        || votes.containsKey(decider)
+        || !votes.values().stream().allMatch(Transaction::conditionsHold)) {
+      return count(attempt, votes);
+    }
+    boolean decides = votes.values().stream().allMatch(vote -> vote.is(Prepared.class));
+    return then(
+        prepare(attempt, decider, decides),
+        vote -> {
+          votes.put(decider, vote);
           return count(attempt, votes);
         });
   }
 
-  private CompletableFuture<Answer> prepare(Attempt attempt, int index) {
-    Plan.Part part = plan.parts().get(index);
+  private static boolean conditionsHold(Answer vote) {
+    return vote.is(Prepared.class) || vote.is(Rejected.class);
+  }
+
+  private CompletableFuture<Answer> prepare(Attempt attempt, int index, boolean decides) {
     return calls.send(
-        new Prepare(attempt, plan.spans(), index, part.counters(), part.reads()),
-        request().setWrite(part.write()).setWait(contended.get(index)));
+        plan.prepare(attempt, index, decides),
+        request()
+            .setWrite(plan.parts().get(index).write())
+            .setWait(decides || contended.get(index))
+            .setAgeNanos(calls.ageNanos())
+            .setHoldsLocks(decides || contended.previousSetBit(index - 1) >= 0));
   }
 
   private CompletableFuture<Answer> count(Attempt attempt, Map<Integer, Answer> votes) {
@@ -139,6 +202,9 @@ final class Transaction {
     for (Map.Entry<Integer, Answer> vote : votes.entrySet()) {
       boolean unknown = isUnknown(vote.getValue());
       certain &= !unknown;
+      if (vote.getValue() instanceof Answer.Failed failed && lacksLeader(failed.error())) {
+        node.silent().asked(plan.spans().get(vote.getKey()).first());
+      }
       if (unknown || vote.getValue().is(Prepared.class)) {
         held.add(plan.spans().get(vote.getKey()));
       }
@@ -151,6 +217,10 @@ final class Transaction {
     }
     var unused = node.decisions().abort(attempt, held);
     return refused(attempt, votes);
+  }
+
+  private static boolean lacksLeader(ErrorDetail error) {
+    return error.getReason() == Reason.NO_LEADER || OF_A_NODE.contains(error.getReason());
   }
 
   private static boolean isUnknown(Answer vote) {

@@ -9,6 +9,7 @@ import io.silkkv.v1.WriteRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** A node's part in transactions across shards. Thread-safe; nothing here blocks. */
@@ -16,7 +17,11 @@ public final class Transactions {
   private final ReplicaDirectory replicas;
   private final ControlLoop loop;
   private final Attempts attempts;
+  private final SilentShards silent;
   private final Decisions decisions;
+  private final IntentBudget budget;
+  private final LockAges ages;
+  private final LockReport report;
   private final Counts counts = new Counts(new LongAdder(), new LongAdder(), new LongAdder());
 
   /**
@@ -40,11 +45,30 @@ public final class Transactions {
     this.replicas = replicas;
     this.loop = loop;
     this.attempts = new Attempts(nodeId, loop.platform());
-    this.decisions = new Decisions(calls, map, loop);
+    this.silent = new SilentShards(map, loop.nanoTime());
+    this.decisions = new Decisions(calls, map, silent, loop);
+    this.budget = new IntentBudget(map, replicas);
+    this.ages = new LockAges(replicas, loop.platform());
+    this.report = new LockReport(replicas, ages, silent);
   }
 
-  /** Begins to finish what others have left. */
-  public void start() {
+  /**
+   * Begins to finish what others have left, and to track the age of locks.
+   *
+   * @param proveCurrent keeps a follower's proof of freshness recent. Without one it could not
+   *     bound the age of the locks that it inherits as a leader
+   */
+  public void start(Consumer<Replica> proveCurrent) {
+    loop.every("intent-budget", Finisher.PERIOD, budget::survey);
+    loop.every(
+        "lock-ages",
+        LockAges.PERIOD,
+        () -> {
+          silent.prune();
+          ages.poll();
+          report.poll();
+          replicas.withIntents().stream().filter(each -> !each.leads()).forEach(proveCurrent);
+        });
     loop.every(
         "transactions", Finisher.PERIOD, new Finisher(this, replicas, loop.nanoTime())::step);
   }
@@ -76,6 +100,22 @@ public final class Transactions {
         .filter(Replica::leads)
         .mapToInt(replica -> replica.locks().size())
         .sum();
+  }
+
+  public IntentBudget budget() {
+    return budget;
+  }
+
+  public LockAges ages() {
+    return ages;
+  }
+
+  public LockReport report() {
+    return report;
+  }
+
+  SilentShards silent() {
+    return silent;
   }
 
   Attempts attempts() {

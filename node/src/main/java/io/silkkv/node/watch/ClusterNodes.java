@@ -12,8 +12,9 @@ import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transaction.Access;
-import io.silkkv.raftsm.transaction.Latch;
+import io.silkkv.raftsm.transaction.Locks.Held;
 import io.silkkv.router.Feature;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
@@ -24,6 +25,7 @@ import io.silkkv.v1.HistoryPage;
 import io.silkkv.v1.KeepHistoryRequest;
 import io.silkkv.v1.KeepHistoryResponse;
 import io.silkkv.v1.ReadHistoryRequest;
+import io.silkkv.v1.Reason;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -115,7 +117,8 @@ final class ClusterNodes implements Cluster {
               (kept, failure) -> {
                 if (failure == null) {
                   first.complete(kept);
-                } else if (left.decrementAndGet() == 0) {
+                } else if (left.decrementAndGet() == 0
+                    || KvErrors.fromStatus(failure).getReason() == Reason.CONFLICT) {
                   first.completeExceptionally(failure);
                 }
               },
@@ -135,21 +138,27 @@ final class ClusterNodes implements Cluster {
         mark(replica)
             .thenCompose(
                 first -> {
-                  List<Latch> locks =
-                      request.hasOpening()
-                          ? replica.locks().inTheWayOf(reading(request.getOpening()))
-                          : List.of();
+                  List<Held> locks = locksOn(replica, request);
                   return locks.isEmpty()
                       ? CompletableFuture.completedFuture(first)
                       : node.locks()
                           .await(locks, LOCK_WAIT_NANOS)
-                          .thenCompose(
-                              ended ->
-                                  ended
-                                      ? mark(replica)
-                                      : CompletableFuture.failedFuture(notHere(shardId)));
+                          .thenCompose(ended -> ended ? mark(replica) : locked(replica, request));
                 });
     return Threads.within(Duration.ofSeconds(CALL_SECONDS), kept, timer);
+  }
+
+  private static List<Held> locksOn(ShardReplica replica, KeepHistoryRequest request) {
+    return request.hasOpening()
+        ? replica.locks().heldAgainst(reading(request.getOpening()))
+        : List.of();
+  }
+
+  private CompletableFuture<KeepHistoryResponse> locked(
+      ShardReplica replica, KeepHistoryRequest request) {
+    String why = node.locks().report().describe(replica.shardId(), locksOn(replica, request));
+    return CompletableFuture.failedFuture(
+        KvErrors.toStatus(KvErrors.refused(Reason.CONFLICT, why + "; retry later")));
   }
 
   private static Access reading(KeepHistoryRequest.Keys keys) {

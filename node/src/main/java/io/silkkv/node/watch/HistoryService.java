@@ -44,6 +44,8 @@ final class HistoryService extends HistoryGrpc.HistoryImplBase {
                   if (failure == null) {
                     out.onNext(reply);
                     out.onCompleted();
+                  } else if (KvErrors.fromStatus(failure).getReason() == Reason.CONFLICT) {
+                    out.onError(KvErrors.toStatus(KvErrors.fromStatus(failure)));
                   } else {
                     String why = String.valueOf(failure.getMessage());
                     out.onError(KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, why)));

@@ -31,6 +31,9 @@ final class Marking {
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** A client that opens a watch must hear of a locked key before its deadline. */
+  private static final long LOCKED_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   private final Cluster cluster;
   private final Function<ShardMap, List<Shard>> wanted;
   private final @Nullable WatchedKeys opening;
@@ -99,7 +102,8 @@ final class Marking {
 
   /** Why it should be given up; null while there is hope. */
   @Nullable ErrorDetail failure() {
-    return !complete && nanoTime.getAsLong() - stuckSinceNanos > LIMIT_NANOS ? problem : null;
+    long limit = problem.getReason() == Reason.CONFLICT ? LOCKED_LIMIT_NANOS : LIMIT_NANOS;
+    return !complete && nanoTime.getAsLong() - stuckSinceNanos > limit ? problem : null;
   }
 
   private boolean isMarked(Shard shard) {
@@ -116,18 +120,20 @@ final class Marking {
     complete = asking == 0 && shards.stream().allMatch(this::isMarked);
     for (Shard shard : next) {
       var unused =
-          cluster.keep(shard, opening).whenComplete((kept, failure) -> answered(shard, kept));
+          cluster
+              .keep(shard, opening)
+              .whenComplete((kept, failure) -> answered(shard, kept, failure));
     }
   }
 
-  private void answered(Shard shard, @Nullable KeepHistoryResponse kept) {
+  private void answered(
+      Shard shard, @Nullable KeepHistoryResponse kept, @Nullable Throwable failure) {
     asking--;
-    if (kept == null) {
-      retryLater(
-          Reason.UNAVAILABLE,
-          "no leader of shard "
-              + shard.shardId()
-              + " answers, or a transaction keeps a watched key locked");
+    ErrorDetail error = failure == null ? null : KvErrors.fromStatus(failure);
+    if (error != null && error.getReason() == Reason.CONFLICT) {
+      retryLater(Reason.CONFLICT, error.getMessage());
+    } else if (kept == null) {
+      retryLater(Reason.UNAVAILABLE, "no leader of shard " + shard.shardId() + " answers");
     } else if (!kept.getEnd().isEmpty() && KeyOrder.isBefore(kept.getEnd(), shard.end())) {
       retryLater(Reason.UNAVAILABLE, "shard " + shard.shardId() + " is being split");
     } else {

@@ -2,35 +2,18 @@ package io.silkkv.node.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import com.google.protobuf.ByteString;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
-import io.grpc.Metadata;
-import io.grpc.MethodDescriptor;
-import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.testkit.Seeded;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.rpc.CallKind;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
-import io.silkkv.raftsm.command.ResultCodec;
 import io.silkkv.raftsm.command.Span;
-import io.silkkv.raftsm.command.StepCodec;
-import io.silkkv.raftsm.command.TransactionStep;
-import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
 import io.silkkv.router.Limits;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.Applied;
-import io.silkkv.v1.BatchGetRequest;
-import io.silkkv.v1.Condition;
 import io.silkkv.v1.Entry;
 import io.silkkv.v1.ErrorDetail;
-import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
-import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.MergeShardsRequest;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.PartRequest;
@@ -38,11 +21,9 @@ import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanRequest;
-import io.silkkv.v1.Session;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
-import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.WatchChange;
 import io.silkkv.v1.WatchCursor;
 import io.silkkv.v1.WatchGrpc;
@@ -54,53 +35,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * The request path of transactions, on three simulated nodes. Keys from a and z never share a
  * shard.
  */
-class TransactionsTest {
+class TransactionsTest extends TransactionFixture {
   private static final Attempt ABANDONED = new Attempt(1, 1, 1);
   private static final List<Span> SPANS = List.of(span("a"), span("z"));
   private static final Duration HALF_A_SECOND = Duration.ofMillis(500);
-
-  @RegisterExtension final Seeded seeded = new Seeded();
-
-  private World world;
-  private SimulatedCluster cluster;
-  private ProductLog log;
-  private boolean repeating = true;
-
-  @BeforeEach
-  void start() {
-    world = new World(seeded.random().nextLong(), line -> {});
-    log = new ProductLog(world, false);
-    cluster = new SimulatedCluster(world, 3);
-    Invariants invariants = new Invariants(cluster, List.of());
-    do {
-      world.run(Duration.ofSeconds(5));
-    } while (world.findings().isEmpty()
-        && (!cluster.map().allows(Feature.TRANSACTIONS) || invariants.unrest().isPresent()));
-    world.run(Duration.ofSeconds(5));
-  }
-
-  @AfterEach
-  void nothingIsLeftBehind() {
-    try {
-      assertThat(world.runUntil(() -> intents() == 0, Duration.ofSeconds(5))).isTrue();
-      assertThat(world.findings()).isEmpty();
-    } finally {
-      log.close();
-    }
-  }
 
   @Test
   void aCommitHasOneOutcomeHoweverOftenAndWhereverItIsSent() {
@@ -173,7 +119,7 @@ class TransactionsTest {
     var leader = send(get("a", ReadMode.READ_LEADER));
     var follower = send(get("z", ReadMode.READ_ANY_REPLICA));
     var batch = send(StreamCall.newBuilder().setBatchGet(keys("a", "z")));
-    var scan = send(StreamCall.newBuilder().setScan(ScanRequest.newBuilder().setStart(bytes("y"))));
+    var scan = send(StreamCall.newBuilder().setScan(ScanRequest.newBuilder().setStart(bytes("z"))));
     var after =
         send(StreamCall.newBuilder().setWrite(write(put("b", "")).addConditions(absent("a"))));
 
@@ -345,24 +291,6 @@ class TransactionsTest {
                     .isZero());
   }
 
-  private List<StreamReply> repeat(Supplier<StreamCall.Builder> calls) {
-    List<StreamReply> replies = new ArrayList<>();
-    repeat(calls, replies);
-    return replies;
-  }
-
-  private void repeat(Supplier<StreamCall.Builder> calls, List<StreamReply> replies) {
-    var unused =
-        send(calls.get())
-            .thenAccept(
-                reply -> {
-                  replies.add(reply);
-                  if (repeating) {
-                    repeat(calls, replies);
-                  }
-                });
-  }
-
   /** Plays a coordinator that dies with all votes in hand. */
   private void prepareAll() {
     for (var vote : List.of(prepare(0), prepare(1))) {
@@ -371,134 +299,6 @@ class TransactionsTest {
   }
 
   private CompletableFuture<CommandResult> prepare(int part) {
-    byte[] step =
-        StepCodec.encode(new TransactionStep.Prepare(ABANDONED, SPANS, part, 0, List.of()));
-    PartRequest.Builder request =
-        PartRequest.newBuilder()
-            .setStep(ByteString.copyFrom(step))
-            .setWrite(write(put(SPANS.get(part).first().toUtf8(), "voted")));
-    return send(StreamCall.newBuilder().setPart(request))
-        .thenApply(reply -> ResultCodec.decode(reply.getPart().getResult().toByteArray()));
-  }
-
-  private long intents() {
-    return cluster.running().stream()
-        .mapToLong(up -> up.plane().replicas().withIntents().size())
-        .sum();
-  }
-
-  private long lockedKeys() {
-    return cluster.running().stream()
-        .mapToLong(up -> up.plane().services().transactions().lockedKeys())
-        .sum();
-  }
-
-  private List<String> snapshot(String... keys) {
-    return values(call(StreamCall.newBuilder().setSnapshotGet(keys(keys))));
-  }
-
-  private static List<String> values(StreamReply reply) {
-    return reply.getBatchGet().getValuesList().stream()
-        .map(value -> value.getValue().toStringUtf8())
-        .toList();
-  }
-
-  @CanIgnoreReturnValue
-  private StreamReply call(StreamCall.Builder call) {
-    return await(send(call));
-  }
-
-  private <T> T await(CompletableFuture<T> reply) {
-    assertThat(world.runUntil(reply::isDone, Duration.ofSeconds(20)))
-        .as("answered; %s", world.findings())
-        .isTrue();
-    return reply.join();
-  }
-
-  private CompletableFuture<StreamReply> send(StreamCall.Builder call) {
-    CompletableFuture<StreamReply> reply = new CompletableFuture<>();
-    var stream =
-        stream(
-            KvGrpc.getStreamMethod(),
-            StreamRequest.newBuilder().addCalls(call).build(),
-            response -> reply.complete(response.getReplies(0)));
-    stream.halfClose();
-    return reply;
-  }
-
-  /** To any node. */
-  @CanIgnoreReturnValue
-  private <Q, R> ClientCall<Q, R> stream(
-      MethodDescriptor<Q, R> method, Q request, Consumer<R> reader) {
-    ClientCall<Q, R> stream =
-        cluster.to(world.any(cluster.nodes)).newCall(method, CallOptions.DEFAULT);
-    stream.start(
-        new ClientCall.Listener<>() {
-          @Override
-          public void onMessage(R response) {
-            reader.accept(response);
-          }
-        },
-        new Metadata());
-    stream.request(Integer.MAX_VALUE);
-    stream.sendMessage(request);
-    return stream;
-  }
-
-  private static StreamCall.Builder commit(WriteRequest.Builder request) {
-    return StreamCall.newBuilder().setCommit(request);
-  }
-
-  private static StreamCall.Builder get(String key, ReadMode mode) {
-    return StreamCall.newBuilder()
-        .setGet(
-            GetRequest.newBuilder()
-                .setKey(bytes(key))
-                .setHeader(RequestHeader.newBuilder().setRead(mode)));
-  }
-
-  private static BatchGetRequest.Builder keys(String... keys) {
-    return BatchGetRequest.newBuilder()
-        .addAllKeys(Stream.of(keys).map(TransactionsTest::bytes).toList());
-  }
-
-  private static WriteRequest.Builder write(Mutation.Builder... mutations) {
-    WriteRequest.Builder request = WriteRequest.newBuilder();
-    Stream.of(mutations).forEach(request::addMutations);
-    return request;
-  }
-
-  private static Mutation.Builder put(String key, String value) {
-    return Mutation.newBuilder()
-        .setPut(Mutation.Put.newBuilder().setKey(bytes(key)).setValue(bytes(value)));
-  }
-
-  private static Mutation.Builder add(String key, long delta) {
-    return Mutation.newBuilder()
-        .setIncrement(Mutation.Increment.newBuilder().setKey(bytes(key)).setDelta(delta));
-  }
-
-  private static Mutation.Builder touch(String key) {
-    return Mutation.newBuilder()
-        .setTouch(Mutation.Touch.newBuilder().setKey(bytes(key)).setTtlMillis(60_000));
-  }
-
-  private static Condition.Builder absent(String key) {
-    return Condition.newBuilder().setKey(bytes(key)).setAbsent(true);
-  }
-
-  private static Session.Builder session(long sequence) {
-    return Session.newBuilder()
-        .setClientId(bytes("sixteen bytes id"))
-        .setSequence(sequence)
-        .setAcknowledgedBelow(1);
-  }
-
-  private static Span span(String key) {
-    return new Span(Slice.utf8(key), Slice.utf8(key));
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
+    return prepare(ABANDONED, SPANS, part);
   }
 }

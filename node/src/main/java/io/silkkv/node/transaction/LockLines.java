@@ -1,0 +1,171 @@
+package io.silkkv.node.transaction;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.transaction.Access;
+import io.silkkv.raftsm.transaction.Latch;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The writes that wait for locks, in one line for each shard. A line is ordered by the age of the
+ * calls, so a transaction has the same rank in all its shards and attempts, and none starves.
+ * Prepares yield to older writes of their keys; plain writes take no locks, and yield to nobody.
+ * Thread-safe.
+ */
+final class LockLines {
+  /** The most writes that may wait for the same keys. */
+  static final int MOST_RIVALS = 256;
+
+  /** With {@link #MOST_KEYS}, it bounds the time that an event loop takes to walk a line. */
+  private static final int MOST_PLACES = 1024;
+
+  private static final int MOST_KEYS = 16_384;
+
+  private static final Comparator<Place> OLDEST_FIRST =
+      (one, other) ->
+          one.beganNanos == other.beganNanos
+              ? Long.compare(one.number, other.number)
+              : Long.signum(one.beganNanos - other.beganNanos);
+
+  /** By shard. No line is empty. */
+  private final ConcurrentMap<Long, Line> lines = new ConcurrentHashMap<>();
+
+  private final AtomicLong lastNumber = new AtomicLong();
+
+  /** Changed only within the map's {@code compute}. Any thread may walk the places. */
+  private static final class Line {
+    private final NavigableSet<Place> places = new ConcurrentSkipListSet<>(OLDEST_FIRST);
+    private int keys;
+  }
+
+  boolean isEmpty(long shardId) {
+    return !lines.containsKey(shardId);
+  }
+
+  /** The place of a write that takes no locks; not yet in the line. */
+  Place placeOf(long shardId, Access write, long beganNanos) {
+    return new Place(shardId, write, beganNanos, other -> false, other -> false);
+  }
+
+  /** The place of a prepare; not yet in the line. */
+  Place placeOf(long shardId, Command prepare, long beganNanos) {
+    Access access = Access.of(prepare);
+    List<Slice> mustNotChange =
+        prepare.conditions().stream()
+            .filter(condition -> !(condition instanceof Condition.Present))
+            .map(Condition::key)
+            .toList();
+    return new Place(
+        shardId,
+        access,
+        beganNanos,
+        access.wouldBlock(),
+        Access.reading(mustNotChange).wouldBlock());
+  }
+
+  /** One write's rank in the line of its shard. */
+  final class Place {
+    private final long number = lastNumber.incrementAndGet();
+    private final long shardId;
+    private final Access access;
+    private final long beganNanos;
+    private final Predicate<Access> yieldsTo;
+
+    /**
+     * The writes that would make a condition of this one fail. It follows them into the log without
+     * waiting for their result: a line of outdated read-modify-writes then fails in one log entry,
+     * instead of one each.
+     */
+    private final Predicate<Access> failsAfter;
+
+    private final Latch proposed = new Latch();
+    private final Latch left = new Latch();
+
+    /** Set before {@link #proposed} opens. */
+    private volatile boolean wasProposed;
+
+    private Place(
+        long shardId,
+        Access access,
+        long beganNanos,
+        Predicate<Access> yieldsTo,
+        Predicate<Access> failsAfter) {
+      this.shardId = shardId;
+      this.access = access;
+      this.beganNanos = beganNanos;
+      this.yieldsTo = yieldsTo;
+      this.failsAfter = failsAfter;
+    }
+
+    Access access() {
+      return access;
+    }
+
+    /** Whether too many older writes wait for its keys. */
+    boolean isCrowdedOut() {
+      return older().stream().filter(other -> yieldsTo.test(other.access)).count() >= MOST_RIVALS;
+    }
+
+    /** Joins the line, unless that is full. Without a place it still yields, but is overtaken. */
+    void enter() {
+      lines.compute(
+          shardId,
+          (id, known) -> {
+            Line line = known == null ? new Line() : known;
+            if (line.places.size() < MOST_PLACES && line.keys < MOST_KEYS) {
+              line.places.add(this);
+              line.keys += access.keys().size();
+            }
+            return line;
+          });
+    }
+
+    /** What opens when the nearest write that it yields to is out of its way; null without one. */
+    @Nullable Latch ahead() {
+      for (Place other : older().descendingSet()) {
+        if (failsAfter.test(other.access)) {
+          if (!other.wasProposed) {
+            return other.proposed;
+          }
+        } else if (yieldsTo.test(other.access)) {
+          return other.left;
+        }
+      }
+      return null;
+    }
+
+    private NavigableSet<Place> older() {
+      Line line = lines.get(shardId);
+      return line == null ? Collections.emptyNavigableSet() : line.places.headSet(this, false);
+    }
+
+    void markProposed() {
+      wasProposed = true;
+      proposed.open();
+    }
+
+    /** Idempotent. */
+    void leave() {
+      lines.computeIfPresent(
+          shardId,
+          (id, line) -> {
+            if (line.places.remove(this)) {
+              line.keys -= access.keys().size();
+            }
+            return line.places.isEmpty() ? null : line;
+          });
+      proposed.open();
+      left.open();
+    }
+  }
+}

@@ -19,6 +19,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -34,7 +35,7 @@ public final class HostCluster implements AutoCloseable {
   static final long SHARD = 2;
 
   private final Path directory;
-  private final RaftSettings settings;
+  private final Function<String, RaftSettings> settings;
   private final GroupSpec spec;
   private final List<Integer> ports = new ArrayList<>();
   private final Map<String, RaftHost> hosts = new TreeMap<>();
@@ -43,6 +44,10 @@ public final class HostCluster implements AutoCloseable {
   private final AtomicLong callId = new AtomicLong();
 
   public HostCluster(Path directory, RaftSettings settings) throws IOException {
+    this(directory, name -> settings);
+  }
+
+  HostCluster(Path directory, Function<String, RaftSettings> settings) throws IOException {
     this.directory = directory;
     this.settings = settings;
     List<PeerSpec> peers = new ArrayList<>();
@@ -81,7 +86,7 @@ public final class HostCluster implements AutoCloseable {
         directory.resolve(name),
         "127.0.0.1",
         port,
-        settings,
+        settings.apply(name),
         ReplicaOptions.DEFAULT,
         TransferOptions.DEFAULT,
         1);

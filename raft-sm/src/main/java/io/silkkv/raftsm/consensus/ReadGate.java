@@ -65,7 +65,7 @@ public final class ReadGate {
   private final Leadership view;
   private final LongSupplier nanoTime;
   private final Suspends suspends;
-  private final long leaseNanos;
+  private final LongSupplier leaseNanos;
   private final long timeoutNanos;
 
   /** Written under the lock, read without it. */
@@ -89,18 +89,18 @@ public final class ReadGate {
   private boolean roundUnderWay;
 
   /**
-   * @param lease how long a majority's acknowledgement counts, from the creation of the request;
-   *     must be shorter than the shortest election timeout by more than clocks drift apart
+   * @param leaseNanos how long a majority's acknowledgement counts, from the creation of the
+   *     request; must be shorter than the shortest election timeout by more than clocks drift apart
    * @param timeout how long {@link #confirm()} waits for a majority
    */
   public ReadGate(
       Leadership view,
-      Duration lease,
+      LongSupplier leaseNanos,
       Duration timeout,
       LongSupplier nanoTime,
       InstantSource wall) {
     this.view = view;
-    this.leaseNanos = lease.toNanos();
+    this.leaseNanos = leaseNanos;
     this.timeoutNanos = timeout.toNanos();
     this.nanoTime = nanoTime;
     this.suspends = new Suspends(wall, nanoTime);
@@ -116,7 +116,9 @@ public final class ReadGate {
     if (!view.leaderReady() || (now - paused.until < 0 && (p == null || p.term <= paused.term))) {
       return false;
     }
-    if (p != null && now - p.quorumAt < leaseNanos && suspends.noneBetween(p.quorumAt, now)) {
+    if (p != null
+        && now - p.quorumAt < leaseNanos.getAsLong()
+        && suspends.noneBetween(p.quorumAt, now)) {
       return p.term == view.term();
     }
     return alone();

@@ -125,7 +125,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
     this.gate =
         new ReadGate(
             this,
-            settings().lease(),
+            settings().lease()::toNanos,
             settings().readTimeout(),
             node.host.nanoTime(),
             node.host.wallClock());

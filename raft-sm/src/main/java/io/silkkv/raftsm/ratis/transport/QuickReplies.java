@@ -31,9 +31,11 @@ final class QuickReplies implements ClientInterceptor {
   private static final int UNSENT_BYTES = 256 << 10;
 
   private final Predicate<RaftGroupId> readsWait;
+  private final LeaseLength lease;
   private final Executor pool;
 
-  QuickReplies(Predicate<RaftGroupId> readsWait, Executor pool) {
+  QuickReplies(Predicate<RaftGroupId> readsWait, LeaseLength lease, Executor pool) {
+    this.lease = lease;
     this.readsWait = readsWait;
     this.pool = pool;
   }
@@ -88,6 +90,7 @@ final class QuickReplies implements ClientInterceptor {
 
     @Override
     public void onHeaders(Metadata headers) {
+      lease.limitBy(headers);
       callbacks.run(() -> true, () -> appender.onHeaders(headers));
     }
 

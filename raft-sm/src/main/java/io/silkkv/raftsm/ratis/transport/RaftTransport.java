@@ -35,6 +35,7 @@ public final class RaftTransport {
 
   private final String peerId;
   private final RaftSettings settings;
+  private final LeaseLength lease;
   private final Votes votes;
   private final NodeTls tls;
   private final LongSupplier nanoTime;
@@ -73,6 +74,7 @@ public final class RaftTransport {
       LongSupplier nanoTime) {
     this.peerId = peerId;
     this.settings = settings;
+    this.lease = new LeaseLength(settings);
     this.meter = meter;
     this.votes = votes;
     this.tls = tls;
@@ -137,7 +139,7 @@ public final class RaftTransport {
   /** Tells which server the parameters were used for. Call it before the server starts. */
   public void attach(RaftServer raftServer) {
     server = raftServer;
-    new QuickReplies(this::readsWait, streams)
+    new QuickReplies(this::readsWait, lease, streams)
         .install(CandidateServices.grpc(raftServer).getProxies());
   }
 
@@ -148,7 +150,7 @@ public final class RaftTransport {
         id ->
             new ReadGate(
                 new DivisionView(() -> division(id)),
-                settings.lease(),
+                lease::nanos,
                 settings.readTimeout(),
                 nanoTime,
                 InstantSource.system()));

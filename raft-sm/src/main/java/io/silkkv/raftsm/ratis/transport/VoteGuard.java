@@ -126,6 +126,12 @@ final class VoteGuard implements ServerInterceptor {
     }
 
     @Override
+    public void sendHeaders(Metadata headers) {
+      LeaseLength.announce(promise, headers);
+      super.sendHeaders(headers);
+    }
+
+    @Override
     public void sendMessage(R message) {
       RequestVoteRequestProto asked = election;
       if (asked != null

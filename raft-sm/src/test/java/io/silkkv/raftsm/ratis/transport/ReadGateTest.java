@@ -71,7 +71,7 @@ class ReadGateTest {
   private long now = Long.MAX_VALUE - Duration.ofMillis(700).toNanos();
 
   private Instant wall = Instant.EPOCH;
-  private final ReadGate gate = new ReadGate(group, LEASE, TIMEOUT, () -> now, () -> wall);
+  private final ReadGate gate = new ReadGate(group, LEASE::toNanos, TIMEOUT, () -> now, () -> wall);
   private final Map<String, FollowerAcks> followers = new HashMap<>();
   private final AtomicInteger triggers = new AtomicInteger();
   private final AtomicInteger told = new AtomicInteger();

@@ -15,8 +15,16 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The lock is a leaf.
  */
 final class Allowance {
+  /** Enough for 5,000 locks of the default TTL. */
+  private static final long LEAST_RENEWALS_PER_SECOND = 1000;
+
+  private static final long LEAST_RENEWAL_BYTES_PER_SECOND = 1 << 20;
+
   private final String role;
   private final RoleLimits limits;
+
+  /** Null in an allowance that is itself for renewals. */
+  private final @Nullable Allowance renewals;
 
   @GuardedBy("this")
   private double calls;
@@ -28,10 +36,32 @@ final class Allowance {
   private long filledMillis;
 
   Allowance(String role, RoleLimits limits) {
+    this(role, limits, new Allowance(role, renewalLimits(limits), null));
+  }
+
+  private Allowance(String role, RoleLimits limits, @Nullable Allowance renewals) {
+    this.renewals = renewals;
     this.role = role;
     this.limits = limits;
     this.calls = (double) limits.getCallsPerSecond();
     this.bytes = (double) limits.getBytesPerSecond();
+  }
+
+  private static RoleLimits renewalLimits(RoleLimits limits) {
+    return RoleLimits.newBuilder()
+        .setCallsPerSecond(atLeast(LEAST_RENEWALS_PER_SECOND, limits.getCallsPerSecond()))
+        .setBytesPerSecond(atLeast(LEAST_RENEWAL_BYTES_PER_SECOND, limits.getBytesPerSecond()))
+        .build();
+  }
+
+  /** A rate of 0 is no limit. */
+  private static long atLeast(long least, long rate) {
+    return rate == 0 ? 0 : Math.max(least, rate);
+  }
+
+  /** Renewals have buckets of their own, so that the role's other calls cannot cost it a lock. */
+  Allowance forRenewals() {
+    return renewals == null ? this : renewals;
   }
 
   String role() {
@@ -57,7 +87,7 @@ final class Allowance {
     return KvErrors.retryLater(
         Reason.RATE_LIMITED,
         Math.max(forCalls, forBytes),
-        "role "
+        (renewals == null ? "the renewal of locks by role " : "role ")
             + role
             + " is limited to "
             + limit

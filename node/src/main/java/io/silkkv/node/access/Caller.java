@@ -156,7 +156,15 @@ public final class Caller {
 
   /** Counts a call against the limits of its roles, or tells why it must wait. */
   public @Nullable ErrorDetail admit(StreamCall request) {
-    List<Allowance> allowances = allowances();
+    return spend(request, allowances());
+  }
+
+  /** The same for the renewal of locks or ephemeral keys, which is counted separately. */
+  public @Nullable ErrorDetail admitRenewal(StreamCall request) {
+    return spend(request, allowances().stream().map(Allowance::forRenewals).toList());
+  }
+
+  private @Nullable ErrorDetail spend(StreamCall request, List<Allowance> allowances) {
     for (Allowance allowance : allowances) {
       ErrorDetail refusal = allowance.refusal(checks.clock().millis());
       if (refusal != null) {

@@ -373,6 +373,36 @@ class AccessControlTest {
   }
 
   @Test
+  void aRenewalIsNeitherBackgroundNorHeldUpByItsRolesOtherCalls() throws Exception {
+    nodes.change(
+        """
+        merge {
+          roles {key: 'tight' value {limits {background: true bytes_per_second: 100}}}
+          users {key: 'holder' value {roles: ['admin', 'tight']}}}
+        """);
+    String touch = "mutations {touch {key: 'lock' ttl_millis: 600000}}";
+    String renewal = "conditions {key: 'lock' value_equals: 'me'} " + touch;
+    String large = "mutations {put {key: 'lock-data' value: '" + "v".repeat(60_000) + "'}}";
+    streamed("root", 0, Protos.call("write {mutations {put {key: 'lock' value: 'me'}}}"));
+    streamed("holder", 0, Protos.call("write {" + large + "}"));
+    List<String> before = backgroundCalls();
+
+    assertThat(
+            streamed("holder", 0, Protos.call("write {" + renewal + "}")).getWrite().getApplied())
+        .isTrue();
+
+    assertThat(backgroundCalls()).isNotEmpty().isEqualTo(before);
+    for (String other : List.of(touch, renewal + large)) {
+      assertThatThrownBy(() -> streamed("holder", 0, Protos.call("write {" + other + "}")))
+          .hasMessageContaining("role tight is limited");
+    }
+  }
+
+  private static List<String> backgroundCalls() throws Exception {
+    return metrics(0).lines().filter(line -> line.startsWith("silkkv_background_calls")).toList();
+  }
+
+  @Test
   void aViewIsItsUsersOnEveryNode() {
     for (int i = 0; i < 4; i++) {
       streamed("root", 0, Protos.call("write {mutations {put {key: 'r/v" + i + "'}}}"));

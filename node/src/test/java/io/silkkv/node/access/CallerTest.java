@@ -139,6 +139,18 @@ class CallerTest {
   }
 
   @Test
+  void renewalsHaveALimitOfTheirOwn() {
+    limit("calls_per_second: 10", "");
+    Caller ann = caller(new Peer.Client("ann"), null);
+    var renewal = Protos.call("write {}");
+
+    assertThat(IntStream.range(0, 2000).filter(i -> ann.admitRenewal(renewal) == null).count())
+        .isEqualTo(1000);
+    assertThat(ann.admitRenewal(renewal).getMessage()).contains("renewal of locks by role r");
+    assertThat(admitted("ann", 500)).isEqualTo(10);
+  }
+
+  @Test
   void aLargeReplyIsPaidForAfterwards() {
     limit("bytes_per_second: 1000", "");
     assertThat(admit("ann")).isNull();

@@ -1,6 +1,7 @@
 package io.silkkv.ops;
 
 import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.admin.UserToken;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
@@ -80,7 +81,7 @@ final class CredentialOptions {
     }
   }
 
-  private static @Nullable String token(Map<String, String> environment) {
+  private static @Nullable UserToken token(Map<String, String> environment) {
     String token = environment.getOrDefault(TOKEN, "");
     String file = environment.getOrDefault(TOKEN_FILE, "");
     if (token.isEmpty()) {
@@ -90,13 +91,14 @@ final class CredentialOptions {
       throw new OpsException(
           ExitCode.BAD_INPUT, TOKEN + " and " + TOKEN_FILE + " are both set; unset one");
     }
-    return checked(TOKEN, token);
+    return new UserToken(checked(TOKEN, token), null);
   }
 
   /** Messages leave the path out: it may be a token that was given in its place. */
-  private static String read(String source, Path file) {
+  private static UserToken read(String source, Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      return checked(source, new String(in.readNBytes(TOKEN_FILE_BYTES), StandardCharsets.UTF_8));
+      String text = new String(in.readNBytes(TOKEN_FILE_BYTES), StandardCharsets.UTF_8);
+      return new UserToken(checked(source, text), file);
     } catch (IOException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,

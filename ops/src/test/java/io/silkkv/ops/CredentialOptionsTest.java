@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.admin.Credentials;
+import io.silkkv.ops.admin.UserToken;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class CredentialOptionsTest {
   void theUserOfTheOptionsIsNeverMixedWithThatOfTheEnvironment() throws IOException {
     Path token = Files.writeString(dir.resolve("token"), "s3cret\r\n");
     assertThat(resolve(ROOT.fileVariables(), "--token-file=" + token))
-        .isEqualTo(new Credentials(ROOT.ca(), null, null, "s3cret"));
+        .isEqualTo(new Credentials(ROOT.ca(), null, null, new UserToken("s3cret", token)));
     assertThat(
             resolve(
                 Map.of("SILKKV_TOKEN", "s3cret"),

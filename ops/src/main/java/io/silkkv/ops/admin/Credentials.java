@@ -6,7 +6,6 @@ import io.grpc.InsecureChannelCredentials;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.ops.base.UserFiles;
-import io.silkkv.router.tls.BearerToken;
 import io.silkkv.router.tls.ClientTls;
 import java.nio.file.Path;
 import java.util.Map;
@@ -20,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param ca of the nodes; null for the JVM's trust store
  */
 public record Credentials(
-    @Nullable Path ca, @Nullable Path cert, @Nullable Path key, @Nullable String token) {
+    @Nullable Path ca, @Nullable Path cert, @Nullable Path key, @Nullable UserToken token) {
   public static final Credentials PLAINTEXT = new Credentials(null, null, null, null);
 
   public static final String CA_VARIABLE = "SILKKV_CACERT";
@@ -60,7 +59,7 @@ public record Credentials(
         tls().map(ClientTls::credentials).orElseGet(InsecureChannelCredentials::create);
     return token == null
         ? transport
-        : CompositeChannelCredentials.create(transport, BearerToken.of(token));
+        : CompositeChannelCredentials.create(transport, token.forChannels());
   }
 
   /** A builder of SDK clients that have these credentials. */
@@ -72,7 +71,7 @@ public record Credentials(
     if (cert != null && key != null) {
       builder.certificate(cert, key);
     }
-    return token == null ? builder : builder.token(token);
+    return token == null ? builder : token.addTo(builder);
   }
 
   /** Without the token. */

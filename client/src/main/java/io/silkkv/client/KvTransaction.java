@@ -220,10 +220,23 @@ public final class KvTransaction {
 
   /** The keys of which a run that commits nothing needs a snapshot; none when its reads are one. */
   synchronized List<byte[]> unconfirmed() {
-    if (locks.isEmpty() && (reads.size() <= 1 || snapshot.keySet().containsAll(reads.keySet()))) {
+    if ((locks.isEmpty() && reads.size() <= 1) || isWithinSnapshot()) {
       return List.of();
     }
     return Stream.concat(locks.stream().map(KvLock::key), arrays(reads.keySet()).stream()).toList();
+  }
+
+  @GuardedBy("this")
+  private boolean isWithinSnapshot() {
+    return snapshot.keySet().containsAll(reads.keySet())
+        && locks.stream().allMatch(lock -> isHeld(lock, snapshot));
+  }
+
+  private static boolean isHeld(KvLock lock, Map<ByteString, Optional<KvEntry>> entries) {
+    return entries
+        .getOrDefault(ByteString.copyFrom(lock.key()), Optional.empty())
+        .filter(entry -> Arrays.equals(entry.value(), lock.value()))
+        .isPresent();
   }
 
   /** Whether all reads still held in a snapshot of {@link #unconfirmed}. */
@@ -233,7 +246,8 @@ public final class KvTransaction {
     }
     Iterator<Optional<KvEntry>> entries = now.iterator();
     for (KvLock lock : locks) {
-      if (entries.next().filter(entry -> Arrays.equals(entry.value(), lock.value())).isEmpty()) {
+      nextSnapshot.put(ByteString.copyFrom(lock.key()), entries.next());
+      if (!isHeld(lock, nextSnapshot)) {
         throw new KvException.LockLost(lock);
       }
     }
@@ -241,9 +255,22 @@ public final class KvTransaction {
     for (Map.Entry<ByteString, Optional<KvEntry>> read : reads.entrySet()) {
       Optional<KvEntry> entry = entries.next();
       nextSnapshot.put(read.getKey(), entry);
-      same &= entry.map(KvEntry::version).equals(read.getValue().map(KvEntry::version));
+      same &= isUnchanged(read.getValue(), entry);
     }
     return same;
+  }
+
+  private static boolean isUnchanged(Optional<KvEntry> before, Optional<KvEntry> now) {
+    if (before.isEmpty() || now.isEmpty()) {
+      return before.isEmpty() && now.isEmpty();
+    }
+    if (before.get().version() != 0) {
+      return before.get().version() == now.get().version();
+    }
+    // The node keeps no versions. Times left cannot be compared, so a TTL counts as a change.
+    return Arrays.equals(before.get().value(), now.get().value())
+        && before.get().timeLeft().isEmpty()
+        && now.get().timeLeft().isEmpty();
   }
 
   /** The next run. It reads from this one's snapshot, so writers cannot starve a reader. */

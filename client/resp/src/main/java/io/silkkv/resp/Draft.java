@@ -21,7 +21,10 @@ final class Draft {
   static final long FOR_EVER = 0;
 
   /** As a version. */
-  static final long ABSENT = 0;
+  static final long ABSENT = -2;
+
+  /** The version of every present key in a cluster that keeps no versions. */
+  static final long UNVERSIONED = 0;
 
   private static final long CHANGED = -1;
 
@@ -215,6 +218,8 @@ final class Draft {
       batch.ifAbsent(key);
     } else if (slot.seen == Seen.PRESENCE) {
       batch.ifPresent(key);
+    } else if (slot.found.version() == UNVERSIONED) {
+      throw Refusal.noVersions();
     } else {
       batch.ifVersion(key, slot.found.version());
     }

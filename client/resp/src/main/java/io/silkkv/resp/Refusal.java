@@ -37,6 +37,11 @@ final class Refusal extends RuntimeException {
             + " bytes: ask for less at a time, or use SCAN");
   }
 
+  static Refusal noVersions() {
+    return new Refusal(
+        "ERR this command needs key versions: use a cluster with engine.key-versions=true");
+  }
+
   static Refusal tooManyKeys() {
     return new Refusal(
         "ERR a command or transaction may have at most "

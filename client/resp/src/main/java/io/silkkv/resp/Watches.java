@@ -54,6 +54,9 @@ final class Watches {
               added,
               draft -> {
                 added.forEach(key -> seen.put(key, draft.version(key)));
+                if (seen.containsValue(Draft.UNVERSIONED)) {
+                  throw Refusal.noVersions();
+                }
                 return Reply.OK;
               });
       var unused =

@@ -212,16 +212,12 @@ final class ClientCore {
     return operation.future();
   }
 
-  /**
-   * Like {@link #submitOwn}, ahead of earlier writes to its keys, and never as a background call.
-   * Only for the I/O thread.
-   */
-  <T> CompletableFuture<T> submitAhead(WriteOperation<T> operation) {
+  /** Like {@link #submitOwn}, ahead of earlier writes to its keys. Only for the I/O thread. */
+  <T> CompletableFuture<T> submitAhead(Operation<T> operation) {
     if (closed.get()) {
       return CompletableFuture.failedFuture(new KvException.Closed(false));
     }
     operation.ofTheClient();
-    operation.urgent();
     dispatcher.begin(operation);
     return operation.future();
   }

@@ -292,7 +292,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     RequestHeader.Builder header =
         RequestHeader.newBuilder()
             .setTimeoutMillis(timeoutMillis(operation))
-            .setBackground(options.background());
+            .setBackground(options.background() && !operation.isUrgent());
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
       // Only once: the leader may be out of this client's reach.
@@ -411,9 +411,9 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
    * others, would have to wait at another node too.
    */
   private boolean isLate(Attempt attempt, long now) {
-    return attempt.waitedNanos(now) >= options.attemptNanos()
-        && (attempt.isSent()
-            || !streams.heardSince(attempt.stream(), now - options.attemptNanos()));
+    long timeout = attempt.operation().attemptNanos(options);
+    return attempt.waitedNanos(now) >= timeout
+        && (attempt.isSent() || !streams.heardSince(attempt.stream(), now - timeout));
   }
 
   /**
@@ -421,12 +421,13 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
    */
   private void giveUp(Attempt attempt) {
     NodeStream stream = attempt.stream();
-    boolean silent = !streams.heardSince(stream, now() - options.attemptNanos());
+    long timeout = attempt.operation().attemptNanos(options);
+    boolean silent = !streams.heardSince(stream, now() - timeout);
     String why =
         "node "
             + attempt.nodeId()
             + " did not answer within "
-            + TimeUnit.NANOSECONDS.toMillis(options.attemptNanos())
+            + TimeUnit.NANOSECONDS.toMillis(timeout)
             + " ms";
     Applied applied = attempt.isSent() ? Applied.MAYBE : Applied.NEVER;
     stream.abandon(attempt);
@@ -523,7 +524,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   }
 
   private int timeoutMillis(Operation<?> operation) {
-    long nanos = Math.min(remainingNanos(operation), options.attemptNanos());
+    long nanos = Math.min(remainingNanos(operation), operation.attemptNanos(options));
     return (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * until it is released or lost, and never again after that. Thread-safe.
  */
 public sealed class EphemeralKey implements AutoCloseable permits KvLock {
-  private final Renewals renewals;
+  final Renewals renewals;
   private final byte[] key;
   private final byte[] value;
   private final CompletableFuture<String> lost = new CompletableFuture<>();
@@ -57,7 +57,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
 
   /**
    * Stops renewing the key and deletes it, after this client's earlier writes that test it. If that
-   * fails, the key expires.
+   * fails, the key expires; for a lock, the client also keeps trying to delete it.
    *
    * @return false when the key had been lost or released before
    */
@@ -97,11 +97,16 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
 
   /** {@link #release} for the client itself: the future completes on the I/O thread. */
   final CompletableFuture<Boolean> giveUp() {
-    // After a loss, the same value may be another's.
     boolean held = isHeld();
-    return forget() && held
-        ? renewals.delete(key, value)
-        : CompletableFuture.completedFuture(false);
+    return delete(forget() && held);
+  }
+
+  /**
+   * @param held whether the key was held until now
+   */
+  CompletableFuture<Boolean> delete(boolean held) {
+    // After a loss, the same value may be another's.
+    return held ? renewals.delete(key, value) : CompletableFuture.completedFuture(false);
   }
 
   /** Ends without a loss and without a delete; false when it had ended. */

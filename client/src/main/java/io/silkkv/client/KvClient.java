@@ -305,9 +305,9 @@ public final class KvClient implements AutoCloseable {
     return tryLock(LockOptions.key(key), Duration.ZERO);
   }
 
-  /** The election that a lock decides. */
+  /** The election that a lock decides. The read mode does not apply. */
   public KvElection election(LockOptions options) {
-    return new KvElection(this, options);
+    return new KvElection(reading(ReadMode.LEADER), options);
   }
 
   /** The election in a key. A dead leader is replaced within about 15 s. */
@@ -321,7 +321,7 @@ public final class KvClient implements AutoCloseable {
    * @param ttl how long its keys outlast this process; see {@link LockOptions#ttl}
    */
   public KvLease lease(Duration ttl) {
-    return new KvLease(this, core, ttl, deadlineNanos);
+    return new KvLease(core, ttl, deadlineNanos);
   }
 
   /**

@@ -19,7 +19,7 @@ public final class KvClientBuilder {
   private static final Duration LONGEST = Duration.ofDays(1);
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
-  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
+  static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(2);
 
   /** The longer a node may hold background calls, the less they disturb. */
   private static final int BACKGROUND_PATIENCE = 10;
@@ -209,6 +209,7 @@ public final class KvClientBuilder {
    * Whether its calls give way to those of other clients; default false. They run at full speed
    * while the nodes have nothing else to do, and slowly otherwise. The defaults of {@link
    * #deadline} and {@link #attemptTimeout} are then ten times as long, and reads are not hedged.
+   * Locks and ephemeral keys are still taken and renewed in the foreground.
    */
   public KvClientBuilder background(boolean givesWay) {
     background = givesWay;

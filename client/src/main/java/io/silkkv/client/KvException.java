@@ -35,6 +35,15 @@ public abstract sealed class KvException extends RuntimeException {
     return maybeApplied;
   }
 
+  /** Whether the same call may succeed later, with no change on the caller's side. */
+  final boolean isTransient() {
+    return this instanceof DeadlineExceeded
+        || this instanceof Overloaded
+        || this instanceof Unavailable
+        || this instanceof SessionExpired
+        || this instanceof NodeFault;
+  }
+
   /** The request itself is wrong or too large: mend it, do not repeat it. */
   public static final class InvalidRequest extends KvException {
     private static final long serialVersionUID = 1;

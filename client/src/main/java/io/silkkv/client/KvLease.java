@@ -20,9 +20,9 @@ public final class KvLease implements AutoCloseable {
   /** Of a key with its value. So all fit one batch. */
   private static final int MAX_BYTES = 1024;
 
-  private final KvClient client;
   private final Renewals renewals;
   private final Duration ttl;
+  private final long deadlineNanos;
 
   @GuardedBy("this")
   private int putsUnderWay;
@@ -30,8 +30,8 @@ public final class KvLease implements AutoCloseable {
   @GuardedBy("this")
   private boolean closed;
 
-  KvLease(KvClient client, ClientCore core, Duration ttl, long deadlineNanos) {
-    this.client = client;
+  KvLease(ClientCore core, Duration ttl, long deadlineNanos) {
+    this.deadlineNanos = deadlineNanos;
     this.ttl = Renewals.checked(ttl);
     this.renewals = new Renewals(core, ttl, deadlineNanos);
   }
@@ -55,7 +55,7 @@ public final class KvLease implements AutoCloseable {
     makeRoom(key);
     try {
       long sent = renewals.core().now();
-      client.put(key, value, ttl);
+      renewals.core().call(renewals.urgent(Requests.put(key, value, ttl, sent + deadlineNanos)));
       return keep(new EphemeralKey(renewals, key.clone(), value.clone(), sent));
     } finally {
       synchronized (this) {

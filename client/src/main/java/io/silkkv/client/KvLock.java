@@ -1,5 +1,8 @@
 package io.silkkv.client;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
 /**
  * A lock that this client has taken, and renews until it is released or lost. Locks are neither
  * fair nor reentrant, and belong to no thread.
@@ -9,6 +12,7 @@ package io.silkkv.client;
  */
 public final class KvLock extends EphemeralKey {
   private final long token;
+  private final AtomicBoolean deleting = new AtomicBoolean();
 
   KvLock(Renewals renewals, byte[] key, byte[] value, long sentNanos, long token) {
     super(renewals, key, value, sentNanos);
@@ -21,6 +25,16 @@ public final class KvLock extends EphemeralKey {
    */
   public long token() {
     return token;
+  }
+
+  /** A lost lock is deleted too, without waiting: a late renewal may have kept its key alive. */
+  @Override
+  CompletableFuture<Boolean> delete(boolean held) {
+    if (deleting.getAndSet(true) && !held) {
+      return CompletableFuture.completedFuture(false);
+    }
+    CompletableFuture<Boolean> deleted = renewals.deleteLock(key(), value(), () -> false);
+    return held ? deleted : CompletableFuture.completedFuture(false);
   }
 
   @Override

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyText;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -82,12 +81,12 @@ final class LockCall<T> extends CompoundCall<T> {
     long sent = core.now();
     KvBatch batch = KvBatch.create().ifAbsent(key).put(key, value, options.lifetime());
     var unused =
-        core.submit(Requests.write(batch, sent + deadlineNanos))
+        core.submit(renewals.urgent(Requests.write(batch, sent + deadlineNanos)))
             .whenComplete(
                 (result, failure) -> {
                   if (failure != null) {
                     if (failure instanceof KvException known && known.maybeApplied()) {
-                      var unusedDelete = renewals.delete(key, value);
+                      deleteOrphan(value);
                     }
                     failed(failure);
                   } else if (result.applied()) {
@@ -98,9 +97,14 @@ final class LockCall<T> extends CompoundCall<T> {
                 });
   }
 
+  /** A key that nobody holds would block all waiters, this one too, for its whole TTL. */
+  private void deleteOrphan(byte[] value) {
+    var unused = renewals.deleteLock(key, value, () -> !outcome.isDone());
+  }
+
   private void hand(KvLock lock) {
     if (!lock.isHeld()) {
-      var unused = renewals.delete(key, lock.value());
+      deleteOrphan(lock.value());
       waitOn(
           new KvException.DeadlineExceeded(
               "the lock's lifetime had ended when the answer came: give it a longer one",
@@ -147,10 +151,7 @@ final class LockCall<T> extends CompoundCall<T> {
   }
 
   private void failed(Throwable failure) {
-    if (failure instanceof KvException known
-        && Set.of(
-                ErrorReason.DEADLINE_EXCEEDED, ErrorReason.OVERLOADED, ErrorReason.SESSION_EXPIRED)
-            .contains(known.reason())) {
+    if (failure instanceof KvException known && known.isTransient()) {
       waitOn(known);
     } else {
       outcome.completeExceptionally(failure);

@@ -140,7 +140,12 @@ final class NodeStream {
       asked = true;
       askedNanos = attempt.sinceNanos();
     }
-    (isLarge(attempt) ? pendingLarge : pending).add(attempt);
+    ArrayDeque<Attempt> queue = isLarge(attempt) ? pendingLarge : pending;
+    if (attempt.operation().isUrgent()) {
+      queue.addFirst(attempt);
+    } else {
+      queue.addLast(attempt);
+    }
     flushSoon();
   }
 

@@ -33,6 +33,10 @@ abstract sealed class Operation<T>
 
   private boolean awaited;
   private boolean own;
+
+  /** The attempt timeout of an urgent call; 0 for any other. */
+  private long urgentAttemptNanos;
+
   private int attempts;
   private int atOnce;
   private int delayed;
@@ -150,6 +154,24 @@ abstract sealed class Operation<T>
   /** Before the start: the client makes it for its own ends, also when the application is full. */
   final void ofTheClient() {
     own = true;
+  }
+
+  /**
+   * Before the start: a TTL runs while this call waits. So it is no background call, is sent before
+   * the calls that wait for the connection, and has an attempt timeout of its own.
+   */
+  final Operation<T> urgent(long attemptNanos) {
+    urgentAttemptNanos = attemptNanos;
+    return this;
+  }
+
+  final boolean isUrgent() {
+    return urgentAttemptNanos != 0;
+  }
+
+  /** How long one attempt may take. */
+  final long attemptNanos(ClientOptions options) {
+    return isUrgent() ? urgentAttemptNanos : options.attemptNanos();
   }
 
   /** Goes on with the next step of the call, as if it were a new one. */

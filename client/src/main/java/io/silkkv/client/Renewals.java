@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ final class Renewals {
   private static final Duration LONGEST = Duration.ofDays(1);
   private static final long MAX_LOOK_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int LOOKS_PER_LIFETIME = 12;
+
+  /** A renewal has a little over half of the TTL, and so four attempts. */
+  private static final int ATTEMPTS_PER_LIFETIME = 8;
 
   private final ClientCore core;
   private final Duration ttl;
@@ -72,6 +76,16 @@ final class Renewals {
     return trustedNanos - (core.now() - sentNanos);
   }
 
+  /**
+   * Marks a write that sets the TTL as urgent. Its attempt timeout follows the TTL, but not below
+   * the default: a timeout resets the connection, which a merely slow node has not earned.
+   */
+  <T> Operation<T> urgent(WriteOperation<T> write) {
+    long byTtl =
+        Math.max(ttl.toNanos() / ATTEMPTS_PER_LIFETIME, KvClientBuilder.ATTEMPT_TIMEOUT.toNanos());
+    return write.urgent(Math.min(byTtl, core.options().attemptNanos()));
+  }
+
   void add(EphemeralKey key) {
     synchronized (this) {
       keys.add(key);
@@ -96,6 +110,37 @@ final class Renewals {
     KvBatch batch = KvBatch.create().ifValue(key, value).delete(key);
     return core.submitOwn(
         Requests.write(batch, WriteResponse::getApplied, core.deadlineAfter(deadlineNanos)));
+  }
+
+  /**
+   * Deletes the key of a lock, and after a transient failure keeps trying for one TTL. Only a
+   * lock's value is unique, so that a late delete cannot hit a successor.
+   *
+   * @param wanted whether to keep trying beyond that: a take in doubt may be applied late
+   * @return the outcome of the first try
+   */
+  CompletableFuture<Boolean> deleteLock(byte[] key, byte[] value, BooleanSupplier wanted) {
+    long expiry = core.deadlineAfter(ttl.toNanos());
+    return deleteWhile(key, value, () -> core.now() - expiry < 0 || wanted.getAsBoolean(), 0);
+  }
+
+  private CompletableFuture<Boolean> deleteWhile(
+      byte[] key, byte[] value, BooleanSupplier useful, int earlier) {
+    Runnable again =
+        () -> {
+          var unused = deleteWhile(key, value, useful, earlier + 1);
+        };
+    CompletableFuture<Boolean> deleted = delete(key, value);
+    var unused =
+        deleted.whenComplete(
+            (done, failure) -> {
+              if (failure instanceof KvException known
+                  && known.isTransient()
+                  && useful.getAsBoolean()) {
+                core.timers().backOff(earlier, MAX_LOOK_NANOS, again);
+              }
+            });
+    return deleted;
   }
 
   private void look() {
@@ -148,7 +193,7 @@ final class Renewals {
     underWay.addAll(members);
     long sent = core.now();
     var unused =
-        core.submitAhead(Requests.write(batch, sent + trustedNanos))
+        core.submitAhead(urgent(Requests.write(batch, sent + trustedNanos)))
             .whenComplete((result, failure) -> ended(members, sent, result, failure));
   }
 

@@ -3,8 +3,11 @@ package io.silkkv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,12 +17,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The clock moves only when a test moves it. */
 @Timeout(60)
@@ -178,6 +184,89 @@ class KvLockTest {
   }
 
   @Test
+  void aBackgroundClientRepeatsAnUnansweredRenewalInTime() {
+    try (KvClient batch = cluster.client(cluster.client().background(true), nanos::get)) {
+      KvLock lock = batch.lock("lock");
+      var swallowed = new CompletableFuture<StreamCall>();
+      cluster.script((node, call) -> swallowed.complete(call) ? FakeCluster.NO_REPLY : null);
+      pass(5000);
+      assertThat(swallowed.join().getWrite().getHeader().getTimeoutMillis()).isEqualTo(2000);
+
+      pass(2000);
+
+      awaitRenewed(List.of(lock), TimeUnit.SECONDS.toNanos(5));
+    }
+  }
+
+  @Test
+  void noTtlRunsWhileItsWriteWaitsInTheBackground() {
+    cluster.script(
+        (node, call) ->
+            call.getWrite().getHeader().getBackground() ? refusal(Reason.UNSUPPORTED) : null);
+    try (KvClient batch = cluster.client(cluster.client().background(true), nanos::get)) {
+      assertThat(batch.lock(LOCK).isHeld()).isTrue();
+      assertThat(batch.lease(TTL).put("member", "up").isHeld()).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(
+      names = {"DISK_FULL", "RATE_LIMITED", "CONFLICT", "NO_LEADER", "DATA_CORRUPT", "INTERNAL"})
+  void aCandidateWaitsThroughATransientError(Reason reason) {
+    refuseNext(3, reason);
+
+    assertThat(client.election(LOCK).campaign("me").join().isHeld()).isTrue();
+  }
+
+  @Test
+  void aWaiterDeletesItsOrphanAfterAnOutage() {
+    cluster.script(
+        (node, call) -> {
+          refuseNext(5, Reason.NO_LEADER);
+          cluster.execute(node, call);
+          pass(5000);
+          return FakeCluster.NO_REPLY;
+        });
+
+    assertThat(client.lock(LOCK).token()).as("after the orphan and its delete").isEqualTo(3);
+  }
+
+  @Test
+  void aFailedReleaseIsRepeated() {
+    KvLock lock = client.lock(LOCK);
+    refuseNext(3, Reason.NO_LEADER);
+
+    assertThatThrownBy(lock.release()::join).hasCauseInstanceOf(KvException.DeadlineExceeded.class);
+
+    awaitAbsent("lock");
+  }
+
+  @Test
+  void closingALostLockFreesTheKeyThatALateRenewalKept() {
+    KvLock lock = client.lock(LOCK);
+    delayRenewals(170);
+    pass(100);
+    lock.lost().join();
+    cluster.script((node, call) -> null);
+    assertThat(other.get("lock")).as("its holder may still be stopping").isPresent();
+
+    assertThat(lock.release().join()).isFalse();
+
+    awaitAbsent("lock");
+  }
+
+  private void refuseNext(int writes, Reason reason) {
+    AtomicInteger left = new AtomicInteger(writes);
+    cluster.script(
+        (node, call) -> call.hasWrite() && left.getAndDecrement() > 0 ? refusal(reason) : null);
+  }
+
+  /** It asks for a wait beyond the deadline, and so ends the call at once. */
+  private static StreamReply.Builder refusal(Reason reason) {
+    return FakeCluster.error(KvErrors.retryLater(reason, 60_000, "not now"));
+  }
+
+  @Test
   void aWaitEndsWithItsTimeAnInterruptOrTheClient() {
     KvLock held = other.lock(LOCK.ttl(Duration.ofDays(1)));
     var limited = client.async().tryLock(LOCK, Duration.ofSeconds(1));
@@ -278,7 +367,10 @@ class KvLockTest {
 
   /** Returns once all keys are renewed. */
   private void passAThird(List<? extends EphemeralKey> keys) {
-    long due = nanos.addAndGet(TTL.toNanos() / 3);
+    awaitRenewed(keys, nanos.addAndGet(TTL.toNanos() / 3));
+  }
+
+  private static void awaitRenewed(List<? extends EphemeralKey> keys, long due) {
     for (EphemeralKey key : keys) {
       while (key.renewedNanos() != due) {
         assertThat(key.isHeld()).isTrue();

@@ -123,6 +123,17 @@ final class Cluster {
     return new AdminClient(endpoints(), deadline, credentials());
   }
 
+  /**
+   * Returns if a node answers, with or without a majority.
+   *
+   * @throws OpsException when all are down or refuse
+   */
+  void probe() {
+    try (AdminClient admin = admin(PROBE_DEADLINE)) {
+      var unused = admin.map();
+    }
+  }
+
   /** How a command ends after a failed call. */
   static OpsException explain(KvException failure, CommandLine command) {
     if (failure instanceof KvException.InvalidRequest) {
@@ -156,8 +167,8 @@ final class Cluster {
           why + (failure.reason() == ErrorReason.UNAUTHENTICATED ? Refusals.HINT : ""));
     }
     if (failure instanceof KvException.DeadlineExceeded) {
-      try (AdminClient admin = admin(PROBE_DEADLINE)) {
-        var unused = admin.map();
+      try {
+        probe();
       } catch (OpsException downOrRefused) {
         return downOrRefused;
       }

@@ -150,11 +150,12 @@ final class LockCommand implements Callable<Integer> {
     }
   }
 
-  /** The first try stands alone, so that a wrong endpoint is reported and not waited for. */
   private KvLock acquire(KvClient client, LockOptions options, CompletableFuture<?> signal) {
-    Optional<KvLock> lock = client.tryLock(options, Duration.ZERO);
+    Optional<KvLock> lock =
+        waitSeconds > 0
+            ? tryBeforeWaiting(client, options)
+            : client.tryLock(options, Duration.ZERO);
     if (lock.isEmpty() && waitSeconds > 0) {
-      console.report("waiting: " + holding(client, options));
       var waiting = client.async().tryLock(options, Duration.ofNanos((long) (waitSeconds * 1e9)));
       var unused = signal.thenRun(() -> waiting.cancel(false));
       try {
@@ -166,9 +167,31 @@ final class LockCommand implements Callable<Integer> {
     return lock.orElseThrow(() -> new OpsException(ExitCode.IN_USE, holding(client, options)));
   }
 
+  /** Reports why the command has to wait, if it has to. */
+  private Optional<KvLock> tryBeforeWaiting(KvClient client, LockOptions options) {
+    try {
+      Optional<KvLock> lock = client.tryLock(options, Duration.ZERO);
+      if (lock.isEmpty()) {
+        console.report("waiting: " + holding(client, options));
+      }
+      return lock;
+    } catch (KvException.InvalidRequest | KvException.AccessDenied lasting) {
+      throw lasting;
+    } catch (KvException trouble) {
+      // If no node answers at all, the endpoint may be wrong. That is reported, not waited for.
+      cluster.probe();
+      console.report("waiting: " + trouble.getMessage());
+      return Optional.empty();
+    }
+  }
+
   private String holding(KvClient client, LockOptions options) {
-    String other =
-        client.election(options).leader().filter(name -> !name.isEmpty()).orElse("another");
+    String other;
+    try {
+      other = client.election(options).leader().filter(name -> !name.isEmpty()).orElse("another");
+    } catch (KvException unknown) {
+      other = "another";
+    }
     return key.typed() + " is held by " + other.substring(0, Math.min(other.length(), 200));
   }
 

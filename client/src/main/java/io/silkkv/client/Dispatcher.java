@@ -250,7 +250,10 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     ShardMap map = routes.map();
     if (operation.isObsolete()) {
       finish(operation, () -> {});
-    } else if (remainingNanos(operation) <= 0) {
+    } else if (remainingNanos(operation) <= 0
+        || (operation instanceof WriteOperation<?> write
+            && write.metContention()
+            && write.isTooLate(now()))) {
       expire(operation);
     } else if (map == null) {
       awaitFirstMap(operation);
@@ -532,7 +535,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     return operation.deadlineNanos() - now();
   }
 
-  private long now() {
+  public long now() {
     return sources.nanoTime().getAsLong();
   }
 }

@@ -24,7 +24,6 @@ import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +40,7 @@ public final class CommandApplier {
   private final Intents intents;
   private final StepApplier steps;
   private final IntentMemory memory;
+  private final StoredTouches storedTouches;
 
   private WriteBatch written = NOTHING;
 
@@ -63,30 +63,28 @@ public final class CommandApplier {
     this.state = state;
     this.sessions = state.sessions();
     this.intents = state.intents();
-    this.steps = new StepApplier(intents, sessions, memory);
+    this.steps = new StepApplier(intents, sessions);
+    this.storedTouches = new StoredTouches(engine, memory);
+    state.storeIntentsAs(storedTouches::toStore);
     this.memory = memory;
     countIntents(intents.heapBytes());
   }
 
   /**
-   * Drops touched values from the stored intents, if the node is short of memory.
+   * Drops the touched values from intents that were stored with them. Call it first.
    *
-   * @return whether the state has shrunk. The engine holds the stored one on the heap until a flush
+   * @return whether the stored state should be replaced by a flush, because it takes too much heap
    */
   public boolean shrinkIntents() {
-    long before = intentBytes;
-    if (steps.isShortOfMemory()) {
-      for (Intent intent : intents.all()) {
-        intents.put(intent.withoutStoredValues(Set.copyOf(intent.reads()), engine::stored));
-      }
-      countIntents(intents.heapBytes());
-    }
-    return intentBytes < before;
+    boolean fits = storedTouches.load(intents);
+    countIntents(intents.heapBytes());
+    return !fits;
   }
 
   /** The shard's state is no longer in use. */
   public void close() {
     countIntents(0);
+    storedTouches.release();
   }
 
   private void countIntents(long bytes) {
@@ -202,6 +200,9 @@ public final class CommandApplier {
 
   private CommandResult prepare(
       Prepare step, Command command, boolean timely, PendingWrites pending) {
+    if (step.mode() != Prepare.Mode.CAPPED) {
+      storedTouches.allowTouches();
+    }
     CommandResult yes = steps.vote(step.attempt(), step.part());
     if (yes != null) {
       return yes;

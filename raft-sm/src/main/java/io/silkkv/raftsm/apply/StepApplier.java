@@ -13,7 +13,6 @@ import io.silkkv.raftsm.command.TransactionStep.Inquire;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.transaction.Intent;
-import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.PreparedWrite;
 import java.util.ArrayList;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * Decides what the steps of transactions do to a shard's intents and sessions. Not thread-safe:
  * guarded by the mutex of the shard's store.
  */
-record StepApplier(Intents intents, SessionTable sessions, IntentMemory memory) {
+record StepApplier(Intents intents, SessionTable sessions) {
   /** From this size of a shard's intents on, a prepare of feature level 6 is refused. */
   private static final long CAPPED_BYTES = 4 << 20;
 
@@ -91,8 +90,6 @@ record StepApplier(Intents intents, SessionTable sessions, IntentMemory memory) 
     if (step.decides()) {
       List<Long> values = List.copyOf(new TreeMap<>(counters).values());
       commit(intents.joined(intent), new Commit(step.attempt(), step.key(), values), pending);
-    } else if (step.mode() == Prepare.Mode.CAPPED) {
-      intents.add(isShortOfMemory() ? withoutTouchedValues(intent, command, pending) : intent);
     } else {
       Intent lean = withoutTouchedValues(intent, command, pending);
       if (lean.touchedBytes() > 0 && intents.bytes() >= TOUCHING_BYTES) {
@@ -101,14 +98,6 @@ record StepApplier(Intents intents, SessionTable sessions, IntentMemory memory) 
       intents.add(lean);
     }
     return new CommandResult.Prepared(counters);
-  }
-
-  /**
-   * Intents of feature level 6 hold touched values, because nodes of that level can read no other
-   * checkpoint. A node gives that up before it runs out of heap. No outcome depends on it.
-   */
-  boolean isShortOfMemory() {
-    return memory.node().freeBytes() <= 0;
   }
 
   private static Intent withoutTouchedValues(

@@ -59,9 +59,9 @@ public final class Intents {
     return bytes - touchedBytes;
   }
 
-  /** Whether an intent names a value without holding it. */
-  public boolean hasTouches() {
-    return touchedBytes > 0;
+  /** Of the values that intents name without holding them. */
+  public long touchedBytes() {
+    return touchedBytes;
   }
 
   /** Whether there is nothing to store. */

@@ -1,5 +1,6 @@
 package io.silkkv.engine;
 
+import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
@@ -11,6 +12,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.file.Path;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
@@ -43,7 +45,7 @@ public final class CheckedDigest {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
       InputStream bytes =
           new DigestInputStream(
-              new BufferedInputStream(new Bytes(opened, stopped), READ_BYTES), sha256);
+              new BufferedInputStream(new Bytes(opened, file, stopped), READ_BYTES), sha256);
       if (isTable(file)) {
         TableChecksums.check(files.openUncached(file), file.toString(), bytes, IoClass.TRANSFER);
       }
@@ -56,10 +58,12 @@ public final class CheckedDigest {
 
   private static final class Bytes extends InputStream {
     private final ReadableFile file;
+    private final Path path;
     private final BooleanSupplier stopped;
     private long position;
 
-    Bytes(ReadableFile file, BooleanSupplier stopped) {
+    Bytes(ReadableFile file, Path path, BooleanSupplier stopped) {
+      this.path = path;
       this.file = file;
       this.stopped = stopped;
     }
@@ -79,7 +83,13 @@ public final class CheckedDigest {
         return -1;
       }
       int length = (int) Math.min(most, file.size() - position);
-      file.read(position, ByteBuffer.wrap(target, offset, length), IoClass.TRANSFER);
+      try {
+        file.read(position, ByteBuffer.wrap(target, offset, length), IoClass.TRANSFER);
+      } catch (ClosedChannelException | InterruptedIOException stopping) {
+        throw stopping;
+      } catch (IOException e) {
+        throw new CorruptionException(path.toString(), position, "it cannot be read: " + e);
+      }
       position += length;
       return length;
     }

@@ -10,6 +10,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.rebuild.Rebuilder;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.SSTableProperties;
 import io.silkkv.engine.sstable.SSTableReader;
@@ -125,6 +126,16 @@ public final class EngineMerge {
         }
       }
     }
+  }
+
+  /** Makes one engine directory from damaged copies of the same keys. */
+  public static Rebuilder rebuilder(EngineResources resources, EngineOptions options) {
+    return new Rebuilder(
+        resources.files(),
+        options.layout(Tier.LAST, resources.allowsBlobs()),
+        options.targetFileBytes(),
+        resources.room(),
+        resources.wallClock());
   }
 
   private DirectoryImage fill(List<Part> parts, VersionEdit.Flushed flushed) throws IOException {

@@ -305,7 +305,8 @@ public final class ReplicaServer implements AutoCloseable {
             store.engine(),
             () -> store.damage() != null,
             () -> replica != null && replica.group().missesVoters(),
-            store::flush);
+            store::flush,
+            store::check);
   }
 
   /**

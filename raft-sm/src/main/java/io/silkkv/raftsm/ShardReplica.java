@@ -20,6 +20,7 @@ import io.silkkv.raftsm.read.FollowerReads;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
 import java.time.Duration;
@@ -353,6 +354,11 @@ public final class ShardReplica implements Replica, AutoCloseable {
   /** See {@link GroupReplica#caughtUp}. */
   public void caughtUp() {
     group.caughtUp();
+  }
+
+  @Override
+  public IntentMemory intentMemory() {
+    return store.intentMemory();
   }
 
   /** A read met damaged data: the replica is to be healed. */

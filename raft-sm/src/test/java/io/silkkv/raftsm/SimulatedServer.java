@@ -8,6 +8,7 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.memtable.SlabPool;
+import io.silkkv.engine.rebuild.Rebuilder;
 import io.silkkv.engine.scheduler.BackgroundJobs;
 import io.silkkv.engine.scheduler.IoScheduler;
 import io.silkkv.engine.scheduler.Lane;
@@ -103,6 +104,11 @@ public record SimulatedServer(ReplicaServer server, EngineResources resources) {
     @Override
     public void verify(Path directory) throws IOException {
       engines.verify(directory);
+    }
+
+    @Override
+    public Rebuilder rebuilder() {
+      return engines.rebuilder();
     }
   }
 

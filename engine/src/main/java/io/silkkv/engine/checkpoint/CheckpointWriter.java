@@ -1,5 +1,6 @@
 package io.silkkv.engine.checkpoint;
 
+import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.LogPosition;
@@ -9,6 +10,7 @@ import io.silkkv.engine.version.FileNames;
 import io.silkkv.engine.version.TableFile;
 import io.silkkv.engine.version.VersionSet;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -29,6 +31,7 @@ public final class CheckpointWriter {
    *
    * @param target a directory that does not exist yet, on the same file system
    * @return the position that the checkpoint holds
+   * @throws CorruptionException when a table is missing
    * @throws EngineClosedException when the engine was closed meanwhile
    * @throws EngineIoException when the target exists or the file system fails; the engine itself is
    *     not harmed
@@ -49,7 +52,14 @@ public final class CheckpointWriter {
   private DirectoryImage link(Path target, VersionSet.Durable state, VersionSet versions)
       throws IOException {
     for (TableFile table : state.version().files()) {
-      files.link(table.path(), target.resolve(FileNames.table(table.metadata().number())));
+      try {
+        files.link(table.path(), target.resolve(FileNames.table(table.metadata().number())));
+      } catch (NoSuchFileException e) {
+        if (files.exists(table.path()) || versions.isClosed()) {
+          throw e;
+        }
+        throw new CorruptionException(table.path().toString(), -1, "the file is missing");
+      }
     }
     checkOpen(versions, target);
     return new DirectoryImage(state.flushed(), state.version().levels(), versions.newFileNumber());

@@ -50,7 +50,7 @@ enum Right {
     need(ADMIN, "silkkv.v1.Ingest", "Commit");
     routine("silkkv.v1.Ingest", "GetLimits", "Upload", "Discard");
     need(NODE, "silkkv.v1.Transfer", "GetRoster", "GetProgress", "ReadFile", "DigestFile");
-    need(NODE, "silkkv.v1.Transfer", "OpenCheckpoint", "ReleaseCheckpoint", "GetTime");
+    need(NODE, "silkkv.v1.Transfer", "OpenCheckpoint", "ReleaseCheckpoint", "GetTime", "CheckFile");
   }
 
   private static void need(Right right, String service, String... methods) {

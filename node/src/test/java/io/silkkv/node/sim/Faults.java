@@ -10,6 +10,7 @@ import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -134,12 +135,25 @@ final class Faults {
         });
   }
 
-  /** The copy is slow, and the leader may die meanwhile. */
+  /**
+   * Bits flip in several shards, and one replica reports damage at once. Its copy is slow, and the
+   * leader may die meanwhile.
+   */
   private void damage(SimulatedNode node) {
     List<ShardReplica> replicas =
         node.running().map(up -> List.copyOf(up.server().replicas())).orElse(List.of());
     if (replicas.isEmpty()) {
       return;
+    }
+    Rot rot = node.rot();
+    for (long shardId : replicas.stream().map(ShardReplica::shardId).sorted().toList()) {
+      List<Path> tables = rot.tables(shardId);
+      if (!tables.isEmpty() && world.random().nextBoolean()) {
+        Path table = world.any(tables);
+        int offset = world.random().nextInt(rot.read(table).length);
+        world.note("flipped: byte " + offset + " of " + table + " on " + node.name);
+        rot.flip(table, offset);
+      }
     }
     ShardReplica replica = world.any(replicas);
     replica.damaged(new CorruptionException("a table", 0, "has rotted"));

@@ -46,6 +46,20 @@ final class Invariants {
     List<Running> running = cluster.running();
     oneOwnerPerKey(running);
     leadersAreFit(running);
+    cluster.nodes.stream()
+        .filter(node -> !node.hasRotted())
+        .flatMap(node -> node.running().stream())
+        .forEach(this::filesAreSound);
+  }
+
+  /** A repair must not hide that the product has damaged its own files. */
+  private void filesAreSound(Running up) {
+    for (GroupReplica group : up.server().groups()) {
+      String damage = group.whole() ? "" : group.state().repair().damage();
+      if (damage.startsWith("corrupt file")) {
+        world.found(up.peerId() + " is damaged on a sound disk: " + damage);
+      }
+    }
   }
 
   /** Whether a replica would answer for a key from its own data, without asking anybody. */

@@ -61,6 +61,7 @@ record Layout(
             .targetFileBytes(8 << 10)
             .levelBaseBytes(16 << 10)
             .blobMinBytes(BLOB_BYTES)
+            .scrubPeriodSeconds(60)
             .build();
     Map<String, String> placement =
         Map.of(

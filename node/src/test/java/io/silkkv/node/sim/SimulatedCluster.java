@@ -170,7 +170,8 @@ public final class SimulatedCluster {
             ErrorDetail error = KvErrors.fromStatus(failure);
             world.note(node.name + " " + method.getBareMethodName() + ": " + error.getReason());
             world.show("  " + error.getMessage());
-            if (error.getReason() == Reason.DATA_CORRUPT) {
+            if (error.getReason() == Reason.DATA_CORRUPT
+                && nodes.stream().noneMatch(SimulatedNode::hasRotted)) {
               world.found("a call ended with " + error.getMessage());
             }
             failed.accept(error);
@@ -205,6 +206,9 @@ public final class SimulatedCluster {
         }
       }
     }
-    return Optional.empty();
+    return nodes.stream()
+        .flatMap(
+            node -> node.corruptFile().map(file -> node.name + " has the corrupt " + file).stream())
+        .findFirst();
   }
 }

@@ -72,6 +72,7 @@ final class SimulatedNode {
   private @Nullable Running running;
   private @Nullable FaultHandler faults;
   private long downUntil;
+  private boolean rotted;
   private Duration wallOffset;
 
   SimulatedNode(SimulatedCluster cluster, String name) {
@@ -139,6 +140,21 @@ final class SimulatedNode {
     Disk old = disk;
     disk = other;
     return old;
+  }
+
+  /** Lets the caller damage files. From now on the node may report corruption. */
+  Rot rot() {
+    rotted = true;
+    return new Rot(disk.files());
+  }
+
+  boolean hasRotted() {
+    return rotted;
+  }
+
+  /** A file that still waits for its repair, whether the node knows that or not. */
+  Optional<Path> corruptFile() {
+    return rotted ? new Rot(disk.files()).find() : Optional.empty();
   }
 
   /** Moves the machine's wall clock, whether the node runs or not. */

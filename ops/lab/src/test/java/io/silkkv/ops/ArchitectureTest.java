@@ -145,6 +145,7 @@ class ArchitectureTest {
                               "io.silkkv.engine",
                               "io.silkkv.engine.api",
                               "io.silkkv.engine.ingest",
+                              "io.silkkv.engine.rebuild",
                               "io.silkkv.engine.volume",
                               "io.silkkv.engine.io"))))
           .allowEmptyShould(true);

@@ -92,7 +92,8 @@ final class Replays {
 
   private boolean isDue(long shardId, Gap gap) {
     ReplicaStore store = stores.find(shardId);
-    return store == null || (store.reaches(gap.needs()) && !stores.waitsForTable(store));
+    return store == null
+        || (store.reaches(gap.needs()) && !store.isPaused() && !stores.waitsForTable(store));
   }
 
   /** Replays for the stores that can go on. */

@@ -4,6 +4,7 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.transfer.CheckpointFetcher;
 import io.silkkv.raftsm.transfer.Progress;
+import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -33,5 +34,15 @@ public record FetchedCopies(CheckpointFetcher fetcher) implements PeerCopies {
   @Override
   public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
     return fetcher.progress(group, peerId);
+  }
+
+  @Override
+  public RemoteCheckpoint borrow(long shardId, String peerId, long minIndex) {
+    return fetcher.borrow(shardId, peerId, minIndex);
+  }
+
+  @Override
+  public void suspect(long shardId, String peerId, String name) {
+    fetcher.suspect(shardId, peerId, name);
   }
 }

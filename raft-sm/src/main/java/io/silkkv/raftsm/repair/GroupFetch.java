@@ -91,7 +91,7 @@ public final class GroupFetch {
         index,
         (directory, minIndex) -> {
           LogPosition position = copies.shard(shardId, peerId, minIndex, directory, urgent);
-          store.verify(directory);
+          copies.verify(store, peerId, directory);
           return position;
         });
     if (store.flushed().index() < index && store.flush().join().index() < index) {

@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +44,8 @@ import org.slf4j.LoggerFactory;
  * as {@link WholePeers} vouch for them. So the copy of one shard has to fit the log, not that of
  * all.
  *
+ * <p>If no replica gives a flawless copy, a {@link ShardRebuild} makes one.
+ *
  * <p>An attempt that fails is repeated after a pause, for ever. One thread calls {@link #tick}, and
  * attempts run one at a time; any thread may ask.
  */
@@ -53,6 +57,11 @@ public final class GroupRepair {
 
   /** A shard that is behind may be about to get its steps from its last group on this node. */
   private static final int PATIENT_TICKS = 30;
+
+  /** A rebuild may read the whole shard. After one that failed, the disk rests this much longer. */
+  private static final int REST_FACTOR = 3;
+
+  private static final long MOST_REST_TICKS = Duration.ofMinutes(10).dividedBy(TICK);
 
   private final GroupState state;
   private final GroupMember member;
@@ -68,6 +77,12 @@ public final class GroupRepair {
   /** The entry after which the shard that is on its way needs the log. Written by the attempt. */
   private volatile long logNeededAfter = Long.MAX_VALUE;
 
+  /** Written by the attempt. */
+  private volatile boolean rebuilding;
+
+  /** Ticks until an attempt may rebuild again. */
+  private final AtomicLong restTicks = new AtomicLong();
+
   // Confined to the thread that ticks.
   private Map<Long, Stall> stalls = Map.of();
   private CompletableFuture<Void> handOver = CompletableFuture.completedFuture(null);
@@ -77,6 +92,7 @@ public final class GroupRepair {
   private int fruitlessAttempts;
   private long ticksLeft;
   private String lastSource = "";
+  private final Map<ReplicaStore, ShardRebuild> rebuilds = new HashMap<>();
 
   /** A store has been behind at one index for so many ticks. */
   private record Stall(long index, int ticks) {}
@@ -104,12 +120,12 @@ public final class GroupRepair {
   }
 
   public RepairStatus status(long shardId) {
-    return board.status(shardId);
+    return board.advised(shardId);
   }
 
   /** That of the first shard that is not healthy. */
   public RepairStatus status() {
-    return board.open().stream().findFirst().map(board::status).orElse(RepairStatus.HEALTHY);
+    return board.open().stream().findFirst().map(board::advised).orElse(RepairStatus.HEALTHY);
   }
 
   /** Call it every 100 ms; never waits. */
@@ -119,6 +135,8 @@ public final class GroupRepair {
       return;
     }
     askPeers();
+    restTicks.updateAndGet(
+        left -> rebuilding ? Math.min(MOST_REST_TICKS, left + REST_FACTOR) : Math.max(0, left - 1));
     boolean busy = attempts.isUnderWay();
     board.keepOnly(shardId -> !state.isCurrent() || state.roster().entry(shardId) != null);
     for (long shardId : board.open()) {
@@ -132,6 +150,7 @@ public final class GroupRepair {
     if (board.open().isEmpty()) {
       fruitlessAttempts = 0;
       ticksLeft = 0;
+      rebuilds.clear();
     } else if (ticksLeft-- <= 0) {
       ticksLeft = PAUSES.after(++fruitlessAttempts).dividedBy(TICK);
       attempts.begin(this::attempt);
@@ -204,10 +223,11 @@ public final class GroupRepair {
   }
 
   private void attempt() {
+    boolean mayRebuild = restTicks.get() == 0;
     try {
       for (long shardId : board.open()) {
         if (!state.isClosed() && !isSound(shardId)) {
-          repair(shardId);
+          repair(shardId, mayRebuild);
         }
       }
       if (!board.open().isEmpty()) {
@@ -245,7 +265,7 @@ public final class GroupRepair {
             });
   }
 
-  private void repair(long shardId) throws InterruptedException {
+  private void repair(long shardId, boolean mayRebuild) throws InterruptedException {
     List<String> sources = new ArrayList<>(member.otherVoters());
     // A dead peer must not cost its timeouts once for every shard.
     sources.sort(Comparator.comparing(peer -> !peer.equals(lastSource)));
@@ -263,11 +283,63 @@ public final class GroupRepair {
         failures.add(peer + ": " + e.getMessage());
       }
     }
-    board.failed(
-        shardId,
+    String whyNoCopy =
         sources.isEmpty()
             ? "no other replica is known that could give a copy"
-            : "no replica gave a healthy copy: " + String.join("; ", failures));
+            : "no replica gave a healthy copy: " + String.join("; ", failures);
+    if (mayRebuild) {
+      rebuild(shardId, whyNoCopy);
+    } else {
+      board.failed(shardId, whyNoCopy);
+    }
+  }
+
+  private void rebuild(long shardId, String whyNoCopy) throws InterruptedException {
+    List<String> failures = new ArrayList<>(List.of(whyNoCopy));
+    String advice = "";
+    long replayed = 0;
+    rebuilds.keySet().removeIf(store -> store.damage() == null);
+    for (ReplicaStore store : damagedSources(shardId)) {
+      ShardRebuild rebuild =
+          rebuilds.computeIfAbsent(store, key -> new ShardRebuild(state, member, copies, store));
+      logNeededAfter = state.snapshots().durable().index();
+      rebuilding = true;
+      try {
+        board.enter(shardId, Phase.VERIFYING, "its own files, for a rebuild");
+        rebuild.attempt();
+        replayed += state.catchUp(store.shardId(), state.snapshots().durable());
+      } catch (IOException | RuntimeException e) {
+        failures.add("shard " + store.shardId() + " cannot be rebuilt: " + e.getMessage());
+        advice = rebuild.advice();
+      } finally {
+        rebuilding = false;
+        logNeededAfter = Long.MAX_VALUE;
+      }
+    }
+    if (isSound(shardId)) {
+      restTicks.set(0);
+      board.healed(shardId, "rebuild", state.roster().index(), replayed);
+    } else {
+      board.advise(shardId, advice);
+      board.failed(shardId, String.join("; ", failures));
+    }
+  }
+
+  /** The store of a shard or, while that is empty, those that a merge may still have to read. */
+  private List<ReplicaStore> damagedSources(long shardId) {
+    ReplicaStore own = state.stores().find(shardId);
+    if (own == null || !state.isCurrent()) {
+      return List.of();
+    }
+    Stream<ReplicaStore> sources =
+        own.applied().index() >= 0 || own.isHalted()
+            ? Stream.of(own)
+            : state.stores().all().stream()
+                .filter(
+                    store ->
+                        state.roster().entry(store.shardId()) == null
+                            && store.applied().index() >= 0);
+    return sources.filter(store -> store.damage() != null).toList();
   }
 
   private void fetchShard(long shardId, String peer) throws IOException, InterruptedException {
@@ -301,7 +373,7 @@ public final class GroupRepair {
           board.fetching(shardId, peer, minIndex);
           LogPosition position = copies.shard(shardId, peer, minIndex, directory, member.votes());
           board.enter(shardId, Phase.VERIFYING, peer);
-          store.verify(directory);
+          copies.verify(store, peer, directory);
           board.enter(shardId, Phase.INSTALLING, peer);
           return position;
         };
@@ -336,7 +408,7 @@ public final class GroupRepair {
               (directory, minIndex) -> {
                 LogPosition position =
                     copies.shard(store.shardId(), peer, minIndex, directory, true);
-                store.verify(directory);
+                copies.verify(store, peer, directory);
                 return position;
               });
           fruitlessAttempts = 0;

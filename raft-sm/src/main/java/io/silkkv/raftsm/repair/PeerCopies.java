@@ -1,8 +1,11 @@
 package io.silkkv.raftsm.repair;
 
+import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.raftsm.group.Roster;
+import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.transfer.Progress;
+import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -27,4 +30,20 @@ public interface PeerCopies {
    */
   LogPosition shard(long shardId, String peerId, long minIndex, Path incoming, boolean urgent)
       throws IOException, InterruptedException;
+
+  /** Pins a checkpoint that may be damaged. It reaches an index if the peer can flush that far. */
+  RemoteCheckpoint borrow(long shardId, String peerId, long minIndex) throws IOException;
+
+  /** Tells a peer that one of its files arrived corrupt. Never waits. */
+  void suspect(long shardId, String peerId, String name);
+
+  /** Verifies a fetched checkpoint. Its source learns of damage, so that it is repaired too. */
+  default void verify(ReplicaStore store, String peerId, Path received) throws IOException {
+    try {
+      store.verify(received);
+    } catch (CorruptionException e) {
+      suspect(store.shardId(), peerId, String.valueOf(Path.of(e.file()).getFileName()));
+      throw e;
+    }
+  }
 }

@@ -21,12 +21,30 @@ final class RepairBoard {
   /** Of the group's shards that ever needed a copy. Changed under the monitor. */
   private final Map<Long, RepairStatus> statuses = new ConcurrentHashMap<>();
 
+  /** The way out, for open repairs that need the operator. Changed under the monitor. */
+  private final Map<Long, String> advice = new ConcurrentHashMap<>();
+
   RepairBoard(ReplicaListener listener) {
     this.listener = listener;
   }
 
   RepairStatus status(long shardId) {
     return statuses.getOrDefault(shardId, RepairStatus.HEALTHY);
+  }
+
+  /** The status, with the advice behind the damage: the detail changes with each attempt. */
+  RepairStatus advised(long shardId) {
+    RepairStatus now = status(shardId);
+    String text = advice.getOrDefault(shardId, "");
+    return text.isEmpty() || now.damage().isEmpty()
+        ? now
+        : new RepairStatus(now.phase(), now.damage() + "; " + text, now.detail(), now.repairs());
+  }
+
+  synchronized void advise(long shardId, String text) {
+    if (isOpen(shardId) && !text.equals(advice.put(shardId, text)) && !text.isEmpty()) {
+      LOG.error("shard {}: {}", shardId, text);
+    }
   }
 
   /** The shards that wait for a repair or are in one. */
@@ -89,6 +107,7 @@ final class RepairBoard {
     if (!isOpen(shardId)) {
       return;
     }
+    advice.remove(shardId);
     if (!isDamaged(shardId)) {
       LOG.info("shard {}: caught up by {} at index {}", shardId, from, index);
       statuses.put(shardId, new RepairStatus(Phase.HEALTHY, "", "", status(shardId).repairs()));
@@ -111,5 +130,6 @@ final class RepairBoard {
   /** Forgets the shards that have left the group. */
   synchronized void keepOnly(Predicate<Long> seated) {
     statuses.keySet().removeIf(seated.negate());
+    advice.keySet().removeIf(seated.negate());
   }
 }

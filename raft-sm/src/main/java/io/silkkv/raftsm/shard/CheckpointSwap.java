@@ -14,6 +14,7 @@ import java.util.List;
  * engine     what the replica uses
  * incoming   a checkpoint that is being received; may be incomplete, the next attempt goes on with it
  * made       a checkpoint that a split or merge is making; left and right are what a merge reads
+ * rebuilt    a checkpoint that a rebuild is making; flawed and borrowed are what it reads
  * ready      a complete checkpoint, to be swapped in
  * replaced   the engine before the last swap; to be deleted
  * damaged    an engine that could not be opened; deleted by the next swap
@@ -23,10 +24,25 @@ import java.util.List;
  * start. Not thread-safe.
  */
 final class CheckpointSwap {
+  static final String FLAWED = "flawed";
+  static final String BORROWED = "borrowed";
+  static final String REBUILT = "rebuilt";
+
   /** Other releases receive into {@code repair}. */
   private static final List<String> NAMES =
       List.of(
-          "engine", "incoming", "repair", "made", "left", "right", "ready", "replaced", "damaged");
+          "engine",
+          "incoming",
+          "repair",
+          "made",
+          "left",
+          "right",
+          "ready",
+          "replaced",
+          "damaged",
+          FLAWED,
+          BORROWED,
+          REBUILT);
 
   private final FileSystem files;
   private final Path directory;
@@ -53,6 +69,12 @@ final class CheckpointSwap {
     files.createDirectories(directory);
     deleteDirectory(directory.resolve(name));
     return directory.resolve(name);
+  }
+
+  void deleteRebuildFiles() throws IOException {
+    for (String name : List.of(FLAWED, BORROWED, REBUILT)) {
+      deleteDirectory(directory.resolve(name));
+    }
   }
 
   private Path ready() {

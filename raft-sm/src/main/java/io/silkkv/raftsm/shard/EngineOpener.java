@@ -2,6 +2,7 @@ package io.silkkv.raftsm.shard;
 
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.rebuild.Rebuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -23,4 +24,9 @@ public interface EngineOpener {
    * @throws IOException when the files cannot be read
    */
   default void verify(Path directory) throws IOException {}
+
+  /** Writes sound files for an engine that {@link #verify} has found damaged. */
+  default Rebuilder rebuilder() {
+    throw new UnsupportedOperationException("these engines are not rebuilt");
+  }
 }

@@ -9,6 +9,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.rebuild.Rebuilder;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,5 +48,10 @@ public record LsmOpener(EngineSettings settings, EngineResources resources, Path
       throw new CorruptionException(
           directory.resolve(first.file()).toString(), -1, first.message());
     }
+  }
+
+  @Override
+  public Rebuilder rebuilder() {
+    return EngineMerge.rebuilder(resources, settings.now());
   }
 }

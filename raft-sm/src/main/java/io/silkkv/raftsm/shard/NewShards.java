@@ -33,6 +33,11 @@ public final class NewShards {
     ReplicaStore.Copy copy = parent.copyAt(index, made);
     if (copy != null) {
       child.replace(made, index, false);
+      // Both have the same files. The parent must keep its keys until the child can open them.
+      if (!child.reaches(index)) {
+        child.corruption().ifPresent(parent::halt);
+      }
+      parent.corruption().ifPresent(child::damaged);
       child
           .clock()
           .inherit(copy.state().clock().stamps(), parent.clock().millisSince(copy.state().clock()));
@@ -83,6 +88,9 @@ public final class NewShards {
               new LogPosition(term, index, sequence),
               state.encode());
       child.replace(made, index, false);
+      if (child.reaches(index)) {
+        left.store().corruption().or(right.store()::corruption).ifPresent(child::damaged);
+      }
       long passed =
           Math.min(
               left.store().clock().millisSince(first.state().clock()),
@@ -94,6 +102,11 @@ public final class NewShards {
       for (Path used : List.of(leftFiles, rightFiles, made)) {
         directories.deleteDirectory(used);
       }
+    }
+    if (!child.reaches(index)) {
+      // If no replica could merge them, a rebuild finds out which parent is damaged.
+      child.corruption().ifPresent(left.store()::damaged);
+      child.corruption().ifPresent(right.store()::damaged);
     }
   }
 

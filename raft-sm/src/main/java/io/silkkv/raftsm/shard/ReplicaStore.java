@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.shard;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineException;
@@ -10,7 +11,6 @@ import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.io.VolumeException;
 import io.silkkv.raftsm.apply.CommandApplier;
 import io.silkkv.raftsm.apply.IngestApplier;
 import io.silkkv.raftsm.apply.RunningClock;
@@ -24,6 +24,7 @@ import io.silkkv.raftsm.expiry.Sweep;
 import io.silkkv.raftsm.history.ChangeRecorder;
 import io.silkkv.raftsm.history.HistoryRecords;
 import io.silkkv.raftsm.transaction.Intent;
+import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
@@ -32,8 +33,10 @@ import io.silkkv.v1.HistoryRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -46,6 +49,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,19 +65,22 @@ import org.jspecify.annotations.Nullable;
  * instead, which whoever holds the mutex fulfils after releasing it.
  */
 public final class ReplicaStore implements AutoCloseable {
+  private static final Duration POLL = Duration.ofMillis(20);
+
   private final long shardId;
   private final StoreSetup setup;
   private final CheckpointSwap swap;
   private final ChangeRecorder history;
   private final EngineReference reference = new EngineReference();
   private final RunningClock clock;
+  private final IntentMemory intentMemory;
   private final ReentrantLock mutex = new ReentrantLock();
 
-  /** Held, outside of the mutex, by whoever uses the directory of incoming files. */
+  /** Held, outside of the mutex, by whoever receives or rebuilds a checkpoint. */
   private final ReentrantLock receiving = new ReentrantLock();
 
   /** What cannot be read; null when nothing is known. */
-  private final AtomicReference<@Nullable String> damage = new AtomicReference<>();
+  private final AtomicReference<@Nullable CorruptionException> damage = new AtomicReference<>();
 
   private final AtomicLong loggedBytes = new AtomicLong();
 
@@ -95,6 +102,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   // Written by any thread.
   private volatile boolean rotationWanted;
+  private volatile long pauseIndex = Long.MAX_VALUE;
   private volatile @Nullable Sweep sweep;
   private volatile LongConsumer appliedUpTo = index -> {};
 
@@ -132,10 +140,12 @@ public final class ReplicaStore implements AutoCloseable {
     this.setup = setup;
     this.swap = setup.directories(shardId);
     this.history = setup.histories().apply(shardId);
+    this.intentMemory = setup.memory().intents().newShard();
     this.clock =
         new RunningClock(
             setup.platform().nanoTime(),
             new SplittableRandom(setup.platform().newId().getLeastSignificantBits()));
+    reference.tellDamage(this::damaged);
   }
 
   /** Whether there is data of a replica in its directory. */
@@ -163,11 +173,8 @@ public final class ReplicaStore implements AutoCloseable {
     try {
       if (open == null && !closed && (create || swap.exists())) {
         swap.finish();
-        try {
-          openEngine();
-        } catch (CorruptionException cause) {
-          startEmpty(cause);
-        }
+        swap.deleteRebuildFiles();
+        openOrStartEmpty();
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot open " + swap.engine(), e);
@@ -183,6 +190,13 @@ public final class ReplicaStore implements AutoCloseable {
    * @return one result per command, in order; null when the step is not taken now
    */
   public @Nullable List<CommandResult> apply(ShardEntry entry, Step step) {
+    Open now = open;
+    return now != null && now.applier().touchesValues(entry)
+        ? setup.memory().<@Nullable List<CommandResult>>inTurn(() -> applyNow(entry, step))
+        : applyNow(entry, step);
+  }
+
+  private @Nullable List<CommandResult> applyNow(ShardEntry entry, Step step) {
     return take(
         step,
         now -> {
@@ -308,7 +322,7 @@ public final class ReplicaStore implements AutoCloseable {
     mutex.lock();
     try {
       Open now = open;
-      if (now == null || !reaches(step.after()) || reaches(step.index())) {
+      if (now == null || !reaches(step.after()) || reaches(step.index()) || isPaused()) {
         return null;
       }
       results = work.apply(now);
@@ -321,8 +335,7 @@ public final class ReplicaStore implements AutoCloseable {
         rotationWanted = true;
       }
     } catch (CorruptionException cause) {
-      broken = true;
-      damaged(cause);
+      halt(cause);
       return null;
     } catch (RuntimeException | Error failure) {
       broken = true;
@@ -363,7 +376,8 @@ public final class ReplicaStore implements AutoCloseable {
   record Copy(LogPosition position, ShardState state) {}
 
   /**
-   * Flushes and links the files into a new directory; null unless the store is just at an index.
+   * Flushes and links the files into a new directory; null unless the store is just at an index and
+   * has all its files.
    */
   @Nullable Copy copyAt(long index, Path target) {
     mutex.lock();
@@ -372,15 +386,120 @@ public final class ReplicaStore implements AutoCloseable {
       if (now == null || broken || applied.index() != index) {
         return null;
       }
-      LogPosition unused = rotate(now).join();
+      awaitFlush(now);
       return new Copy(
           now.engine().checkpoint(target),
           ShardState.decode(now.engine().attachment(), setup.sessions()));
-    } catch (CompletionException failure) {
-      throw failure.getCause() instanceof EngineException cause ? cause : failure;
+    } catch (CorruptionException cause) {
+      halt(cause);
+      return null;
     } finally {
       mutex.unlock();
       rotateIfWanted();
+    }
+  }
+
+  @GuardedBy("mutex")
+  private void awaitFlush(Open now) {
+    try {
+      LogPosition unused = rotate(now).join();
+    } catch (CompletionException failure) {
+      throw failure.getCause() instanceof EngineException cause ? cause : failure;
+    }
+  }
+
+  /** Takes a checkpoint of all applied steps, or of the flushed ones if the store is halted. */
+  public StoreRebuild beginRebuild() throws IOException, InterruptedException {
+    receiving.lockInterruptibly();
+    mutex.lock();
+    try {
+      Open now = open;
+      if (now == null) {
+        throw new EngineClosedException(swap.engine().toString());
+      }
+      if (!broken) {
+        awaitFlush(now);
+      }
+      return new StoreRebuild(this, setup, now.engine());
+    } catch (IOException | RuntimeException | Error failure) {
+      endRebuild();
+      throw failure;
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  void endRebuild() throws IOException {
+    try {
+      swap.deleteRebuildFiles();
+    } finally {
+      receiving.unlock();
+    }
+  }
+
+  /** Swaps in a checkpoint of its own past. No other replica may have the steps since. */
+  void goBackTo(Path checkpoint, long index, LongPredicate replayable) throws IOException {
+    mutex.lock();
+    try {
+      checkReplayable(index, replayable);
+      swapIn(checkpoint);
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  /**
+   * Ends a halt by going back to the flushed steps, as a restart does.
+   *
+   * @param replayable whether the log holds all steps after an index; must not wait
+   */
+  public void reopen(LongPredicate replayable) throws IOException {
+    mutex.lock();
+    try {
+      checkReplayable(flushed().index(), replayable);
+      closeEngine();
+      openOrStartEmpty();
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  @GuardedBy("mutex")
+  private void checkReplayable(long index, LongPredicate replayable) throws IOException {
+    if (closed || (index < applied.index() && !replayable.test(index))) {
+      throw new IOException("the log of shard " + shardId + " does not go on from index " + index);
+    }
+  }
+
+  /**
+   * Takes no step after an index until {@link #resume}. Waits for the step that is being applied.
+   */
+  public void pauseAt(long index) {
+    mutex.lock();
+    try {
+      pauseIndex = index;
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
+  /** Never waits. A replay brings the steps that the store has missed. */
+  public void resume() {
+    pauseIndex = Long.MAX_VALUE;
+  }
+
+  public boolean isPaused() {
+    return applied.index() >= pauseIndex;
+  }
+
+  /** Waits until the store is paused or halted, or the time is over. */
+  public void awaitPause(Duration limit) throws InterruptedException {
+    for (long left = limit.dividedBy(POLL); left > 0 && !broken && !isPaused(); left--) {
+      setup.platform().sleep(POLL);
     }
   }
 
@@ -448,9 +567,29 @@ public final class ReplicaStore implements AutoCloseable {
         : now.engine().stats().levels().stream().mapToLong(EngineStats.Level::bytes).sum();
   }
 
-  /** Checks every byte of received files: they may hold damage that their source did not know. */
+  /**
+   * Checks every byte of received files: they may hold damage that their source did not know.
+   * Deletes them if so.
+   */
   public void verify(Path received) throws IOException {
-    setup.opener().verify(received);
+    try {
+      setup.opener().verify(received);
+    } catch (CorruptionException e) {
+      swap.deleteDirectory(received);
+      throw e;
+    }
+  }
+
+  /** Reads one of its SST or blob files, if it still has it, and takes note of damage. */
+  public void check(String name) throws IOException {
+    if (setup.files().list(swap.engine()).contains(name)) {
+      try {
+        String unused =
+            CheckedDigest.of(setup.files(), swap.engine().resolve(name), () -> open == null);
+      } catch (CorruptionException cause) {
+        damaged(cause);
+      }
+    }
   }
 
   /** Frees the space of a checkpoint that nobody receives. */
@@ -487,14 +626,7 @@ public final class ReplicaStore implements AutoCloseable {
       closeEngine();
       swap.finish();
       damage.set(null);
-      try {
-        openEngine();
-      } catch (CorruptionException cause) {
-        if (!VolumeException.isBehind(cause)) {
-          throw cause;
-        }
-        startEmpty(cause);
-      }
+      openOrStartEmpty();
     } catch (IOException | RuntimeException | Error failure) {
       broken = true;
       setup.fatal().accept("shard " + shardId + " cannot use a checkpoint", failure);
@@ -514,6 +646,11 @@ public final class ReplicaStore implements AutoCloseable {
   /** To be asked before {@link #engine} is read. */
   public Locks locks() {
     return intents.locks();
+  }
+
+  /** The heap that its intents take. */
+  public IntentMemory intentMemory() {
+    return intentMemory;
   }
 
   /** A view, which entries change meanwhile. */
@@ -618,12 +755,31 @@ public final class ReplicaStore implements AutoCloseable {
 
   /** A file cannot be read. Steps that do not need it are still taken. */
   public void damaged(CorruptionException cause) {
-    damage.compareAndSet(null, String.valueOf(cause.getMessage()));
+    damage.compareAndSet(null, cause);
+  }
+
+  /** The next step needs a file that cannot be read. No step is taken until a repair. */
+  void halt(CorruptionException cause) {
+    mutex.lock();
+    try {
+      broken = true;
+      damaged(cause);
+    } finally {
+      mutex.unlock();
+    }
+  }
+
+  public boolean isHalted() {
+    return broken;
   }
 
   /** What cannot be read; null when nothing is known. */
   public @Nullable String damage() {
-    return damage.get();
+    return corruption().map(CorruptionException::getMessage).orElse(null);
+  }
+
+  Optional<CorruptionException> corruption() {
+    return Optional.ofNullable(damage.get());
   }
 
   /** Counts the shard's part of what is written to logs. */
@@ -653,10 +809,14 @@ public final class ReplicaStore implements AutoCloseable {
 
   /** Sets aside an engine that cannot be opened; an empty one waits for the repair. */
   @GuardedBy("mutex")
-  private void startEmpty(CorruptionException cause) throws IOException {
-    swap.setAside();
-    openEngine();
-    damaged(cause);
+  private void openOrStartEmpty() throws IOException {
+    try {
+      openEngine();
+    } catch (CorruptionException cause) {
+      swap.setAside();
+      openEngine();
+      damaged(cause);
+    }
   }
 
   @GuardedBy("mutex")
@@ -672,14 +832,18 @@ public final class ReplicaStore implements AutoCloseable {
     }
     engine.startClock(state.clock().millis());
     sweep = null;
-    Open opened = new Open(engine, state, new CommandApplier(engine, state));
+    Open opened = new Open(engine, state, new CommandApplier(engine, state, intentMemory));
     shared = state.shared();
     Slice bound = state.end();
     // An older copy must not take back an end that a reader is about to ask for.
     if (bound != null && holds(bound)) {
       end = bound;
     }
-    rotationWanted = false;
+    try {
+      rotationWanted = opened.applier().shrinkIntents();
+    } catch (CorruptionException cause) {
+      damaged(cause);
+    }
     open = opened;
     publish(opened);
     broken = false;
@@ -712,6 +876,7 @@ public final class ReplicaStore implements AutoCloseable {
       shown = false;
       reference.set(null);
       open = null;
+      now.applier().close();
       now.engine().close();
     }
   }
@@ -732,6 +897,8 @@ public final class ReplicaStore implements AutoCloseable {
           // A flush that fails is reported through the callbacks.
           CompletableFuture<LogPosition> unused = rotate(now);
         }
+      } catch (CorruptionException cause) {
+        halt(cause);
       } finally {
         mutex.unlock();
       }
@@ -761,7 +928,13 @@ public final class ReplicaStore implements AutoCloseable {
 
     @Override
     public void failed(EngineException cause) {
-      setup.fatal().accept("the engine of shard " + shardId + " failed", cause);
+      if (cause instanceof CorruptionException corruption) {
+        damaged(corruption);
+        // The engine refuses this flush, which halts the store without a wait for the mutex.
+        flushSoon();
+      } else {
+        setup.fatal().accept("the engine of shard " + shardId + " failed", cause);
+      }
     }
   }
 }

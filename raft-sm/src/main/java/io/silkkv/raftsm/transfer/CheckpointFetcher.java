@@ -96,6 +96,19 @@ public final class CheckpointFetcher {
     return result;
   }
 
+  /** Pins a peer's checkpoint, which may be damaged or older than wanted. Blocks. */
+  public RemoteCheckpoint borrow(long shardId, String fromPeerId, long minIndex) {
+    return new Fetch(files, channels.apply(fromPeerId), options, true, tools)
+        .borrow(shardId, fromPeerId, minIndex);
+  }
+
+  /**
+   * Asks a peer to verify a file. If it does not, its scrub finds the damage later. Never waits.
+   */
+  public void suspect(long shardId, String peerId, String name) {
+    new Fetch(files, channels.apply(peerId), options, true, tools).suspect(shardId, name);
+  }
+
   /** The bytes of a peer's roster; null when its release has none. Blocks. */
   public byte @Nullable [] roster(long group, String fromPeerId, long minIndex) throws IOException {
     try {

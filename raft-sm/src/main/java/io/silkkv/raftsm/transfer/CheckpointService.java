@@ -12,6 +12,8 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.v1.CheckFileRequest;
+import io.silkkv.v1.CheckFileResponse;
 import io.silkkv.v1.CheckpointFile;
 import io.silkkv.v1.FileChunk;
 import io.silkkv.v1.FileDigest;
@@ -226,7 +228,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
           status(Status.NOT_FOUND, "shard " + shardId + " has no replica on this node"));
       return;
     }
-    if (source.damaged().getAsBoolean()) {
+    if (source.damaged().getAsBoolean() && !request.getAcceptDamaged()) {
       observer.onError(
           status(
               Status.FAILED_PRECONDITION,
@@ -249,8 +251,7 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     }
     // From here on opened() or the failure branch gives the place back, whatever happens.
     CompletableFuture<OpenCheckpointResponse> unused =
-        reach(source, request.getMinIndex())
-            .thenApplyAsync(position -> take(shardId, source, request.getMinIndex()), this::execute)
+        takeFor(request, source)
             .whenComplete(
                 (response, failure) -> {
                   synchronized (this) {
@@ -264,6 +265,16 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
                     observer.onError(explain(shardId, failure));
                   }
                 });
+  }
+
+  private CompletableFuture<OpenCheckpointResponse> takeFor(
+      OpenCheckpointRequest request, CheckpointSource source) {
+    long shardId = request.getShardId();
+    CompletableFuture<LogPosition> flushed = reach(source, request.getMinIndex());
+    return request.getAcceptDamaged()
+        ? flushed.handleAsync((position, failure) -> take(shardId, source, 0), this::execute)
+        : flushed.thenApplyAsync(
+            position -> take(shardId, source, request.getMinIndex()), this::execute);
   }
 
   private void execute(Runnable task) {
@@ -362,6 +373,28 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
                   FileDigest.newBuilder().setSha256(ByteString.copyFrom(sha256)).build());
               observer.onCompleted();
             } catch (IOException e) {
+              observer.onError(
+                  status(Status.INTERNAL, "cannot read " + request.getName() + ": " + e));
+            }
+          });
+    } catch (RejectedExecutionException stopping) {
+      observer.onError(status(Status.UNAVAILABLE, "this node is stopping"));
+    }
+  }
+
+  @Override
+  public void checkFile(CheckFileRequest request, StreamObserver<CheckFileResponse> observer) {
+    CheckpointSource source = shards.apply(request.getShardId());
+    try {
+      execute(
+          () -> {
+            try {
+              if (source != null) {
+                source.check().run(request.getName());
+              }
+              observer.onNext(CheckFileResponse.getDefaultInstance());
+              observer.onCompleted();
+            } catch (IOException | EngineException e) {
               observer.onError(
                   status(Status.INTERNAL, "cannot read " + request.getName() + ": " + e));
             }

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.transfer;
 
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.StorageEngine;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -18,4 +19,11 @@ public record CheckpointSource(
     StorageEngine engine,
     BooleanSupplier damaged,
     BooleanSupplier lostRedundancy,
-    Supplier<CompletableFuture<LogPosition>> flush) {}
+    Supplier<CompletableFuture<LogPosition>> flush,
+    FileCheck check) {
+  /** Verifies a file of the engine by its name, and begins a repair if it is corrupt. */
+  @FunctionalInterface
+  public interface FileCheck {
+    void run(String name) throws IOException;
+  }
+}

@@ -15,6 +15,7 @@ import io.silkkv.raftsm.transfer.FetchPlan.Item;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.pace.Backoff;
 import io.silkkv.router.pace.RateLimit;
+import io.silkkv.v1.CheckFileRequest;
 import io.silkkv.v1.FileChunk;
 import io.silkkv.v1.OpenCheckpointRequest;
 import io.silkkv.v1.OpenCheckpointResponse;
@@ -26,6 +27,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -141,7 +143,7 @@ final class Fetch {
         takeSpares(directory, plan, done);
         keepOnly(directory, plan, done);
         requireRoom(plan, done);
-        receiveAll(plan, done, directory);
+        receiveAll(shardId, plan, done, directory);
         release(plan);
         return plan.position();
       } catch (CheckpointGone e) {
@@ -156,6 +158,59 @@ final class Fetch {
         throw e;
       }
     }
+  }
+
+  /**
+   * Pins a checkpoint that may be damaged. Asks only once, because the caller's shard is paused.
+   */
+  RemoteCheckpoint borrow(long shardId, String peerId, long minIndex) {
+    FetchPlan plan =
+        FetchPlan.of(
+            peerId,
+            TransferGrpc.newBlockingStub(channel)
+                .withDeadlineAfter(options.stallLimit().toNanos(), TimeUnit.NANOSECONDS)
+                .openCheckpoint(
+                    OpenCheckpointRequest.newBuilder()
+                        .setShardId(shardId)
+                        .setMinIndex(minIndex)
+                        .setAcceptDamaged(true)
+                        .build()));
+    return new RemoteCheckpoint() {
+      @Override
+      public LogPosition position() {
+        return plan.position();
+      }
+
+      @Override
+      public List<String> names() {
+        return plan.files().stream().map(Item::name).toList();
+      }
+
+      @Override
+      public void fetch(String name, Path directory) throws IOException, InterruptedException {
+        try {
+          for (Item item : plan.files()) {
+            if (item.name().equals(name) && !files.exists(directory.resolve(name))) {
+              receive(plan, item, directory);
+            }
+          }
+        } catch (CheckpointGone e) {
+          throw new TransferException(peerId + " dropped its checkpoint of shard " + shardId, e);
+        }
+      }
+
+      @Override
+      public void close() {
+        release(plan);
+      }
+    };
+  }
+
+  void suspect(long shardId, String name) {
+    var unused =
+        TransferGrpc.newFutureStub(channel)
+            .withDeadlineAfter(options.stallLimit().toNanos(), TimeUnit.NANOSECONDS)
+            .checkFile(CheckFileRequest.newBuilder().setShardId(shardId).setName(name).build());
   }
 
   private void takeSpares(Path directory, FetchPlan plan, Set<String> done)
@@ -269,12 +324,18 @@ final class Fetch {
     }
   }
 
-  private void receiveAll(FetchPlan plan, Set<String> done, Path directory)
+  private void receiveAll(long shardId, FetchPlan plan, Set<String> done, Path directory)
       throws IOException, InterruptedException, CheckpointGone {
     try (FetchJournal journal = FetchJournal.begin(files, directory, plan, done)) {
       for (Item item : plan.files()) {
         if (!done.contains(item.name())) {
-          receive(plan, item, directory);
+          try {
+            receive(plan, item, directory);
+          } catch (TransferException e) {
+            // The sender may be unable to read it.
+            suspect(shardId, item.name());
+            throw e;
+          }
           journal.done(item.name());
           done.add(item.name());
         }

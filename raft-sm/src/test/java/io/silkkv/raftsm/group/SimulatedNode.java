@@ -18,6 +18,7 @@ import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import io.silkkv.raftsm.shard.StoreSetup;
 import io.silkkv.raftsm.transfer.Progress;
+import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -224,4 +225,12 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     stores.close();
     resources.close();
   }
+
+  @Override
+  public RemoteCheckpoint borrow(long shardId, String peerId, long minIndex) throws IOException {
+    throw new IOException(peerId + " gives only whole checkpoints");
+  }
+
+  @Override
+  public void suspect(long shardId, String peerId, String name) {}
 }

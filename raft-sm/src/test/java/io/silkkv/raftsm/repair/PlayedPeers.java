@@ -12,6 +12,7 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.shard.Stores;
 import io.silkkv.raftsm.transfer.Progress;
+import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -93,4 +94,12 @@ public final class PlayedPeers implements PeerCopies {
   public CompletableFuture<Optional<Progress>> progress(long group, String peerId) {
     return CompletableFuture.completedFuture(Optional.empty());
   }
+
+  @Override
+  public RemoteCheckpoint borrow(long shardId, String peerId, long minIndex) throws IOException {
+    throw new IOException(peerId + " gives only whole checkpoints");
+  }
+
+  @Override
+  public void suspect(long shardId, String peerId, String name) {}
 }

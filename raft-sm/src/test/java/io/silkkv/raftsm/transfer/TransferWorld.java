@@ -91,7 +91,8 @@ final class TransferWorld implements AutoCloseable {
                 sourceDisk, shards, OPTIONS, readers, meter, Platform.system(clock::get)),
             id ->
                 id == SHARD
-                    ? new CheckpointSource(shard, () -> damaged, () -> false, shard::flush)
+                    ? new CheckpointSource(
+                        shard, () -> damaged, () -> false, shard::flush, name -> {})
                     : null,
             new RosterSource() {
               @Override

@@ -1,0 +1,190 @@
+package io.silkkv.raftsm.repair;
+
+import io.silkkv.engine.rebuild.KeyRange;
+import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.group.RosterEntry;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.StoreRebuild;
+import io.silkkv.raftsm.transfer.RemoteCheckpoint;
+import io.silkkv.router.ShardMap;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Heals a damaged shard of which no replica has a flawless copy. It rewrites the keys that this
+ * replica can read, and takes the others from one peer. The other replicas can then fetch the
+ * result. It never drops a key: if some stay unreadable, nothing changes and the operator is told.
+ *
+ * <p>A peer's keys fit only at the same position. So a follower pauses the shard while the peer
+ * takes its checkpoint, and applies the log exactly up to there. A leader that serves the shard
+ * does not pause it.
+ *
+ * <p>Confined to the repair thread.
+ */
+final class ShardRebuild {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardRebuild.class);
+
+  /** How long a follower waits for entries that its peer has applied already. */
+  private static final Duration LAG = Duration.ofSeconds(5);
+
+  private static final String UNREADABLE = "some keys are unreadable";
+  private static final String DELETE_ADVICE =
+      "no replica can read some of its keys: to give them up, run the `silkkv kv del` commands in"
+          + " this node's log, then write them again or restore them from a backup";
+  private static final String RECOVER_ADVICE =
+      "the shard needs keys that cannot be read here: start all its replicas; if none of them"
+          + " serves it, stop all nodes and run `silkkv recover`, or restore a backup";
+  private static final String WAIT_ADVICE =
+      "some keys must come from another replica: start and upgrade all replicas of the shard, and"
+          + " see DamagedReplica in the runbooks";
+
+  private final GroupState state;
+  private final GroupMember member;
+  private final PeerCopies copies;
+  private final ReplicaStore store;
+
+  /** What the last attempt could not read here. The next one reads only that, while it fails. */
+  private List<KeyRange> unreadable = List.of();
+
+  /** What was unreadable when all peers last failed to help. They are not asked for it again. */
+  private List<KeyRange> hopeless = List.of();
+
+  private String advice = "";
+
+  ShardRebuild(GroupState state, GroupMember member, PeerCopies copies, ReplicaStore store) {
+    this.state = state;
+    this.member = member;
+    this.copies = copies;
+    this.store = store;
+  }
+
+  /** What the operator can do, as of the last attempt; empty if nothing is known. Names no key. */
+  String advice() {
+    return advice;
+  }
+
+  /**
+   * Gives the store sound files. The caller must then replay the log since the snapshot.
+   *
+   * @throws IOException says why the store is still damaged
+   */
+  void attempt() throws IOException, InterruptedException {
+    advice = "";
+    try (StoreRebuild rebuild = store.beginRebuild()) {
+      unreadable = rebuild.unreadable(unreadable);
+      if (unreadable.isEmpty()) {
+        rebuild.install(this::isReplayable);
+        return;
+      }
+    }
+    if (unreadable.equals(hopeless) && takesDeletes()) {
+      advice = DELETE_ADVICE;
+      throw new IOException(UNREADABLE);
+    }
+    List<KeyRange> lost = unreadable;
+    List<String> failures = new ArrayList<>();
+    for (String peer : member.otherVoters()) {
+      try {
+        List<KeyRange> left = patchFrom(peer);
+        if (left.isEmpty()) {
+          return;
+        }
+        lost = KeyRange.common(lost, left);
+      } catch (IOException | RuntimeException e) {
+        if (unreadable.isEmpty()) {
+          // The peer had all keys, so another one would not do better.
+          throw e;
+        }
+        failures.add(peer + ": " + e.getMessage());
+      }
+    }
+    advise(lost, failures.isEmpty());
+    failures.add(0, UNREADABLE);
+    throw new IOException(String.join("; ", failures));
+  }
+
+  /** Returns the keys that the peer cannot read either. If there are none, the store is sound. */
+  private List<KeyRange> patchFrom(String peer) throws IOException, InterruptedException {
+    // This fails soon for a dead peer, for whose timeout the shard must not be paused.
+    var unused = copies.progress(state.roster().group(), peer).join();
+    boolean aligns =
+        store.isHalted() || (!member.leads() && state.roster().served(store.shardId()) != null);
+    if (aligns) {
+      store.pauseAt(store.applied().index());
+    }
+    long least = (store.isHalted() ? store.flushed() : store.applied()).index();
+    try (RemoteCheckpoint remote = copies.borrow(store.shardId(), peer, least)) {
+      if (aligns) {
+        advanceTo(remote.position().index());
+      }
+      try (StoreRebuild rebuild = store.beginRebuild()) {
+        store.resume();
+        rebuild.patchBy(remote);
+        List<KeyRange> left = rebuild.unreadable(unreadable);
+        if (left.isEmpty()) {
+          unreadable = List.of();
+          rebuild.install(this::isReplayable);
+        } else if (!rebuild.matches(remote)) {
+          throw new IOException("its copy is at another position");
+        }
+        return left;
+      }
+    } finally {
+      store.resume();
+    }
+  }
+
+  private void advanceTo(long index) throws IOException, InterruptedException {
+    store.pauseAt(index);
+    if (store.isHalted() && store.flushed().index() < index && index <= store.applied().index()) {
+      store.reopen(this::isReplayable);
+      long unused = state.catchUp(store.shardId(), state.snapshots().durable());
+    }
+    store.awaitPause(LAG);
+  }
+
+  /** Whether this group's log holds all steps of the shard after an index. */
+  private boolean isReplayable(long index) {
+    RosterEntry served = state.roster().served(store.shardId());
+    RosterEntry snapshot = state.snapshots().durable().entry(store.shardId());
+    return !state.isClosed()
+        && served != null
+        && served.since() <= index
+        && (snapshot == null || snapshot.last().index() <= index);
+  }
+
+  private void advise(List<KeyRange> lost, boolean allAnswered) {
+    if (!takesDeletes()) {
+      advice = RECOVER_ADVICE;
+    } else if (!allAnswered || lost.isEmpty()) {
+      advice = WAIT_ADVICE;
+    } else {
+      advice = DELETE_ADVICE;
+      hopeless = unreadable;
+      lost.forEach(this::logLoss);
+    }
+  }
+
+  private boolean takesDeletes() {
+    long shardId = store.shardId();
+    return !store.isHalted()
+        && state.roster().entry(shardId) != null
+        && shardId != ShardMap.META_SHARD_ID;
+  }
+
+  private void logLoss(KeyRange keys) {
+    LOG.error(
+        "shard {}: no replica can read the keys from '{}' up to '{}'; to give them up: silkkv kv del --hex --range {} {}",
+        store.shardId(),
+        keys.start(),
+        keys.end(),
+        HexFormat.of().formatHex(keys.start().toByteArray()),
+        HexFormat.of().formatHex(keys.end().toByteArray()));
+  }
+}

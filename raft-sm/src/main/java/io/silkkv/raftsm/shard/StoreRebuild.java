@@ -1,0 +1,106 @@
+package io.silkkv.raftsm.shard;
+
+import io.silkkv.engine.CheckedDigest;
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.ReadView;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.rebuild.CheckpointCopy;
+import io.silkkv.engine.rebuild.EngineCopy;
+import io.silkkv.engine.rebuild.KeyRange;
+import io.silkkv.engine.rebuild.UnreadableKeys;
+import io.silkkv.engine.rebuild.ViewCopy;
+import io.silkkv.raftsm.transfer.RemoteCheckpoint;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to make sound files from a checkpoint of a damaged store. The store goes on
+ * meanwhile, and the log after the checkpoint is kept. Confined to the thread that began it.
+ */
+public final class StoreRebuild implements AutoCloseable {
+  private final ReplicaStore store;
+  private final StoreSetup setup;
+  private final CheckpointSwap swap;
+  private final Path directory;
+  private final LogPosition position;
+  private final ReadView view;
+  private final CheckpointCopy own;
+  private EngineCopy patched;
+  private @Nullable CheckpointCopy borrowed;
+
+  /** The engine must take no write during the call. */
+  StoreRebuild(ReplicaStore store, StoreSetup setup, StorageEngine engine) throws IOException {
+    this.store = store;
+    this.setup = setup;
+    this.swap = setup.directories(store.shardId());
+    this.directory = swap.scratch(CheckpointSwap.FLAWED);
+    this.position = engine.checkpoint(directory);
+    this.own = new CheckpointCopy(setup.files(), directory, name -> {});
+    this.view = engine.view();
+    this.patched = own.patchedBy(new ViewCopy(view));
+  }
+
+  /** Takes unreadable keys from a peer's checkpoint, which the caller keeps open. Call it once. */
+  public void patchBy(RemoteCheckpoint peer) throws IOException, InterruptedException {
+    Path fetched = swap.scratch(CheckpointSwap.BORROWED);
+    setup.files().createDirectories(fetched);
+    for (String name : peer.names()) {
+      if (!CheckedDigest.isTable(fetched.resolve(name))) {
+        peer.fetch(name, fetched);
+      }
+    }
+    borrowed = new CheckpointCopy(setup.files(), fetched, name -> peer.fetch(name, fetched));
+    patched = patched.patchedBy(borrowed);
+  }
+
+  /** Whether a peer's checkpoint holds the same keys as this one. */
+  public boolean matches(RemoteCheckpoint peer) {
+    return peer.position().sequence() == position.sequence();
+  }
+
+  /**
+   * The keys that are still unreadable.
+   *
+   * @param suspects where to look; everywhere if empty
+   */
+  public List<KeyRange> unreadable(List<KeyRange> suspects)
+      throws IOException, InterruptedException {
+    return UnreadableKeys.in(patched, suspects.isEmpty() ? List.of(own.allKeys()) : suspects);
+  }
+
+  /**
+   * Gives the store sound files. The caller must then replay the log since the checkpoint.
+   *
+   * @param replayable whether the log holds all steps after an index; must not wait
+   * @throws IOException when the store stays as it is
+   */
+  public void install(LongPredicate replayable) throws IOException {
+    Path sound = directory;
+    try {
+      // After a read error that has passed, nothing needs rewriting.
+      setup.opener().verify(sound);
+    } catch (CorruptionException e) {
+      sound = swap.scratch(CheckpointSwap.REBUILT);
+      setup.opener().rebuilder().write(own, patched, store.fileBytes(), sound);
+      setup.opener().verify(sound);
+    }
+    store.goBackTo(sound, position.index(), replayable);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try {
+      view.close();
+      own.close();
+      if (borrowed != null) {
+        borrowed.close();
+      }
+    } finally {
+      store.endRebuild();
+    }
+  }
+}

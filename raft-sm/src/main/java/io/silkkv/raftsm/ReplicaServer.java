@@ -85,6 +85,9 @@ public final class ReplicaServer implements AutoCloseable {
   /** Set while the node starts. */
   private volatile BooleanSupplier countsDowntime = () -> false;
 
+  /** Set while the node starts. */
+  private volatile BooleanSupplier hintsExpiry = () -> false;
+
   /** Set right after construction, before this object is handed out. */
   private @Nullable Consensus consensus;
 
@@ -246,7 +249,12 @@ public final class ReplicaServer implements AutoCloseable {
     started.everyTick("looking after the replicas", open::tick);
     started.everyTick("sharing memory", this::shareMemory);
     started.everyTick("reading wall clocks", this::followWallClocks);
-    Expirer expirer = new Expirer(threads.of(ReplicaThreads.Work.EXPIRY), expiredKeys, platform);
+    Expirer expirer =
+        new Expirer(
+            threads.of(ReplicaThreads.Work.EXPIRY),
+            expiredKeys,
+            platform,
+            () -> hintsExpiry.getAsBoolean());
     started.everyTick("expiring keys", () -> expirer.tick(open.shards()));
     started.everyTick(
         "sweeping staged tables",
@@ -510,6 +518,16 @@ public final class ReplicaServer implements AutoCloseable {
    */
   public void countDowntimeIf(BooleanSupplier allowed) {
     countsDowntime = allowed;
+  }
+
+  /**
+   * From now on deletes of expired keys say what the leader has read, which spares replicas a
+   * lookup.
+   *
+   * @param allowed whether the cluster's feature level allows that; must not wait
+   */
+  public void hintExpiryIf(BooleanSupplier allowed) {
+    hintsExpiry = allowed;
   }
 
   /** The replica of a group; null unless it was opened. */

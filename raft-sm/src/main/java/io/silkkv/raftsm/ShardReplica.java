@@ -43,6 +43,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
   private static final Duration READ_WAIT = Duration.ofMillis(500);
 
   private static final long INGEST_RETRY_MILLIS = 20;
+  private static final long EXPIRY_RETRY_MILLIS = 20;
   private static final long CLOCK_RETRY_MILLIS = 10;
 
   private final ReplicaStore store;
@@ -95,6 +96,13 @@ public final class ShardReplica implements Replica, AutoCloseable {
       refusal =
           ProposalException.of(
               Reason.NO_VERSIONS, name + " keeps no versions of keys; compare values instead");
+    }
+    if (refusal == null && !store.expiryAdmits(command)) {
+      refusal =
+          ProposalException.retryAfter(
+              Reason.OVERLOADED,
+              EXPIRY_RETRY_MILLIS,
+              name + " gets new keys with a TTL faster than it deletes expired ones; retry later");
     }
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);

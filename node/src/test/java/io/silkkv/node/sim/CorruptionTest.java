@@ -86,6 +86,7 @@ class CorruptionTest {
     EngineOptions engine =
         EngineOptions.DEFAULTS.toBuilder()
             .blockBytes(256)
+            .targetFileBytes(256 << 10)
             .compression(TierCompression.all(Compression.NONE))
             .blobMinBytes(blobs ? Layout.BLOB_BYTES : 0)
             .scrubPeriodSeconds(0)

@@ -216,6 +216,7 @@ final class SimulatedNode {
         cluster.ports.listen(process, plane.grpcServices(), new CallContexts());
         replicas.server().receiveOnlyIf(bytes -> room != Room.NONE);
         replicas.server().countDowntimeIf(() -> maps.map().allows(Feature.DOWNTIME));
+        replicas.server().hintExpiryIf(() -> maps.map().allows(Feature.EXPIRY_HINTS));
         maps.onUpdate(cluster::learn);
         plane.start();
         running = new Running(process, mounted.peerId(), replicas.server(), maps, plane);

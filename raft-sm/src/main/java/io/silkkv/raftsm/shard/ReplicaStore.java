@@ -15,6 +15,7 @@ import io.silkkv.raftsm.apply.CommandApplier;
 import io.silkkv.raftsm.apply.IngestApplier;
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.apply.ShardState;
+import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
@@ -688,6 +689,14 @@ public final class ReplicaStore implements AutoCloseable {
 
   public boolean isSweptBy(Sweep one) {
     return sweep == one;
+  }
+
+  /**
+   * False while the command would add to a backlog of expired keys. A damaged shard is not swept.
+   */
+  public boolean expiryAdmits(Command command) {
+    Sweep now = sweep;
+    return now == null || now.admits(command) || damage() != null;
   }
 
   private void passOnWritten(CommandApplier applier) {

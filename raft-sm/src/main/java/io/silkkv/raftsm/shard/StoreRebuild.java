@@ -5,6 +5,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.rebuild.CheckpointCopy;
 import io.silkkv.engine.rebuild.EngineCopy;
 import io.silkkv.engine.rebuild.KeyRange;
@@ -40,7 +41,7 @@ public final class StoreRebuild implements AutoCloseable {
     this.directory = swap.scratch(CheckpointSwap.FLAWED);
     this.position = engine.checkpoint(directory);
     this.own = new CheckpointCopy(setup.files(), directory, name -> {});
-    this.view = engine.view();
+    this.view = engine.view(IoClass.TRANSFER);
     this.patched = own.patchedBy(new ViewCopy(view));
   }
 

@@ -120,6 +120,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refuses {{ $value | humanize }} calls per second"
           runbook: docs/runbooks.md#overloaded
+      - alert: OldTransactionLock
+        expr: silkkv_transactions_oldest_lock_seconds > 30
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "a transaction has kept keys locked on {{ $labels.instance }} for {{ $value | humanizeDuration }}"
+          runbook: docs/runbooks.md#oldtransactionlock
       - alert: DamagedReplica
         expr: silkkv_replica_damaged == 1
         for: 5m

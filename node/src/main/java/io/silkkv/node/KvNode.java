@@ -179,6 +179,7 @@ public final class KvNode implements AutoCloseable {
     disks.whenChanged(plane::diskChanged);
     server.receiveOnlyIf(disks.logs()::takesEntries);
     server.countDowntimeIf(() -> maps.map().allows(Feature.DOWNTIME));
+    server.hintExpiryIf(() -> maps.map().allows(Feature.EXPIRY_HINTS));
     plane.start();
     access.start();
     loop.bindTo(metrics.registry());

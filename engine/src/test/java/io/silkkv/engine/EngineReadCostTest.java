@@ -125,6 +125,16 @@ class EngineReadCostTest {
   }
 
   @Test
+  void sizesAndSplitKeysAreBackgroundReads() {
+    fill(2);
+
+    assertThat(fixture.engine.bytesIn(key(100), key(900))).isPositive();
+    assertThat(fixture.engine.keysBySize(key(100), key(900), 3)).hasSize(3);
+
+    assertThat(reads).extracting(Read::why).containsOnly(IoClass.SCRUB);
+  }
+
+  @Test
   void aCursorHaltsAmongKeysThatAreNewerThanItsViewAndSkipsNoOlderKey() {
     // The first halt is directly before the first of these.
     fixture.write(new WriteBatch().put(key(128), Slice.EMPTY).put(key(KEYS), Slice.EMPTY));

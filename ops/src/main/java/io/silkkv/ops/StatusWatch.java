@@ -27,7 +27,7 @@ final class StatusWatch {
   private static final int HISTORY = 40;
   private static final String HEIGHTS = " ▁▂▃▄▅▆▇█";
 
-  /** Classes in the order of their importance; the last three are shown only when they move. */
+  /** The first {@value #ALWAYS} classes are always shown, the others only when they move. */
   private static final List<String> CLASSES =
       List.of(
           "CLIENT_READ",
@@ -36,6 +36,7 @@ final class StatusWatch {
           "FLUSH",
           "L0",
           "DEEP",
+          "EXPIRY",
           "TRANSFER",
           "SCRUB",
           "DELETE",

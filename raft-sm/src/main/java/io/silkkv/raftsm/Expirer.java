@@ -60,10 +60,6 @@ final class Expirer {
   /** Written by the thread that ticks. */
   private volatile boolean anyLate;
 
-  Expirer(Executor threads, LongAdder expiredKeys, Platform platform) {
-    this(threads, expiredKeys, platform, () -> false);
-  }
-
   /**
    * @param hints see {@link Sweep.Shared}
    */

@@ -193,7 +193,8 @@ public interface StorageEngine extends AutoCloseable {
 
   /**
    * About how many bytes tables hold of {@code [start, end)}, plus all that is in memtables.
-   * Deleted and overwritten keys count until they are compacted. Reads index blocks, and no data.
+   * Deleted and overwritten keys count until they are compacted. Reads only index blocks, and waits
+   * for the I/O scheduler to do so.
    */
   default long bytesIn(Slice start, Slice end) {
     return 0;
@@ -201,7 +202,7 @@ public interface StorageEngine extends AutoCloseable {
 
   /**
    * Keys that cut the {@link #bytesIn} a range into {@code count + 1} parts of about equal size, in
-   * order. They may repeat and need not exist; an empty range has none. Reads no data blocks.
+   * order. They may repeat and need not exist; an empty range has none. Reads as that method does.
    */
   default List<Slice> keysBySize(Slice start, Slice end, int count) {
     return List.of();

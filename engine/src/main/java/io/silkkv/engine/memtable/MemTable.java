@@ -121,11 +121,6 @@ public final class MemTable {
     return hasExpiring;
   }
 
-  /** Deletes the keys of {@code [start, end)} that are older than a sequence. */
-  public void addRange(Slice start, Slice end, long sequence) {
-    addRanges(List.of(new RangeDeletion(start.copy(), end.copy(), sequence)));
-  }
-
   /**
    * Adds the range deletions of one batch, oldest first, after its other entries. Keeps their keys.
    */

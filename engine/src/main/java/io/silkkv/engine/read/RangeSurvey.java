@@ -19,8 +19,7 @@ import java.util.List;
  * Memtables count whole. Used by one thread, which holds the state.
  */
 final class RangeSurvey {
-  /** Never throttled: the reads are few, and somebody waits for them. */
-  private static final IoClass WHY = IoClass.METADATA;
+  private static final IoClass WHY = IoClass.SCRUB;
 
   /** Marks that are gathered for each key that is asked for. */
   private static final int MARKS_PER_KEY = 8;

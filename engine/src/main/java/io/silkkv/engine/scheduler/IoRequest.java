@@ -86,7 +86,11 @@ final class IoRequest {
 
   /** How much its engine suffers, in whole steps; a job gains one step with every half minute. */
   long urgency(long now) {
-    return job == null ? 0 : job.urgency(now);
+    if (job == null) {
+      // The few index reads of a survey must not wait until a whole file is scrubbed.
+      return why == IoClass.SCRUB ? Integer.MAX_VALUE : 0;
+    }
+    return job.urgency(now);
   }
 
   /** Bytes until the end of its job: the fewest go first, because that ends most jobs. */

@@ -53,7 +53,7 @@ public record StoredState(String manifest, VersionEdit.Flushed flushed, Levels l
       throws IOException {
     try (ReadableFile file = files.open(manifest)) {
       RecordReader reader =
-          new RecordReader(file, manifest.toString(), Manifest.FORMAT, IoClass.SCRUB);
+          new RecordReader(file, manifest.toString(), Manifest.FORMAT, IoClass.RECOVERY);
       long offset = reader.offset();
       for (byte[] record = reader.next(); record != null; record = reader.next()) {
         try {

@@ -16,13 +16,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Measures this node's replicas when the coordinator asks: the load of each, and the size of those
- * that it leads. May read index blocks. Thread-safe; surveys take turns.
+ * that it leads. May read index blocks, which waits for the I/O scheduler. Thread-safe.
  */
 public final class LoadSampler {
   private static final Logger LOG = LoggerFactory.getLogger(LoadSampler.class);
@@ -42,12 +43,16 @@ public final class LoadSampler {
   private final ReplicaDirectory replicas;
   private final ShardLoads loads;
   private final LongSupplier nanoTime;
+  private final ReentrantLock surveying = new ReentrantLock();
 
-  @GuardedBy("this")
+  /** Written under the lock. */
+  private volatile List<ReplicaFigures> latest = List.of();
+
+  @GuardedBy("surveying")
   private long lookedAt;
 
   /** By shard id, of the shards that the last survey found too large. */
-  @GuardedBy("this")
+  @GuardedBy("surveying")
   private Map<Long, Spread> spreads = Map.of();
 
   public LoadSampler(ReplicaDirectory replicas, ShardLoads loads, LongSupplier nanoTime) {
@@ -57,8 +62,23 @@ public final class LoadSampler {
     this.lookedAt = nanoTime.getAsLong();
   }
 
-  /** The figures of the data shards that are here. */
-  public synchronized List<ReplicaFigures> survey(ShardMap map, GetFiguresRequest request) {
+  /**
+   * The figures of the data shards that are here. While a survey runs, other callers get the result
+   * of the previous one, so that a busy disk holds up only one thread.
+   */
+  public List<ReplicaFigures> survey(ShardMap map, GetFiguresRequest request) {
+    if (surveying.tryLock()) {
+      try {
+        latest = List.copyOf(measureAll(map, request));
+      } finally {
+        surveying.unlock();
+      }
+    }
+    return latest;
+  }
+
+  @GuardedBy("surveying")
+  private List<ReplicaFigures> measureAll(ShardMap map, GetFiguresRequest request) {
     long now = nanoTime.getAsLong();
     double seconds = Math.max(1, now - lookedAt) / 1e9;
     lookedAt = now;
@@ -96,7 +116,7 @@ public final class LoadSampler {
     return all;
   }
 
-  @GuardedBy("this")
+  @GuardedBy("surveying")
   private void measure(
       Replica replica,
       Shard shard,

@@ -6,6 +6,7 @@ import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.command.Command;
@@ -16,7 +17,9 @@ import io.silkkv.router.Feature;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardEpoch;
 import io.silkkv.router.ShardMap;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,6 +36,9 @@ import org.slf4j.LoggerFactory;
 public final class SoloSplitter {
   private static final Logger LOG = LoggerFactory.getLogger(SoloSplitter.class);
 
+  /** An open cursor pins memtables, so a search among deleted keys goes on in the next tick. */
+  private static final int MOVES_PER_TICK = 8;
+
   private final ShardMapHolder maps;
   private final ReplicaDirectory replicas;
   private final Predicate<Shard> hasRoom;
@@ -42,6 +48,9 @@ public final class SoloSplitter {
 
   /** New shards that hold nothing but their own keys. */
   private final Set<Long> clean = new HashSet<>();
+
+  /** By shard: where an unfinished search for foreign keys goes on. */
+  private final Map<Long, Slice> searchFrom = new HashMap<>();
 
   /**
    * @param hasRoom whether no disk that holds a shard is full
@@ -93,9 +102,16 @@ public final class SoloSplitter {
   /** Looks for a key before the shard's first, and deletes all of them when there is one. */
   private void clean(Replica replica, Shard shard) {
     Slice start = slice(shard.start());
-    try (ReadView view = replica.engine().view();
-        Cursor cursor = view.cursor(null, start)) {
+    try (ReadView view = replica.engine().view(IoClass.SCRUB);
+        Cursor cursor = view.haltingCursor(searchFrom.remove(shard.shardId()), start)) {
       cursor.first();
+      for (int moves = 1; cursor.valid() && !cursor.live(); moves++) {
+        if (moves == MOVES_PER_TICK) {
+          searchFrom.put(shard.shardId(), cursor.key().copy());
+          return;
+        }
+        cursor.next();
+      }
       if (cursor.valid()) {
         WriteBatch batch = new WriteBatch().deleteRange(cursor.key().copy(), start);
         begin(shard, replica.propose(Command.of(batch)));

@@ -4,64 +4,265 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.ForwardingFileSystem;
+import io.silkkv.engine.io.IoClass;
+import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.io.IoCounters.Direction;
+import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.command.Command;
+import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.command.TimeStamp;
 import io.silkkv.raftsm.command.Update;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.Stores;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SweepTest {
   private static final int KEYS = 1_500;
+  private static final long LITTLE_MEMORY = 20L * DueKeys.ENTRY_BYTES;
 
-  private static void apply(ReplicaStore store, long now, List<Update> updates) {
-    Command command = Command.updating(null, List.of(), updates).at(new TimeStamp(1, 0, now));
-    assertThat(
-            store.apply(
-                new ShardEntry(0, 0, List.of(command)),
-                Stores.step(1, store.applied().index() + 1)))
-        .isNotNull();
+  @RegisterExtension final Seeded seeded = new Seeded();
+
+  private final IoCounters reads = new IoCounters();
+  private final FileSystem files = new CountingFiles();
+  private final EngineResources resources =
+      EngineResources.create(files, 32L << 20, 1L << 20, System::nanoTime, 3);
+  private final ReplicaStore store = open("/leader");
+
+  /** Moves by 10 microseconds at each look, so that steps end by time too. */
+  private long nanos;
+
+  @AfterEach
+  void close() {
+    store.close();
+    resources.close();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void deletesEachKeyOnceItIsDueAlthoughFewFitIntoMemory(boolean hints) {
+    RandomGenerator random = seeded.random();
+    Sweep sweep = sweep(LITTLE_MEMORY, hints);
+    long[] expiresAt = new long[KEYS];
+    for (int now = 0; now <= 600; now += 50) {
+      for (int i = 0; now <= 200 && i < KEYS; i++) {
+        if (now == 0 || random.nextInt(10) == 0) {
+          long lifetime = 1L + random.nextInt(300);
+          expiresAt[i] = now + lifetime;
+          apply(store, now, List.of(new Update.PutFor(key(i), Slice.EMPTY, lifetime)));
+        }
+      }
+      if (now % 150 == 0) {
+        store.flush().join();
+      }
+      drain(sweep, now);
+      for (int i = 0; i < KEYS; i++) {
+        assertThat(store.engine().stored(key(i)) == null).isEqualTo(expiresAt[i] < now);
+      }
+    }
+    assertThat(sweep.isIdle()).isTrue();
   }
 
   @Test
-  void deletesEachKeyOnceItIsDueAlthoughFewFitIntoMemory() {
-    Random random = new Random(3);
-    MemFileSystem files = new MemFileSystem();
-    try (EngineResources resources =
-            EngineResources.create(files, 8L << 20, 1L << 20, System::nanoTime, 3);
-        ReplicaStore store = Stores.open(Stores.setup(files, Stores.lsm(resources)))) {
-      Sweep sweep =
-          new Sweep(
-              store.engine(),
-              new Sweep.Shared(
-                  () -> 20L * DueKeys.ENTRY_BYTES, new ExpiryDebt(), () -> true, () -> 0));
-      long[] expiresAt = new long[KEYS];
-      for (int now = 0; now <= 600; now += 50) {
-        for (int i = 0; now <= 200 && i < KEYS; i++) {
-          if (now == 0 || random.nextInt(10) == 0) {
-            long lifetime = 1L + random.nextInt(300);
-            expiresAt[i] = now + lifetime;
-            apply(
-                store, now, List.of(new Update.PutFor(Slice.utf8("k" + i), Slice.EMPTY, lifetime)));
-          }
-        }
-        if (now % 150 == 0) {
+  void neitherTheSweepNorItsDeletesReadLargeValues() {
+    apply(store, 0, puts(0, 500, 8 << 10));
+    store.flush().join();
+
+    assertThat(drain(sweep(LITTLE_MEMORY, true), 10)).isEqualTo(500);
+
+    assertThat(reads.bytes(IoClass.EXPIRY, Direction.READ)).isBetween(1L, 500L * 100);
+    assertThat(reads.bytes(IoClass.CLIENT_READ, Direction.READ)).isZero();
+  }
+
+  @Test
+  void aBacklogIsReadInOrderAndAppliedWithoutReads() {
+    apply(store, 0, puts(0, 4_000, 2 << 10));
+    store.flush().join();
+
+    assertThat(drain(sweep(LITTLE_MEMORY, true), 10)).isEqualTo(4_000);
+
+    assertThat(reads.operations(IoClass.EXPIRY, Direction.READ)).isLessThan(4_000 / 40);
+    assertThat(reads.bytes(IoClass.EXPIRY, Direction.READ)).isLessThan(10 << 20);
+    assertThat(reads.bytes(IoClass.CLIENT_READ, Direction.READ)).isZero();
+  }
+
+  @Test
+  void aScanHelpsLookupsThatAreBehind() {
+    Sweep sweep = sweep(Long.MAX_VALUE, true);
+    drain(sweep, 0);
+    apply(store, 0, puts(0, 4_000, 2 << 10));
+    store.flush().join();
+
+    assertThat(drain(sweep, 5_000)).isEqualTo(4_000);
+
+    assertThat(reads.operations(IoClass.EXPIRY, Direction.READ)).isLessThan(4_000 / 4);
+    assertThat(sweep.isIdle()).isTrue();
+  }
+
+  @Test
+  void hintsChangeNoOutcomeWhateverComesBetweenTheReadAndTheDelete() {
+    RandomGenerator random = seeded.random();
+    Sweep sweep = sweep(LITTLE_MEMORY / 4, true);
+    try (ReplicaStore plain = open("/plain")) {
+      for (int now = 1; now < 300; now++) {
+        List<Update> deletes = sweep.step(now);
+        List<Update> between = changes(random);
+        apply(store, now, between);
+        apply(plain, now, between);
+        if (random.nextInt(8) == 0) {
           store.flush().join();
         }
-        store.sweepBy(sweep);
-        while (sweep.hasWork(now)) {
-          apply(store, now, sweep.step(now));
-        }
-        for (int i = 0; i < KEYS; i++) {
-          assertThat(store.engine().stored(Slice.utf8("k" + i)) == null)
-              .isEqualTo(expiresAt[i] < now);
+        List<Update> inSameEntry = changes(random);
+        List<Update> bare =
+            deletes.stream().<Update>map(each -> new Update.Expire(each.key())).toList();
+        apply(store, command(now, inSameEntry), command(now, deletes), command(now, deletes));
+        apply(plain, command(now, inSameEntry), command(now, bare));
+
+        assertThat(store.applied()).isEqualTo(plain.applied());
+        for (Update delete : deletes) {
+          assertThat(store.engine().stored(delete.key()))
+              .isEqualTo(plain.engine().stored(delete.key()));
         }
       }
-      assertThat(sweep.isIdle()).isTrue();
+    }
+  }
+
+  @Test
+  void aWriterThatIsFasterThanTheSweepIsSlowedDownButRenewalsAreNot() {
+    Sweep sweep = sweep(LITTLE_MEMORY, true);
+    int batch = 2 * Sweep.LATE_STEP_KEYS;
+    int written = 0;
+    int deleted = 0;
+    for (int now = 0; now < 300; now += 10) {
+      Command flood = command(now, puts(written, batch, 0));
+      if (sweep.admits(flood)) {
+        apply(store, flood);
+        written += batch;
+      }
+      assertThat(
+              List.of(
+                  command(now, List.of(new Update.Touch(key(0), 1))),
+                  Command.updating(null, List.of(new Condition.Present(key(0))), puts(0, 1, 0)),
+                  Command.of(new WriteBatch().put(key(0), Slice.EMPTY))))
+          .allMatch(sweep::admits);
+      deleted += step(sweep, now);
+      assertThat((long) written - deleted).isLessThan(ExpiryDebt.LIMIT_KEYS + 3L * batch);
+    }
+    assertThat((long) written).isGreaterThan(ExpiryDebt.LIMIT_KEYS + deleted / 2);
+
+    assertThat(drain(sweep, 300)).isEqualTo(written - deleted);
+    assertThat(sweep.admits(command(300, puts(0, 1, 0)))).isTrue();
+  }
+
+  private ReplicaStore open(String directory) {
+    return Stores.open(
+        Stores.setup(files, Path.of(directory), Stores.lsm(resources), SessionOptions.DEFAULT));
+  }
+
+  private Sweep sweep(long memoryBytes, boolean hints) {
+    var shared = new Sweep.Shared(() -> memoryBytes, new ExpiryDebt(), () -> hints, this::nanoTime);
+    Sweep sweep = new Sweep(store.engine(), shared);
+    store.sweepBy(sweep);
+    return sweep;
+  }
+
+  /** A read takes 200 microseconds. */
+  private long nanoTime() {
+    nanos += 10_000;
+    return nanos + 200_000 * reads.operations(IoClass.EXPIRY, Direction.READ);
+  }
+
+  /** Returns how many deletes it took. */
+  private int drain(Sweep sweep, long now) {
+    int deleted = 0;
+    while (sweep.hasWork(now)) {
+      deleted += step(sweep, now);
+    }
+    return deleted;
+  }
+
+  private int step(Sweep sweep, long now) {
+    List<Update> deletes = sweep.step(now);
+    apply(store, now, deletes);
+    sweep.applied();
+    return deletes.size();
+  }
+
+  /** Of keys that live for a millisecond. */
+  private List<Update> puts(int first, int count, int valueBytes) {
+    RandomGenerator random = seeded.random();
+    List<Update> puts = new ArrayList<>();
+    for (int i = first; i < first + count; i++) {
+      byte[] value = new byte[valueBytes];
+      random.nextBytes(value);
+      puts.add(new Update.PutFor(key(i), Slice.wrap(value), 1));
+    }
+    return puts;
+  }
+
+  private static List<Update> changes(RandomGenerator random) {
+    List<Update> changes = new ArrayList<>();
+    for (int at : random.ints(4, 0, 30).toArray()) {
+      changes.add(
+          switch (random.nextInt(8)) {
+            case 0 -> new Update.Plain(new WriteBatch.Delete(key(at)));
+            case 1 -> new Update.Plain(new WriteBatch.DeleteRange(key(at), key(at + 2)));
+            case 2 -> new Update.Replace(key(at), Slice.EMPTY);
+            default -> new Update.PutFor(key(at), Slice.EMPTY, random.nextLong(1, 4));
+          });
+    }
+    return changes;
+  }
+
+  private static Slice key(int i) {
+    return Slice.utf8("k" + (1_000_000 + i));
+  }
+
+  private static Command command(long now, List<Update> updates) {
+    return Command.updating(null, List.of(), updates).at(new TimeStamp(1, 0, now));
+  }
+
+  private static void apply(ReplicaStore to, long now, List<Update> updates) {
+    apply(to, command(now, updates));
+  }
+
+  private static void apply(ReplicaStore to, Command... commands) {
+    assertThat(
+            to.apply(
+                new ShardEntry(0, 0, List.of(commands)), Stores.step(1, to.applied().index() + 1)))
+        .isNotNull();
+  }
+
+  private final class CountingFiles extends ForwardingFileSystem {
+    CountingFiles() {
+      super(new MemFileSystem());
+    }
+
+    @Override
+    public ReadableFile openUncached(Path file) throws IOException {
+      return new ForwardingReadableFile(super.openUncached(file)) {
+        @Override
+        public void read(long offset, ByteBuffer target, IoClass why) throws IOException {
+          reads.add(why, Direction.READ, target.remaining());
+          super.read(offset, target, why);
+        }
+      };
     }
   }
 }

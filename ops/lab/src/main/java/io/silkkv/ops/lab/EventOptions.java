@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
 /** The options of {@code bench cluster --workload eventful}. */
 final class EventOptions {
   /** Those that mean nothing with another workload. */
-  static final List<String> OWN = List.of("--events", "--bulk");
+  static final List<String> OWN = List.of("--events", "--bulk", "--repeats", "--reruns");
 
   @Option(
       names = "--events",
@@ -31,6 +31,24 @@ final class EventOptions {
       description =
           "What --workload eventful loads by puts; it ingests half as much (default ${DEFAULT-VALUE}).")
   private String bulk = "";
+
+  @Option(
+      names = "--repeats",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "How often a round of --workload eventful has calm, transfer, split, merge, handover and backup."
+              + " With more than 1, all builds of SilkKV are up at once and take turns (default ${DEFAULT-VALUE}).")
+  private int repeats;
+
+  @Option(
+      names = "--reruns",
+      paramLabel = "N",
+      defaultValue = "2",
+      description =
+          "How often an event with an invalid sample is played again. 0 also skips the check between"
+              + " events, so that one may inherit the damage of another (default ${DEFAULT-VALUE}).")
+  private int reruns;
 
   /**
    * @throws OpsException naming the options that do not fit together
@@ -52,6 +70,9 @@ final class EventOptions {
               + load.valueBytes()
               + " bytes");
     }
-    return new EventfulBench(systems, variants, Event.chosen(events), load, bytes, times);
+    Flags.within("--repeats", repeats, 1, 100);
+    Flags.within("--reruns", reruns, 0, 100);
+    return new EventfulBench(
+        systems, variants, Event.chosen(events), load, bytes, times, repeats, reruns);
   }
 }

@@ -30,6 +30,7 @@ class BenchEventfulIT {
                     "cluster",
                     "--workload=eventful",
                     "--rounds=1",
+                    "--reruns=0",
                     "--keys=2000",
                     "--bulk=4MiB",
                     "--rate=100",

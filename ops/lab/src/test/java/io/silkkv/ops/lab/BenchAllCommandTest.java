@@ -88,9 +88,12 @@ class BenchAllCommandTest {
     }
   }
 
-  /** Figures of a trial, or of a command that has changed since, must not stand in the manual. */
+  /**
+   * Figures of a trial, or of a command that has changed since, must not stand in the manual. The
+   * eventful run may stand there with more rounds than {@code bench all} has time for.
+   */
   @ParameterizedTest
-  @EnumSource(Section.class)
+  @EnumSource(value = Section.class, names = "EVENTFUL", mode = EnumSource.Mode.EXCLUDE)
   void theManualShowsTheFiguresOfASectionsOwnCommand(Section section) throws IOException {
     assertThat(Files.readString(Path.of("../../docs/benchmarks.md")).replace("\\\n  ", ""))
         .contains(
@@ -110,7 +113,7 @@ class BenchAllCommandTest {
             "etcd 3.4.23",
             "redis-server 7.0.15",
             "RocksDB 10.10.1.",
-            "| kill -9 of the leader | 1,730 (1,730) | 1,770 | 0 | 6,410 (6,410) | 6,420 | 347 |",
+            "| kill -9 of the leader | 1,730 | 1,730 | 0 | 6,410 | 6,410 | 347 |",
             "| RocksDB | put | 0.027 | 0.080 | 0.19 | 0.081 | 0 | 0 |",
             "| put | etcd | † | † | † | † | – | 0 |",
             "† No valid run: fewer than 3 rounds.",
@@ -139,11 +142,11 @@ class BenchAllCommandTest {
   }
 
   @Test
-  void anEventHasItsWorstRoundAndItsBest() throws IOException {
-    change("results/eventful/report.json", "\"transfer\"", "\"kill\"");
+  void anEventHasItsFirstTimeApartFromItsMedian() throws IOException {
+    change("results/eventful/report.json", "\"transfer\"", "\"kill\",\"earlier\":1");
     assertThat(written("docs/benchmarks.md"))
         .contains(
-            "| kill -9 of the leader | 1,730 (679) | 1,770 | 0 | 6,410 (7.1) | 6,420 | 347 |");
+            "| kill -9 of the leader | 1,730 | 1,200 (679–1,730) | 0 | 6,410 | 3,210 (7.1–6,410) | 347 |");
   }
 
   @Test
@@ -162,7 +165,7 @@ class BenchAllCommandTest {
     LocalCluster.deleteTree(dir.resolve("results/peaks"));
     for (String page : List.of("README.md", "docs/benchmarks.md")) {
       assertThat(written(page))
-          .contains("`eventful` did not run to its end", "leader transfer", block("peaks"));
+          .contains("`eventful` did not run to its end", "kill -9", block("peaks"));
     }
   }
 

@@ -2,17 +2,15 @@ package io.silkkv.ops.bench.all;
 
 import io.silkkv.ops.bench.eventful.Event;
 import io.silkkv.ops.bench.eventful.Sample;
-import io.silkkv.ops.page.Figure;
+import io.silkkv.ops.bench.eventful.Samples;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import java.util.function.Function;
-import java.util.stream.Stream;
 
-/** What the pages show of an eventful run: the worst of its rounds. */
+/** What the pages show of an eventful run. */
 record Events(List<Sample> samples) {
 
   private static final String OURS = "silkkv";
@@ -39,45 +37,46 @@ record Events(List<Sample> samples) {
     };
   }
 
-  /** Those that any system met. */
-  List<Event> events() {
-    return Stream.of(Event.values())
-        .filter(event -> samples.stream().anyMatch(one -> one.event().equals(event.optionName())))
-        .toList();
+  private List<Event> events() {
+    return new Samples(samples).events();
   }
 
   Sheet table() {
     Sheet sheet =
         new Sheet(
             "Event",
-            "SilkKV: worst window, ms",
-            "Slowest call",
+            "SilkKV: first time, ms",
+            "Median (range)",
             "Failed",
-            "etcd: worst window, ms",
-            "Slowest call",
+            "etcd: first time, ms",
+            "Median (range)",
             "Failed");
     for (Event event : events()) {
       List<Object> cells = new ArrayList<>(List.of(title(event)));
       for (String system : List.of(OURS, THEIRS)) {
-        double best = figure(system, event, Sample::worstP99Millis).min();
-        cells.add(worstWindow(system, event).with(" (" + Cell.number(best) + ")"));
-        cells.add(Cell.number(figure(system, event, Sample::slowestMillis).value()));
-        cells.add(failed(rounds(system, event)));
+        Samples own = new Samples(samples).of(system, event);
+        cells.add(
+            Cell.of(
+                own.firstTimes().median(Sample::worstP99Millis).value(),
+                own.firstTimes().invalid()));
+        cells.add(Cell.range(own.median(Sample::worstP99Millis), own.invalid()));
+        cells.add(own.all().isEmpty() ? Cell.NONE : Cell.count((double) own.failed()));
       }
       sheet.row(cells.toArray());
     }
-    return sheet;
+    return sheet.note(
+        "Figures are worst windows. One without a range is a single sample. " + comparison());
   }
 
-  Cell worstWindow(String system, Event event) {
-    return Cell.of(
-        figure(system, event, Sample::worstP99Millis).value(),
-        rounds(system, event).stream().flatMap(round -> round.invalid().stream()).toList());
+  /** The highest of all valid samples. */
+  private Cell worstWindow(String system, Event event) {
+    Samples own = new Samples(samples).of(system, event);
+    return Cell.of(own.median(Sample::worstP99Millis).max(), own.invalid());
   }
 
   /** Says at which events each system has the lower tail. */
   String comparison() {
-    return "etcd has the lower tail at: "
+    return "By the worst sample, etcd has the lower tail at: "
         + wins(THEIRS, OURS)
         + ". SilkKV has it at: "
         + wins(OURS, THEIRS)
@@ -99,21 +98,5 @@ record Events(List<Sample> samples) {
     }
     return new DotPlot(
         "The worst window: the highest p99 of any ten seconds", List.of(OURS, THEIRS), lines);
-  }
-
-  private static Cell failed(List<Sample> rounds) {
-    return rounds.isEmpty()
-        ? Cell.NONE
-        : Cell.count(rounds.stream().mapToDouble(Sample::failed).sum());
-  }
-
-  private Figure figure(String system, Event event, Function<Sample, Double> figure) {
-    return Figure.worst(rounds(system, event).stream().map(figure).toList());
-  }
-
-  private List<Sample> rounds(String system, Event event) {
-    return samples.stream()
-        .filter(one -> one.system().equals(system) && one.event().equals(event.optionName()))
-        .toList();
   }
 }

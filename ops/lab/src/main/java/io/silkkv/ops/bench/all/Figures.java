@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 record Figures(Section section, Results.Run run, Optional<Path> report) {
   static final Set<Section> IN_README = Set.of(Section.EVENTFUL, Section.PEAKS, Section.THROUGHPUT);
 
-  private static final int COLUMNS = 110;
   private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
   /** The part of any report that describes the systems; some reports have none. */
@@ -29,12 +28,12 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
   /** The command that ran, its table and plot, and where it ran. */
   String manual() {
     return "```sh\n"
-        + wrapped("silkkv bench " + String.join(" ", run.words()), " (?=--)", " \\\n  ")
+        + Prose.wrapped("silkkv bench " + String.join(" ", run.words()), " (?=--)", " \\\n  ")
         + "\n```\n"
         + report.map(file -> "\n" + section.table(file)).orElse("")
         + plot().map(plot -> plot.image("")).orElse("")
         + "\n"
-        + paragraph(machine())
+        + Prose.paragraph(machine())
         + gap();
   }
 
@@ -42,7 +41,7 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
   String readme() {
     String where =
         " (" + list(Stream.concat(Stream.of(run.machine().cores() + " CPUs"), peers())) + ")";
-    return report.map(file -> paragraph(headline(file, where))).orElse("")
+    return report.map(file -> Prose.paragraph(headline(file, where))).orElse("")
         + plot()
             .filter(plot -> section == Section.EVENTFUL)
             .map(plot -> plot.image("docs/"))
@@ -123,25 +122,5 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
 
   private static String list(Stream<String> items) {
     return items.collect(Collectors.joining(", "));
-  }
-
-  private static String paragraph(String text) {
-    // Markdown takes a line that begins with a number for a list.
-    return wrapped(text, " (?!\\d)", "\n") + "\n";
-  }
-
-  /**
-   * @param spaces a pattern of the spaces at which a line may end
-   */
-  private static String wrapped(String line, String spaces, String lineBreak) {
-    StringBuilder text = new StringBuilder();
-    for (String part : line.split(spaces, -1)) {
-      if (!text.isEmpty()) {
-        text.append(
-            text.length() - text.lastIndexOf("\n") + part.length() < COLUMNS ? " " : lineBreak);
-      }
-      text.append(part);
-    }
-    return text.toString();
   }
 }

@@ -9,10 +9,10 @@ import java.util.function.Function;
 /** The parts of docs/benchmarks.md, the most important first. */
 public enum Section {
   EVENTFUL(
-      33,
-      "cluster --workload eventful --systems silkkv,etcd --rounds 3 --keys 40000 --bulk 128MiB"
+      19,
+      "cluster --workload eventful --systems silkkv,etcd --rounds 1 --repeats 3 --keys 40000 --bulk 128MiB"
           + " --seconds 5 --warm-up-seconds 30",
-      "--events transfer,kill --rounds 1 --keys 1000 --seconds 1 --warm-up-seconds 2",
+      "--events transfer,kill --repeats 1 --reruns 0 --keys 1000 --seconds 1 --warm-up-seconds 2",
       file -> Events.read(file).table()),
   PEAKS(
       8,

@@ -37,6 +37,12 @@ final class Sheet {
     text.append("|\n");
   }
 
+  /** Adds a paragraph below the last row. */
+  Sheet note(String paragraph) {
+    text.append('\n').append(Prose.paragraph(paragraph));
+    return this;
+  }
+
   @Override
   public String toString() {
     return invalid.isEmpty()

@@ -31,15 +31,13 @@ final class EtcdTarget implements ClusterTarget {
   private static final ByteSequence NO_END = ByteSequence.from(new byte[] {0});
 
   private final List<String> endpoints;
-  private final Duration deadline;
+  private final Retries retries = Retries.inRealTime();
 
   private final Client client;
   private final KV kv;
 
-  EtcdTarget(List<String> endpoints, Duration deadline, LongSupplier nanoClock)
-      throws InterruptedException {
+  EtcdTarget(List<String> endpoints, LongSupplier nanoClock) throws InterruptedException {
     this.endpoints = List.copyOf(endpoints);
-    this.deadline = deadline;
 
     String leader = ClusterTarget.awaitLeader(this::leader, nanoClock);
     List<String> urls = new ArrayList<>();
@@ -49,6 +47,8 @@ final class EtcdTarget implements ClusterTarget {
         Client.builder()
             .endpoints(urls.toArray(String[]::new))
             .loadBalancerPolicy("pick_first")
+            // Its own retries pause for half a second.
+            .retryMaxAttempts(0)
             .build();
     this.kv = client.getKVClient();
   }
@@ -79,13 +79,15 @@ final class EtcdTarget implements ClusterTarget {
 
   @Override
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
-    return limited(kv.put(ByteSequence.from(key), ByteSequence.from(value)))
+    return retries
+        .call(() -> kv.put(ByteSequence.from(key), ByteSequence.from(value)))
         .thenAccept(written -> {});
   }
 
   @Override
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
-    return limited(kv.get(ByteSequence.from(key)))
+    return retries
+        .call(() -> kv.get(ByteSequence.from(key)))
         .thenApply(
             found -> found.getKvs().isEmpty() ? null : found.getKvs().get(0).getValue().getBytes());
   }
@@ -93,7 +95,8 @@ final class EtcdTarget implements ClusterTarget {
   @Override
   public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
     GetOption upwards = GetOption.builder().withRange(NO_END).withLimit(limit).build();
-    return limited(kv.get(ByteSequence.from(start), upwards))
+    return retries
+        .call(() -> kv.get(ByteSequence.from(start), upwards))
         .thenApply(
             found -> {
               for (KeyValue entry : found.getKvs()) {
@@ -105,19 +108,15 @@ final class EtcdTarget implements ClusterTarget {
 
   @Override
   public CompletableFuture<Void> delete(byte[] key) {
-    return limited(kv.delete(ByteSequence.from(key))).thenAccept(deleted -> {});
-  }
-
-  /** jetcd waits for ever for a server that does not answer. */
-  private <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
-    return answer.orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS);
+    return retries.call(() -> kv.delete(ByteSequence.from(key))).thenAccept(deleted -> {});
   }
 
   @Override
   public SortedMap<String, String> facts() {
     SortedMap<String, String> facts = new TreeMap<>();
     facts.put("client", "jetcd, one connection, leader first");
-    facts.put("client_deadline_ms", String.valueOf(deadline.toMillis()));
+    facts.put("client_deadline_ms", String.valueOf(Retries.DEADLINE.toMillis()));
+    facts.put("client_attempt_timeout_ms", String.valueOf(Retries.ATTEMPT_TIMEOUT.toMillis()));
     facts.put("reads", "linearizable: read index");
     return facts;
   }

@@ -18,7 +18,6 @@ import io.silkkv.ops.bench.load.data.Values;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.report.Metric;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -33,8 +32,6 @@ import org.jspecify.annotations.Nullable;
  * does, so that a read is checked against the writes of all rounds.
  */
 public final class LoadGenerator {
-  /** The same for every system: that of SilkKV's and RheaKV's clients by default. */
-  private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
 
   /** Of the largest values, as many as every client takes. */
   private static final int FILL_IN_FLIGHT = 32;
@@ -96,16 +93,16 @@ public final class LoadGenerator {
     this.oracle = oracle(client.keyPrefix(), load.allKeys());
     String system = client.system();
     if (system.equals("etcd")) {
-      target = new EtcdTarget(endpoints, CALL_LIMIT, parent.nanoClock());
+      target = new EtcdTarget(endpoints, parent.nanoClock());
     } else if (system.equals("rheakv")) {
-      target = new RheaTarget(endpoints, load.splitAt(), CALL_LIMIT, load.inFlight());
+      target = new RheaTarget(endpoints, load.splitAt(), load.inFlight());
     } else if (ClusterSystem.OVER_RESP.contains(system)) {
-      target = new RespTarget(endpoints.get(0), CALL_LIMIT);
+      target = new RespTarget(endpoints.get(0), Retries.DEADLINE);
     } else {
       Credentials credentials = Credentials.filesOf(parent.console().environment());
       target =
           new SilkTarget(
-              endpoints, credentials, SilkVariants.use(system), CALL_LIMIT, load.inFlight());
+              endpoints, credentials, SilkVariants.use(system), Retries.DEADLINE, load.inFlight());
     }
   }
 

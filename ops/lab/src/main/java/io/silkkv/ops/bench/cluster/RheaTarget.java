@@ -8,7 +8,6 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.load.EntrySink;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -16,8 +15,8 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,14 +28,14 @@ import org.jspecify.annotations.Nullable;
 final class RheaTarget implements ClusterTarget {
   private final DefaultRheaKVStore store = new DefaultRheaKVStore();
   private final RheaKVStoreOptions options;
-  private final Duration deadline;
+  private final Retries retries = Retries.inRealTime();
   private final ScanThreads scans;
   private final int regions;
   private final ExecutorService leaders;
   private final AtomicBoolean asking = new AtomicBoolean();
 
-  RheaTarget(List<String> endpoints, List<String> splitAt, Duration deadline, int inFlight) {
-    this.deadline = deadline;
+  RheaTarget(List<String> endpoints, List<String> splitAt, int inFlight) {
+
     this.scans = new ScanThreads(inFlight);
     this.regions = splitAt.size() + 1;
     this.leaders =
@@ -46,7 +45,7 @@ final class RheaTarget implements ClusterTarget {
               thread.setDaemon(true);
               return thread;
             });
-    this.options = RheaOptions.client(endpoints, splitAt, deadline);
+    this.options = RheaOptions.client(endpoints, splitAt, Retries.DEADLINE);
     if (!store.init(options)) {
       throw new OpsException(
           ExitCode.UNAVAILABLE, "RheaKV's client for " + endpoints + " did not start");
@@ -55,13 +54,13 @@ final class RheaTarget implements ClusterTarget {
 
   @Override
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
-    return limited(store.put(key, value)).thenAccept(RheaTarget::check);
+    return retried(() -> store.put(key, value)).thenAccept(RheaTarget::check);
   }
 
   @Override
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
     boolean readOnlySafe = true;
-    return limited(store.get(key, readOnlySafe));
+    return retried(() -> store.get(key, readOnlySafe));
   }
 
   /** RheaKV's scans with a limit end at the end of a region; the next one begins where it ended. */
@@ -85,7 +84,7 @@ final class RheaTarget implements ClusterTarget {
 
   @Override
   public CompletableFuture<Void> delete(byte[] key) {
-    return limited(store.delete(key)).thenAccept(RheaTarget::check);
+    return retried(() -> store.delete(key)).thenAccept(RheaTarget::check);
   }
 
   private static void check(@Nullable Boolean answer) {
@@ -94,16 +93,18 @@ final class RheaTarget implements ClusterTarget {
     }
   }
 
-  /** Its own limit for waiting applies to calls that block only. */
-  private <T> CompletableFuture<T> limited(CompletableFuture<T> answer) {
-    return answer
-        .orTimeout(deadline.toMillis(), TimeUnit.MILLISECONDS)
-        .whenComplete(
-            (value, error) -> {
-              if (error != null) {
-                askForLeaders();
-              }
-            });
+  private <T extends @Nullable Object> CompletableFuture<T> retried(
+      Supplier<CompletableFuture<T>> request) {
+    return retries.call(
+        () ->
+            request
+                .get()
+                .whenComplete(
+                    (value, error) -> {
+                      if (error != null) {
+                        askForLeaders();
+                      }
+                    }));
   }
 
   /** Once at a time, and not on the thread that brings answers. */
@@ -126,7 +127,7 @@ final class RheaTarget implements ClusterTarget {
   }
 
   private Endpoint leader(long region) {
-    return store.getPlacementDriverClient().getLeader(region, true, deadline.toMillis());
+    return store.getPlacementDriverClient().getLeader(region, true, Retries.DEADLINE.toMillis());
   }
 
   @Override
@@ -142,7 +143,8 @@ final class RheaTarget implements ClusterTarget {
   public SortedMap<String, String> facts() {
     SortedMap<String, String> facts = new TreeMap<>(RheaOptions.facts(options));
     facts.put("client", "RheaKV's own");
-    facts.put("client_deadline_ms", String.valueOf(deadline.toMillis()));
+    facts.put("client_deadline_ms", String.valueOf(Retries.DEADLINE.toMillis()));
+    facts.put("client_attempt_timeout_ms", String.valueOf(Retries.ATTEMPT_TIMEOUT.toMillis()));
     facts.put("reads", "linearizable: read index (readOnlySafe)");
     return facts;
   }

@@ -57,7 +57,7 @@ final class SilkTarget implements ClusterTarget {
     if (use.background()) {
       builder.background(true);
     } else {
-      builder.deadline(deadline);
+      builder.deadline(deadline).attemptTimeout(Retries.ATTEMPT_TIMEOUT);
     }
     if (!use.separation()) {
       builder.bulkApart(false).largeWindowBytes(Integer.MAX_VALUE);
@@ -125,6 +125,9 @@ final class SilkTarget implements ClusterTarget {
     facts.put(
         "client_deadline_ms",
         use.background() ? "that of a background client" : String.valueOf(deadline.toMillis()));
+    if (!use.background()) {
+      facts.put("client_attempt_timeout_ms", String.valueOf(Retries.ATTEMPT_TIMEOUT.toMillis()));
+    }
     facts.put("reads", use.reads().toString());
     return facts;
   }

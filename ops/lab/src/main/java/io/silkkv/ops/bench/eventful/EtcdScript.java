@@ -24,11 +24,14 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The events that etcd has, through the JSON form of its API. */
 final class EtcdScript implements Script {
+  static final Set<Event> LACKS =
+      Set.of(Event.SPLIT, Event.MERGE, Event.HANDOVER, Event.INGEST, Event.BACKGROUND);
+
   /** Entries between two snapshots, and those kept behind one; its defaults up to 3.5. */
   private static final long KEPT_ENTRIES = 100_000 + 5_000;
 
@@ -48,32 +51,26 @@ final class EtcdScript implements Script {
   }
 
   @Override
-  public Optional<Bench.Action> prepare(Event event) throws IOException, InterruptedException {
+  public Bench.Action prepare(Event event) throws IOException, InterruptedException {
     int leader = cast.leader();
     int follower = (leader + 1) % ClusterSystem.MEMBERS;
-    return Optional.ofNullable(
-        switch (event) {
-          case CALM -> (Bench.Action) () -> {};
-          case TRANSFER ->
-              (Bench.Action)
-                  () ->
-                      call(
-                          leader,
-                          "maintenance/transfer-leadership",
-                          Map.of("targetID", id(follower)));
-          case JOIN -> (Bench.Action) () -> join(leader);
-          case DRAIN -> (Bench.Action) () -> leave(follower);
-          case RESTART -> (Bench.Action) this::restart;
-          case CHECKPOINT -> snapshot(leader, follower);
-          case BACKUP -> (Bench.Action) () -> backUp(follower);
-          case BACKLOG -> cast.backlog();
-          case EXPIRY -> expiry(leader);
-          case RANGE_DELETE ->
-              (Bench.Action) () -> call(leader, "kv/deleterange", prefix(Cast.BULK));
-          case NEIGHBOUR -> cast.neighbour(etcd.name());
-          case KILL -> cast.kill();
-          case SPLIT, MERGE, HANDOVER, INGEST, BACKGROUND -> null;
-        });
+    return switch (event) {
+      case CALM -> () -> {};
+      case TRANSFER ->
+          () -> call(leader, "maintenance/transfer-leadership", Map.of("targetID", id(follower)));
+      case JOIN -> () -> join(leader);
+      case DRAIN -> () -> leave(follower);
+      case RESTART -> this::restart;
+      case CHECKPOINT -> snapshot(leader, follower);
+      case BACKUP -> () -> backUp(follower);
+      case BACKLOG -> cast.backlog();
+      case EXPIRY -> expiry(leader);
+      case RANGE_DELETE -> () -> call(leader, "kv/deleterange", prefix(Cast.BULK));
+      case NEIGHBOUR -> cast.neighbour(etcd.name());
+      case KILL -> cast.kill();
+      case SPLIT, MERGE, HANDOVER, INGEST, BACKGROUND ->
+          throw new IllegalArgumentException("etcd has no " + event.optionName());
+    };
   }
 
   private void join(int leader) throws IOException, InterruptedException {

@@ -5,6 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -46,6 +47,21 @@ public enum Event {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
+  /** The event that must have happened on the same cluster. */
+  Optional<Event> prerequisite() {
+    return Optional.ofNullable(Map.of(MERGE, SPLIT, DRAIN, JOIN, RANGE_DELETE, BACKLOG).get(this));
+  }
+
+  /** Whether it takes only seconds, and can happen again on the same cluster. */
+  boolean isCheap() {
+    return EnumSet.of(CALM, TRANSFER, SPLIT, MERGE, HANDOVER, BACKUP).contains(this);
+  }
+
+  /** Whether it may leave damage that only a heavier load than the steady one would show. */
+  boolean spoilsCluster() {
+    return this == RANGE_DELETE || this == KILL;
+  }
+
   /**
    * Those named, those that they build on, and {@link #CALM}; all when none is named.
    *
@@ -54,13 +70,7 @@ public enum Event {
   public static Set<Event> chosen(List<String> names) {
     Set<Event> chosen = names.isEmpty() ? EnumSet.allOf(Event.class) : EnumSet.of(CALM);
     names.forEach(name -> chosen.add(named(name)));
-    Map.of(MERGE, SPLIT, DRAIN, JOIN, RANGE_DELETE, BACKLOG)
-        .forEach(
-            (later, earlier) -> {
-              if (chosen.contains(later)) {
-                chosen.add(earlier);
-              }
-            });
+    List.copyOf(chosen).forEach(event -> event.prerequisite().ifPresent(chosen::add));
     return chosen;
   }
 

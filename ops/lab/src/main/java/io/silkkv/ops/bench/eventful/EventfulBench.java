@@ -1,35 +1,27 @@
 package io.silkkv.ops.bench.eventful;
 
-import io.silkkv.ops.bench.cluster.Aftermath;
 import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
-import io.silkkv.ops.bench.cluster.ClusterLoad.ClusterOp;
-import io.silkkv.ops.bench.cluster.ClusterSystem;
-import io.silkkv.ops.bench.cluster.Contestant;
-import io.silkkv.ops.bench.cluster.Drive;
-import io.silkkv.ops.bench.cluster.EtcdSystem;
-import io.silkkv.ops.bench.cluster.SilkSystem;
 import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Site;
-import io.silkkv.ops.bench.load.Settling;
 import io.silkkv.ops.bench.report.MachineFacts;
-import io.silkkv.ops.bench.report.Measurement;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
- * A steady open loop of puts and gets, and one event after another. Each round has a new cluster of
- * each system in turn.
+ * A steady open loop of puts and gets, and one event after another. Each round has new clusters.
  *
  * @param load its keys, values and rate
  * @param bulkBytes of the bulk load; an ingest has half as many
+ * @param repeats how often a round has each cheap event
+ * @param reruns see {@link Referee}
  */
 public record EventfulBench(
     List<String> systems,
@@ -37,13 +29,12 @@ public record EventfulBench(
     Set<Event> events,
     ClusterLoad load,
     long bulkBytes,
-    ClusterBench.Times times)
+    ClusterBench.Times times,
+    int repeats,
+    int reruns)
     implements Benchmark {
   /** Of load before an event. */
   static final double LEAD_SECONDS = 1;
-
-  /** Of load after it, at least: a new leader is cold, and a slow log is written late. */
-  private static final double TAIL_SECONDS = 2;
 
   /** The least time for which an event is watched. */
   double seconds() {
@@ -60,12 +51,14 @@ public record EventfulBench(
 
   @Override
   public Verdict run(Bench bench) throws IOException, InterruptedException {
-    List<Sample> samples = new ArrayList<>();
-    EventfulResult result = new EventfulResult(bench.command(), MachineFacts.read(null), samples);
+    EventfulResult result =
+        new EventfulResult(
+            bench.command(), MachineFacts.read(null), new LinkedHashSet<>(), new ArrayList<>());
     for (int round = 1; round <= times.rounds(); round++) {
-      for (String system : systems) {
+      for (List<String> together : groups()) {
         int number = round;
-        bench.attempt(system + " " + round, () -> play(bench, system, number, samples::add));
+        bench.attempt(
+            String.join(",", together) + " " + round, () -> play(bench, together, number, result));
         bench.writeJson(result);
         bench.writePage(result::page);
       }
@@ -73,57 +66,55 @@ public record EventfulBench(
     return new Verdict(result.text(), result.isFlawless());
   }
 
-  private void play(Bench bench, String name, int round, Consumer<Sample> samples)
+  /**
+   * The systems that are up at once and take turns. etcd runs alone, since idle JVMs would raise
+   * its tail.
+   */
+  private List<List<String>> groups() {
+    Map<String, List<String>> groups = new LinkedHashMap<>();
+    for (String name : systems) {
+      String key = repeats > 1 && SilkVariants.isSilkKv(name) ? SilkVariants.DEFAULTS : name;
+      groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(name);
+    }
+    return List.copyOf(groups.values());
+  }
+
+  /** The events of a round. The cheap ones are repeated before any other changes the data. */
+  private List<Event> schedule() {
+    List<Event> schedule = new ArrayList<>();
+    for (int repeat = 1; repeat < repeats; repeat++) {
+      events.stream().filter(Event::isCheap).forEach(schedule::add);
+    }
+    schedule.addAll(events);
+    return schedule;
+  }
+
+  private void play(Bench bench, List<String> together, int round, EventfulResult result)
       throws IOException, InterruptedException {
-    try (Site site = bench.siteNamed("round" + round)) {
-      List<String> settings =
-          Stream.concat(SilkScript.SETTINGS.stream(), variants.settings(name).stream()).toList();
-      ClusterSystem system =
-          ClusterSystem.of(site, name, variants, settings, List.of(SilkScript.MIDDLE));
-      Contestant live = new Contestant(site, system, load);
-      Cast cast = new Cast(this, site, live);
-      try (Script script =
-          system instanceof SilkSystem silk
-              ? new SilkScript(cast, silk)
-              : new EtcdScript(cast, (EtcdSystem) system)) {
-        live.fill();
-        cast.warmUp(times.warmUpSeconds());
-        for (Event event : events) {
-          Aftermath.await(system);
-          Optional<Bench.Action> action = script.prepare(event);
-          if (action.isPresent()) {
-            samples.accept(watch(bench, live, script, event, round, action.get()));
-          }
-          if (event == Event.RESTART) {
-            cast.warmUp(times.warmUpSeconds() / 2);
+    List<Site> sites = new ArrayList<>();
+    List<Referee> referees = new ArrayList<>();
+    for (String name : together) {
+      Referee.Starter starter =
+          () -> {
+            Site site =
+                bench.siteNamed("round" + round + (sites.isEmpty() ? "" : "-" + sites.size()));
+            sites.add(site);
+            LiveCluster cluster = new LiveCluster(this, site, name, round);
+            result.systems().add(cluster.facts());
+            return cluster;
+          };
+      referees.add(new Referee(starter, reruns, result.samples()::add));
+    }
+    try {
+      for (Event event : schedule()) {
+        if (SilkVariants.isSilkKv(together.get(0)) || !EtcdScript.LACKS.contains(event)) {
+          for (Referee referee : referees) {
+            referee.play(event);
           }
         }
       }
+    } finally {
+      sites.forEach(Site::close);
     }
-  }
-
-  private Sample watch(
-      Bench bench, Contestant live, Script script, Event event, int round, Bench.Action action)
-      throws IOException, InterruptedException {
-    List<SlowLogs.Call> unused = script.slowCalls();
-    double[] took = {0};
-    Measurement measured =
-        live.drive(
-            event.optionName(),
-            round,
-            Drive.steady(ClusterOp.MIXED, load.rate(), seconds()),
-            () -> {
-              Settling.pause(LEAD_SECONDS);
-              long began = bench.nanos();
-              action.run();
-              took[0] = bench.secondsSince(began);
-              Settling.pause(TAIL_SECONDS);
-            });
-    Sample sample = Sample.of(measured, took[0], script.slowCalls());
-    bench.note(
-        "  %s took %.1f s: worst p99 %.1f ms, slowest call %.0f ms %s",
-        sample.event(), took[0], sample.worstP99Millis(), sample.slowestMillis(), sample.stage());
-    measured.load().firstErrors().forEach(error -> bench.note("  FAILED %s", error));
-    return sample;
   }
 }

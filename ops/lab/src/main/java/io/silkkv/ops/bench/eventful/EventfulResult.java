@@ -4,6 +4,7 @@ import io.silkkv.ops.base.Table;
 import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.report.HtmlTables;
 import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.report.SystemFacts;
 import io.silkkv.ops.page.Chart;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Line;
@@ -17,23 +18,26 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
-import java.util.function.Function;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /** The samples of a run, which {@code --json} writes as they are, and their medians for people. */
-record EventfulResult(String command, MachineFacts machine, List<Sample> samples) {
+record EventfulResult(
+    String command, MachineFacts machine, Set<SystemFacts> systems, List<Sample> samples) {
   private static final List<String> TITLES =
       List.of(
           "EVENT",
           "SYSTEM",
           "SECONDS",
+          "FIRST TIME",
           "WORST P99",
           "RANGE",
           "TIMES CALM",
           "SLOWEST",
           "STAGE",
-          "FAILED");
+          "FAILED",
+          "INVALID");
 
   /** Whether SilkKV answered every call, and rightly. */
   boolean isFlawless() {
@@ -44,56 +48,62 @@ record EventfulResult(String command, MachineFacts machine, List<Sample> samples
   String text() {
     Table table = new Table(TITLES.toArray(String[]::new));
     rows().forEach(row -> table.row(row.toArray()));
-    return table.toString();
+    return table + versions();
   }
 
-  private List<String> events() {
-    return Stream.of(Event.values())
-        .map(Event::optionName)
-        .filter(event -> samples.stream().anyMatch(sample -> sample.event().equals(event)))
-        .toList();
+  private String versions() {
+    return systems.stream()
+        .map(facts -> facts.options().get("version"))
+        .filter(Objects::nonNull)
+        .map(version -> version + "\n")
+        .collect(Collectors.joining());
   }
 
-  private List<String> systems() {
+  private List<Event> events() {
+    return new Samples(samples).events();
+  }
+
+  private List<String> names() {
     return samples.stream().map(Sample::system).distinct().toList();
   }
 
-  private List<Sample> rounds(String system, String event) {
-    return samples.stream()
-        .filter(sample -> sample.system().equals(system) && sample.event().equals(event))
-        .toList();
+  private Samples of(String system, Event event) {
+    return new Samples(samples).of(system, event);
   }
 
   private List<List<String>> rows() {
     return events().stream()
-        .flatMap(event -> systems().stream().map(system -> rounds(system, event)))
-        .filter(rounds -> !rounds.isEmpty())
-        .map(this::row)
+        .flatMap(
+            event ->
+                names().stream()
+                    .filter(system -> !of(system, event).all().isEmpty())
+                    .map(system -> row(system, event)))
         .toList();
   }
 
-  private List<String> row(List<Sample> rounds) {
-    Sample middle =
-        rounds.stream()
+  private List<String> row(String system, Event event) {
+    Samples own = of(system, event);
+    String stage =
+        own.valid().stream()
             .sorted(Comparator.comparingDouble(Sample::slowestMillis))
-            .toList()
-            .get(rounds.size() / 2);
-    Figure p99 = median(rounds, Sample::worstP99Millis);
-    Figure calm = median(rounds(middle.system(), Event.CALM.optionName()), Sample::worstP99Millis);
+            .skip(own.valid().size() / 2)
+            .map(Sample::stage)
+            .findFirst()
+            .orElse("");
+    Figure p99 = own.median(Sample::worstP99Millis);
+    Figure calm = of(system, Event.CALM).median(Sample::worstP99Millis);
     return List.of(
-        middle.event(),
-        middle.system(),
-        Unit.digits(median(rounds, Sample::seconds).value()),
+        event.optionName(),
+        system,
+        p99.isKnown() ? Unit.digits(own.median(Sample::seconds).value()) : "-",
+        Unit.MILLIS.text(own.firstTimes().median(Sample::worstP99Millis).value()),
         Unit.MILLIS.text(p99.value()),
-        Unit.MILLIS.text(p99.min()) + "-" + Unit.MILLIS.text(p99.max()),
+        p99.isKnown() ? Unit.MILLIS.text(p99.min()) + "-" + Unit.MILLIS.text(p99.max()) : "-",
         Unit.RATIO.text(p99.value() / calm.value()),
-        Unit.MILLIS.text(median(rounds, Sample::slowestMillis).value()),
-        middle.stage().isEmpty() ? "-" : middle.stage(),
-        Long.toString(rounds.stream().mapToLong(Sample::failed).sum()));
-  }
-
-  private static Figure median(List<Sample> rounds, Function<Sample, Double> figure) {
-    return Figure.median(rounds.stream().map(figure).toList());
+        Unit.MILLIS.text(own.median(Sample::slowestMillis).value()),
+        stage.isEmpty() ? "-" : stage,
+        Long.toString(own.failed()),
+        Integer.toString(own.all().size() - own.valid().size()));
   }
 
   String page() {
@@ -105,31 +115,35 @@ record EventfulResult(String command, MachineFacts machine, List<Sample> samples
         .open("section");
     List<Timeline.Lane> lanes = new ArrayList<>();
     int end = 0;
-    for (String event : events()) {
+    for (Event event : events()) {
       int from = end;
       end += length(event);
       lanes.add(
-          new Timeline.Lane(event, "", List.of(new Timeline.Bar(from, end, "io-other", event))));
+          new Timeline.Lane(
+              event.optionName(),
+              "",
+              List.of(new Timeline.Bar(from, end, "io-other", event.optionName()))));
     }
     Seconds seconds = Seconds.of(end);
-    List<Line> lines = systems().stream().map(system -> line(system, seconds)).toList();
+    List<Line> lines = names().stream().map(system -> line(system, seconds)).toList();
     page.raw(
         new Chart(Unit.MICROS, seconds, lines, List.of())
             .figure(
                 "p99 of each second",
                 "Of puts or gets, whichever is higher: the median round, and the range. Each event has the time of its longest round."));
     page.raw(new Timeline(end, lanes).figure("Events", "Each begins one second into its bar."));
-    page.element("h3", "Medians; failed calls of all rounds").table(2, TITLES, rows());
+    page.element("h3", "Medians of the valid samples; failed calls of all")
+        .table(2, TITLES, rows());
     page.element("h2", "Command")
-        .element("pre", command)
+        .element("pre", command + "\n" + versions())
         .element("h2", "Machine")
         .raw(HtmlTables.machine(machine));
     return PageFrame.end(page.close("section"));
   }
 
-  private int length(String event) {
+  private int length(Event event) {
     return samples.stream()
-        .filter(sample -> sample.event().equals(event))
+        .filter(sample -> sample.event().equals(event.optionName()))
         .mapToInt(sample -> sample.p99Micros().size())
         .max()
         .orElse(0);
@@ -142,15 +156,16 @@ record EventfulResult(String command, MachineFacts machine, List<Sample> samples
             .distinct()
             .map(round -> seconds.worst(series(system, round)))
             .toList();
-    return Line.over(system, Palette.color(systems().indexOf(system)), rounds, Set.of());
+    return Line.over(system, Palette.color(names().indexOf(system)), rounds, Set.of());
   }
 
   private List<Double> series(String system, int round) {
     List<Double> series = new ArrayList<>();
-    for (String event : events()) {
+    for (Event event : events()) {
       int end = series.size() + length(event);
-      rounds(system, event).stream()
+      of(system, event).valid().stream()
           .filter(sample -> sample.round() == round)
+          .limit(1)
           .forEach(sample -> series.addAll(sample.p99Micros()));
       series.addAll(Collections.nCopies(end - series.size(), Double.NaN));
     }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
  * What one event did to the load, once. Latencies are those of puts or of gets, whichever are
  * higher.
  *
+ * @param earlier how often the event had happened on this cluster before
  * @param seconds that the event took
  * @param worstP99Millis the highest of any ten seconds
  * @param stage where the slowest call waited; {@code client} when no node held it for half its
@@ -25,6 +26,7 @@ public record Sample(
     String system,
     String event,
     int round,
+    int earlier,
     double seconds,
     double worstP99Millis,
     double slowestMillis,
@@ -35,7 +37,11 @@ public record Sample(
   /** Below twice the nodes' threshold, a missing line says nothing. */
   private static final double SURELY_LOGGED_MILLIS = 40;
 
-  static Sample of(Measurement measured, double seconds, List<SlowLogs.Call> logged) {
+  public boolean isValid() {
+    return invalid.isEmpty();
+  }
+
+  static Sample of(Measurement measured, int earlier, double seconds, List<SlowLogs.Call> logged) {
     LoadResult load = measured.load();
     double slowest = load.worstMillis(OpFigures::max);
     boolean logs = SilkVariants.isSilkKv(measured.system());
@@ -54,6 +60,7 @@ public record Sample(
         measured.system(),
         measured.workload(),
         measured.round(),
+        earlier,
         seconds,
         load.worstMillis(OpFigures::worstP99),
         slowest,

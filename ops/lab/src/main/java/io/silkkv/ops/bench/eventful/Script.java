@@ -3,7 +3,6 @@ package io.silkkv.ops.bench.eventful;
 import io.silkkv.ops.bench.frame.Bench;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * How one system brings the events about. Each method returns when its event is over. For one
@@ -13,11 +12,8 @@ interface Script extends AutoCloseable {
   /** How long an event may take. */
   double LIMIT_SECONDS = 600;
 
-  /**
-   * Does what must come before an event, and returns the event; empty when the system has none
-   * such.
-   */
-  Optional<Bench.Action> prepare(Event event) throws IOException, InterruptedException;
+  /** Does what must come before an event, and returns the event. */
+  Bench.Action prepare(Event event) throws IOException, InterruptedException;
 
   /** What the servers have logged since this was last asked. */
   default List<SlowLogs.Call> slowCalls() throws IOException {

@@ -8,6 +8,7 @@ import io.silkkv.client.WriteResult;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.bench.cluster.Aftermath;
 import io.silkkv.ops.bench.cluster.BulkCommands;
 import io.silkkv.ops.bench.cluster.SilkSystem;
 import io.silkkv.ops.bench.cluster.SilkVariants;
@@ -28,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -60,6 +60,12 @@ final class SilkScript implements Script {
   private final List<String> nodes;
   private @Nullable Process newcomer;
 
+  /** The first shard's group at the start. */
+  private final long firstGroup;
+
+  /** Each has its own directory, so that none is incremental. */
+  private int backups;
+
   SilkScript(Cast cast, SilkSystem silk) {
     this.cast = cast;
     this.silk = silk;
@@ -71,42 +77,36 @@ final class SilkScript implements Script {
     this.slowLogs =
         new SlowLogs(Stream.concat(nodes.stream(), Stream.of(NEWCOMER)).map(this::log).toList());
     admin.pausePlacement(true);
+    this.firstGroup = shardAt(FIRST_QUARTER).groupNumber();
   }
 
   @Override
-  public Optional<Bench.Action> prepare(Event event) throws IOException, InterruptedException {
+  public Bench.Action prepare(Event event) throws IOException, InterruptedException {
     long first = shardAt(FIRST_QUARTER).shardId();
-    return Optional.of(
-        switch (event) {
-          case CALM -> () -> {};
-          case TRANSFER -> transfer(first);
-          case SPLIT -> () -> awaitRest(first, admin.splitShard(first, SECOND_QUARTER));
-          case MERGE ->
-              () -> awaitRest(admin.mergeShards(first, shardAt(SECOND_QUARTER).shardId()));
-          case HANDOVER ->
-              () -> {
-                admin.handOver(first, AdminClient.NEW_GROUP);
-                awaitRest(first);
-              };
-          case JOIN -> join(first);
-          case DRAIN -> this::drain;
-          case RESTART -> this::restart;
-          case CHECKPOINT -> checkpoint(first);
-          case BACKUP -> command("backup", directory().resolve("backups").toString());
-          case INGEST ->
-              command(
-                  "load",
-                  "--ingest",
-                  "--temp-dir=" + directory(),
-                  commands.file("ingest", cast.plan().bulkBytes() / 2));
-          case BACKLOG -> cast.backlog();
-          case EXPIRY -> expiry();
-          case RANGE_DELETE ->
-              () -> client.deletePrefix(Cast.BULK.getBytes(StandardCharsets.UTF_8));
-          case NEIGHBOUR -> cast.neighbour(silk.name());
-          case BACKGROUND -> cast.neighbour(SilkVariants.BACKGROUND);
-          case KILL -> cast.kill();
-        });
+    return switch (event) {
+      case CALM -> () -> {};
+      case TRANSFER -> transfer(first);
+      case SPLIT -> () -> awaitRest(first, admin.splitShard(first, SECOND_QUARTER));
+      case MERGE -> () -> awaitRest(admin.mergeShards(first, shardAt(SECOND_QUARTER).shardId()));
+      case HANDOVER -> handover(first);
+      case JOIN -> join(first);
+      case DRAIN -> this::drain;
+      case RESTART -> this::restart;
+      case CHECKPOINT -> checkpoint(first);
+      case BACKUP -> command("backup", directory().resolve("backup" + ++backups).toString());
+      case INGEST ->
+          command(
+              "load",
+              "--ingest",
+              "--temp-dir=" + directory(),
+              commands.file("ingest", cast.plan().bulkBytes() / 2));
+      case BACKLOG -> cast.backlog();
+      case EXPIRY -> expiry();
+      case RANGE_DELETE -> () -> client.deletePrefix(Cast.BULK.getBytes(StandardCharsets.UTF_8));
+      case NEIGHBOUR -> cast.neighbour(silk.name());
+      case BACKGROUND -> cast.neighbour(SilkVariants.BACKGROUND);
+      case KILL -> cast.kill();
+    };
   }
 
   private Shard shardAt(ByteString key) {
@@ -137,6 +137,21 @@ final class SilkScript implements Script {
   private Bench.Action transfer(long shard) throws IOException, InterruptedException {
     String successor = nodes.get((cast.leader() + 1) % nodes.size());
     return () -> admin.moveLeader(shard, successor);
+  }
+
+  /** Undoes an earlier handover first, so that each is the same work. */
+  private Bench.Action handover(long shard) throws InterruptedException {
+    if (shardAt(FIRST_QUARTER).groupNumber() != firstGroup
+        && shardAt(ByteString.copyFromUtf8(MIDDLE)).groupNumber() == firstGroup) {
+      handOver(shard, firstGroup);
+      Aftermath.await(silk);
+    }
+    return () -> handOver(shard, AdminClient.NEW_GROUP);
+  }
+
+  private void handOver(long shard, long group) throws InterruptedException {
+    admin.handOver(shard, group);
+    awaitRest(shard);
   }
 
   /** The start of its JVM is left out: that takes the CPUs of another machine. */

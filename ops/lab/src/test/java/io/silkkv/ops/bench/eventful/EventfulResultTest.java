@@ -6,19 +6,21 @@ import io.silkkv.ops.bench.report.MachineFacts;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class EventfulResultTest {
   private final List<Sample> samples = new ArrayList<>();
   private final EventfulResult result =
-      new EventfulResult("silkkv bench", MachineFacts.read(null), samples);
+      new EventfulResult("silkkv bench", MachineFacts.read(null), Set.of(), samples);
 
   private void add(String system, String event, int round, double p99, String stage, long failed) {
     samples.add(
         new Sample(
             system,
             event,
-            round,
+            1,
+            round - 1,
             1,
             p99,
             10 * p99,
@@ -38,8 +40,8 @@ class EventfulResultTest {
     add("etcd", "kill", 1, 800, "", 3);
     assertThat(result.text().lines().map(line -> line.replaceAll(" +", " ")))
         .contains(
-            "split silkkv 1.00 10.0ms 6.00ms-40.0ms 2.50 100ms apply 0",
-            "kill etcd 1.00 800ms 800ms-800ms 100.00 8.00s - 3")
+            "split silkkv 1.00 40.0ms 10.0ms 6.00ms-40.0ms 2.50 100ms apply 0 0",
+            "kill etcd 1.00 800ms 800ms 800ms-800ms 100.00 8.00s - 3 0")
         .hasSize(5);
     assertThat(result.page()).contains("\"total\":5", "<b>split</b>", "<td>apply</td>");
   }
@@ -50,5 +52,16 @@ class EventfulResultTest {
     assertThat(result.isFlawless()).isTrue();
     add("silkkv", "kill", 1, 800, "", 1);
     assertThat(result.isFlawless()).isFalse();
+  }
+
+  @Test
+  void anInvalidSampleGivesItsFailedCallsButNoLatency() {
+    samples.add(
+        new Sample("silkkv", "calm", 1, 0, 1, 900, 900, "gc", 2, List.of("late"), List.of(900.0)));
+    assertThat(result.text().replaceAll(" +", " ")).contains("calm silkkv - - - - - - - 2 1");
+    assertThat(result.page()).contains("<b>calm</b>");
+    add("silkkv", "calm", 2, 4, "", 0);
+    assertThat(result.text().replaceAll(" +", " "))
+        .contains("- 4.00ms 4.00ms-4.00ms 1.00 40.0ms - 2 1");
   }
 }

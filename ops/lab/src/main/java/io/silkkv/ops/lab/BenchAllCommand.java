@@ -34,7 +34,7 @@ final class BenchAllCommand extends BenchmarkCommand {
       split = ",",
       description =
           "Measure only these, and keep the figures of the others: eventful, peaks, throughput,"
-              + " engine, transactions, bulk, speed.")
+              + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 
   @Option(names = "--write-only", description = "Measure nothing; write the pages from --results.")

@@ -7,6 +7,7 @@ import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,5 +48,14 @@ class BlockDeviceTest {
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("/data is on a file system without a block device")
         .hasMessageContaining("--device ram");
+  }
+
+  @Test
+  void writtenBytesComeFromTheDisksSectorCount(@TempDir Path disks) throws IOException {
+    Files.writeString(
+        Files.createDirectory(disks.resolve("7:3")).resolve("stat"),
+        "   1  2  3  4  5  6  2048  8 0\n");
+    assertThat(new BlockDevice("7:3").writtenBytes(disks)).isEqualTo(1 << 20);
+    assertThat(BlockDevice.writtenBytes(List.of(Path.of("/proc")))).isNaN();
   }
 }

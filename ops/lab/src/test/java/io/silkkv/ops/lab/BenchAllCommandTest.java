@@ -37,6 +37,9 @@ class BenchAllCommandTest {
     StringBuilder manual = new StringBuilder();
     for (Section section : Section.values()) {
       manual.append(block(section.label()));
+      if (!Files.exists(SAVED.resolve(section.label()))) {
+        continue;
+      }
       Path own = Files.createDirectories(dir.resolve("results").resolve(section.label()));
       for (String file : List.of("run.json", "report.json")) {
         Files.copy(SAVED.resolve(section.label()).resolve(file), own.resolve(file));
@@ -213,5 +216,12 @@ class BenchAllCommandTest {
             "`speed` did not",
             "with its sort | 0.77 |",
             String.join(" ", Section.BULK.words(false)));
+  }
+
+  @Test
+  void aCapacityStandsBesideItsCosts() throws IOException {
+    Files.move(dir.resolve("results/peaks"), dir.resolve("results/capacity"));
+    change("results/capacity/report.json", "\"offered_per_s\"", "\"capacity_per_s\"");
+    assertThat(written("docs/benchmarks.md")).contains("| etcd | 32 | 2,490 | 4.1 |");
   }
 }

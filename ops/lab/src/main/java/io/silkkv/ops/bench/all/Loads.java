@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -133,6 +134,22 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
     return inFlight(system, op, 64)
         .map(row -> Cell.of(row.figure(Metric.OPS_PER_S).value(), row.invalid()))
         .orElse(Cell.NONE);
+  }
+
+  /** A late generator only adds latency, so a rate that held is valid unless a read was wrong. */
+  Sheet capacities() {
+    Sheet sheet = new Sheet("System", "Puts/s", "CPU per put, µs", "Write amplification");
+    for (Row row : rows) {
+      List<String> invalid =
+          row.figure(Metric.ORACLE_MISMATCHES).value() > 0 ? row.invalid() : List.of();
+      Function<Metric, Cell> cell = metric -> Cell.of(row.figure(metric).value(), invalid);
+      sheet.row(
+          Sheet.name(row.system()),
+          cell.apply(Metric.CAPACITY_PER_S),
+          cell.apply(Metric.CPU_PER_CALL_US),
+          cell.apply(Metric.WRITE_AMP));
+    }
+    return sheet;
   }
 
   /** Of one system, a line for each workload. */

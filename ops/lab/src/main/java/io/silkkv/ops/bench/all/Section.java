@@ -26,6 +26,12 @@ public enum Section {
           + " --keys 2000 --seconds 2 --rounds 3 --warm-up-seconds 30",
       "--keys 100 --seconds 1 --rounds 1 --warm-up-seconds 0",
       file -> Loads.read(file).throughput()),
+  CAPACITY(
+      9,
+      "cluster --capacity --systems silkkv,etcd,rheakv --value 1024 --keys 10000 --seconds 30"
+          + " --warm-up-seconds 30",
+      "--keys 100 --seconds 1 --warm-up-seconds 0",
+      file -> Loads.read(file).capacities()),
   ENGINE(
       6,
       "engine --workload burst --systems silkkv-silk,rocksdb-auto,rocksdb --rate 16000"
@@ -58,8 +64,8 @@ public enum Section {
 
   /**
    * @param minutes that it takes on two CPUs
-   * @param command after {@code silkkv bench}; each option has a value
-   * @param trial the options that make it tiny
+   * @param command after {@code silkkv bench}
+   * @param trial the options that make it tiny, each with a value
    * @param table of the file that {@code --json} writes
    */
   Section(int minutes, String command, String trial, Function<Path, Sheet> table) {

@@ -19,6 +19,7 @@ final class Sheet {
       case "silkkv", "silkkv-silk" -> "SilkKV";
       case "silkkv-tls" -> "SilkKV with TLS";
       case "silkkv-resp" -> "SilkKV's Redis gateway";
+      case "rheakv" -> "RheaKV";
       case "redis" -> "redis-server";
       case "rocksdb" -> "RocksDB";
       case "rocksdb-auto" -> "RocksDB, auto-tuned";

@@ -109,6 +109,11 @@ public interface ClusterSystem extends AutoCloseable {
   /** Holds all data of a member, and not what it prints. */
   Path dataDirectory(int member);
 
+  /** The directories of all members that hold data. */
+  default List<Path> dataDirectories() {
+    return IntStream.range(0, members()).mapToObj(this::dataDirectory).toList();
+  }
+
   /** Ends a member without asking (SIGKILL). */
   void kill(int member) throws InterruptedException;
 

@@ -6,9 +6,12 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.bench.frame.Worker;
+import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.device.BlockDevice;
 import java.io.IOException;
 import java.util.Map;
 import java.util.SortedMap;
@@ -110,6 +113,7 @@ public final class Contestant {
       throws IOException, InterruptedException {
     String what = system.name() + " " + workload + " " + round;
     ServerFigures before = ServerFigures.read(system.pids());
+    double writtenBefore = BlockDevice.writtenBytes(system.dataDirectories());
     bench.progress().begin(what, drive.seconds(), drive.isOpen());
     LoadGenerator.Answer answer;
     generator.begin(drive, beside != null);
@@ -131,10 +135,7 @@ public final class Contestant {
     SortedMap<String, String> options = new TreeMap<>(system.facts());
     options.putAll(answer.facts());
     options.put("keys", String.valueOf(load.allKeys()));
-    double writeAmp =
-        load.large().keys() > 0
-            ? Double.NaN
-            : used.writeAmplification(result, load.valueBytes(), system.members());
+    double written = BlockDevice.writtenBytes(system.dataDirectories()) - writtenBefore;
     return new Measurement(
             system.name(),
             workload,
@@ -144,6 +145,22 @@ public final class Contestant {
             answer.fault(),
             options,
             Measurement.Watched.of(new TreeMap<>()))
-        .with(Map.of(Metric.WRITE_AMP, writeAmp));
+        .with(Map.of(Metric.WRITE_AMP, writeAmplification(result, written)));
+  }
+
+  /**
+   * Per member; NaN when unknown.
+   *
+   * @param written by the disks' count: that of a process has whole folios of the page cache,
+   *     however little of them changed
+   */
+  private double writeAmplification(LoadResult result, double written) {
+    long puts =
+        result.operations().stream()
+            .filter(kind -> kind.op() == OpKind.PUT)
+            .mapToLong(OpFigures::count)
+            .sum();
+    double put = (double) puts * load.valueBytes() * system.members();
+    return put > 0 && load.large().keys() == 0 ? written / put : Double.NaN;
   }
 }

@@ -1,9 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.ProcessWatch;
-import io.silkkv.ops.bench.load.data.OpKind;
-import io.silkkv.ops.bench.load.figures.LoadResult;
-import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.load.figures.ProcessFigures;
 import java.io.File;
 import java.io.IOException;
@@ -21,14 +18,8 @@ import java.util.stream.Stream;
  * @param peakRssBytes sum of the most that each had resident; -1 when unknown
  * @param threads that run now; NaN when unknown
  * @param compilerSeconds the part of the CPU time that JIT compilers took; NaN when unknown
- * @param writtenBytes sent to devices; 0 when unknown, and for files in memory
  */
-record ServerFigures(
-    double cpuSeconds,
-    long peakRssBytes,
-    double threads,
-    double compilerSeconds,
-    long writtenBytes) {
+record ServerFigures(double cpuSeconds, long peakRssBytes, double threads, double compilerSeconds) {
   /** Linux tells the times of threads in these. */
   private static final double TICKS_PER_SECOND = 100;
 
@@ -41,23 +32,11 @@ record ServerFigures(
         cpuSeconds - earlier.cpuSeconds,
         peakRssBytes,
         threads,
-        Math.max(0, compilerSeconds - earlier.compilerSeconds),
-        writtenBytes - earlier.writtenBytes);
+        Math.max(0, compilerSeconds - earlier.compilerSeconds));
   }
 
   ProcessFigures process() {
     return new ProcessFigures(cpuSeconds, peakRssBytes, -1, -1, compilerSeconds);
-  }
-
-  /** Per member, for what a load has put; NaN when unknown. */
-  double writeAmplification(LoadResult load, int valueBytes, int members) {
-    long puts =
-        load.operations().stream()
-            .filter(kind -> kind.op() == OpKind.PUT)
-            .mapToLong(OpFigures::count)
-            .sum();
-    double put = (double) puts * valueBytes * members;
-    return put > 0 && writtenBytes > 0 ? writtenBytes / put : Double.NaN;
   }
 
   static ServerFigures read(List<Long> pids) {
@@ -65,7 +44,7 @@ record ServerFigures(
     long peak = 0;
     double threads = 0;
     double compilers = 0;
-    long written = 0;
+
     for (long pid : pids) {
       cpu +=
           ProcessHandle.of(pid)
@@ -78,9 +57,8 @@ record ServerFigures(
       long ownThreads = number(pid, "status", "Threads:");
       threads += ownThreads < 0 ? Double.NaN : (double) ownThreads;
       compilers += compilerSeconds(pid);
-      written += Math.max(0, number(pid, "io", "write_bytes:"));
     }
-    return new ServerFigures(cpu, peak, threads, compilers, written);
+    return new ServerFigures(cpu, peak, threads, compilers);
   }
 
   /** Misses threads that have ended, as a JVM lets extra ones do on many CPUs. */

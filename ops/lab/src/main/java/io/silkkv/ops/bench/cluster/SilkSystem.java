@@ -37,7 +37,7 @@ public final class SilkSystem implements ClusterSystem {
   private final String name;
   private final LongSupplier nanoClock;
   private final Map<String, String> clientEnvironment;
-  private final Map<String, String> volumes = new HashMap<>();
+  private final Map<String, List<Path>> volumes = new HashMap<>();
   private List<String> settings;
 
   /** Only {@link SilkVariants#RESP} has one. */
@@ -160,6 +160,13 @@ public final class SilkSystem implements ClusterSystem {
   }
 
   @Override
+  public List<Path> dataDirectories() {
+    return volumes.isEmpty()
+        ? ClusterSystem.super.dataDirectories()
+        : volumes.values().stream().flatMap(List::stream).toList();
+  }
+
+  @Override
   public void kill(int member) throws InterruptedException {
     cluster.node(nodeIds.get(member)).kill();
   }
@@ -187,6 +194,7 @@ public final class SilkSystem implements ClusterSystem {
     for (NodeProcess node : cluster.nodes()) {
       Map<String, String> own = new HashMap<>(variables);
       Optional.ofNullable(volumes.get(node.id()))
+          .map(dirs -> dirs.stream().map(Path::toString).collect(Collectors.joining(",")))
           .ifPresent(dirs -> own.put("SILKKV_NODE_DATA_DIRS", dirs));
       node.setEnvironment(own);
     }
@@ -194,9 +202,7 @@ public final class SilkSystem implements ClusterSystem {
 
   /** Holds from the next {@link #setEnvironment} on. */
   void setVolumes(int member, List<Path> directories) {
-    volumes.put(
-        nodeIds.get(member),
-        directories.stream().map(Path::toString).collect(Collectors.joining(",")));
+    volumes.put(nodeIds.get(member), List.copyOf(directories));
   }
 
   /** Kills all members, and starts them with other settings. */

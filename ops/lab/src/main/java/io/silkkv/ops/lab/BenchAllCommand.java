@@ -23,7 +23,7 @@ import picocli.CommandLine.ParseResult;
     name = "all",
     description = {
       "Measures all that docs/benchmarks.md and the README show, and writes their tables and plots.",
-      "Takes about an hour of a quiet machine. Needs root, etcd, redis-server and 16 GiB of memory.",
+      "Takes about two hours of a quiet machine. Needs root, etcd, redis-server and 24 GiB of memory.",
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -33,7 +33,8 @@ final class BenchAllCommand extends BenchmarkCommand {
       paramLabel = "SECTION",
       split = ",",
       description =
-          "Measure only these, and keep the figures of the others: eventful, peaks, throughput,"
+          "Measure only these, and keep the figures of the others: eventful, peaks, "
+              + "scheduler-16k, scheduler-1k, followers, catch-up, checkpoint, orders, throughput,"
               + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 

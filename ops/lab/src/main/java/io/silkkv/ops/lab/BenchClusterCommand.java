@@ -44,7 +44,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
   private static final int MOST_LARGE_KEYS = 10_000;
   private static final int MOST_SHARDS = 1_000;
   private static final int MOST_SCAN_LENGTH = 10_000;
-  private static final int MOST_ROUNDS = 100;
+  static final int MOST_ROUNDS = 100;
   private static final double MOST_SECONDS = 3600;
 
   private static final String NEEDS_WORKLOAD = " needs --workload burst or --workload long-peak";
@@ -100,7 +100,8 @@ final class BenchClusterCommand extends BenchmarkCommand {
               + " that any replica answers), silkkv-stale (reads up to a second old, not beside"
               + " puts), silkkv-snapshot (scans of one state), silkkv-tls (mutual TLS and access control),"
               + " silkkv-background (a background client),"
-              + " silkkv-none (no I/O scheduler), silkkv-weight0 (one that ignores replication),"
+              + " silkkv-none (no I/O scheduler), silkkv-weight0 (one that ignores bytes sent to followers),"
+              + " silkkv-uncounted (one that ignores the Raft log too),"
               + " silkkv-floor (no compaction; with --workload),"
               + " silkkv-resp (through the Redis gateway), those of --variant and --build, etcd, rheakv,"
               + " redis (one server with appendfsync always) (default ${DEFAULT-VALUE}).")

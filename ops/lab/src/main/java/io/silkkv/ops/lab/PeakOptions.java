@@ -22,6 +22,11 @@ final class PeakOptions {
           "--device-size",
           "--volumes",
           "--prefill",
+          "--memory",
+          "--memtable",
+          "--busy-threads",
+          "--max-rounds",
+          "--both-orders",
           "--peak-seconds",
           "--valley-seconds",
           "--valley-rate");
@@ -88,6 +93,38 @@ final class PeakOptions {
       description = "Calls per second of a valley (default: a twentieth of --rate).")
   private @Nullable Double valleyRate;
 
+  @Option(
+      names = "--memory",
+      paramLabel = "SIZE",
+      description =
+          "Memory of each node, page cache included. A node whose heap needs more gets it, and the"
+              + " report says how much (default: no limit).")
+  private @Nullable String memory;
+
+  @Option(
+      names = "--memtable",
+      paramLabel = "SIZE",
+      defaultValue = "32MiB",
+      description = "Size of SilkKV's memtables in peaks (default ${DEFAULT-VALUE}).")
+  private String memtable = "";
+
+  @Option(
+      names = "--busy-threads",
+      paramLabel = "N",
+      description = "Threads that spin beside the nodes, to make CPU scarce (default 0).")
+  private int busyThreads;
+
+  @Option(
+      names = "--max-rounds",
+      paramLabel = "N",
+      description =
+          "Go on after --rounds while the compaction backlog rises, up to N rounds. Later systems"
+              + " run at least as long (default: --rounds).")
+  private @Nullable Integer maxRounds;
+
+  @Option(names = "--both-orders", description = "Run the systems once more, in reverse order.")
+  private boolean bothOrders;
+
   boolean isEventful() {
     return "eventful".equals(workload);
   }
@@ -113,7 +150,9 @@ final class PeakOptions {
             Objects.requireNonNullElse(valleyRate, Math.max(1, rate / PEAK_TO_VALLEY)),
             Objects.requireNonNullElse(valleySeconds, burst ? 10 : 0),
             warmUpSeconds,
-            rounds);
+            rounds,
+            Objects.requireNonNullElse(maxRounds, rounds));
+    Flags.within("--max-rounds", peaks.mostRounds(), rounds, BenchClusterCommand.MOST_ROUNDS);
     Flags.within("--peak-seconds", peaks.peakSeconds(), 1, MOST_SECONDS);
     Flags.within("--valley-seconds", peaks.valleySeconds(), 0, MOST_SECONDS);
     Flags.within("--valley-rate", peaks.valleyRate(), 1, rate);
@@ -151,7 +190,25 @@ final class PeakOptions {
         iops,
         volumes,
         size == null ? 0 : ByteSize.parse("--device-size", size),
-        fault);
+        fault,
+        resources(),
+        bothOrders);
+  }
+
+  private PeakPlan.Resources resources() {
+    Flags.within("--busy-threads", busyThreads, 0, Runtime.getRuntime().availableProcessors());
+    return new PeakPlan.Resources(
+        memory == null ? 0 : size("--memory", memory, 512),
+        size("--memtable", memtable, 1),
+        busyThreads);
+  }
+
+  private static long size(String option, String text, long leastMib) {
+    long bytes = ByteSize.parse(option, text);
+    if (bytes < leastMib << 20) {
+      throw Flags.bad(option + " is " + text + ", but must be at least " + leastMib + "MiB");
+    }
+    return bytes;
   }
 
   private static void checkFault(List<String> systems, Peaks peaks, Fault fault) {

@@ -8,6 +8,12 @@ import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.bench.all.Section;
+import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.report.Measurement;
+import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.ReportJson;
+import io.silkkv.ops.bench.report.Rounds;
+import io.silkkv.ops.bench.report.RoundsTest;
 import io.silkkv.ops.local.LocalCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,6 +24,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,7 +118,7 @@ class BenchAllCommandTest {
   @Test
   void eachReportBecomesATableBelowTheCommandThatRan() throws IOException {
     assertThat(written("docs/benchmarks.md"))
-        .doesNotContain("stale")
+        .doesNotContain(block("peaks"))
         .contains(
             "2 CPUs (AMD EPYC) and 24 GiB",
             "etcd 3.4.23",
@@ -223,5 +231,43 @@ class BenchAllCommandTest {
     Files.move(dir.resolve("results/peaks"), dir.resolve("results/capacity"));
     change("results/capacity/report.json", "\"offered_per_s\"", "\"capacity_per_s\"");
     assertThat(written("docs/benchmarks.md")).contains("| etcd | 32 | 2,490 | 4.1 |");
+  }
+
+  @Test
+  void allSectionsArePlannedWithinTwoHours() {
+    assertThat(Stream.of(Section.values()).mapToInt(Section::minutes).sum())
+        .isLessThanOrEqualTo(120);
+  }
+
+  private static Measurement peak(String system, String workload, long millis, String... invalid) {
+    return RoundsTest.measurement(system, "open", 1, millis * 1_000_000, 0, List.of(invalid))
+        .withWorkload(workload)
+        .with(Map.of(Metric.CPU_IDLE_PERCENT, 20.0))
+        .with(Measurement.Watched.of(new TreeMap<>(Map.of("T", List.of(40e6, 20e6)))));
+  }
+
+  @Test
+  void peaksShowTheStartApartAndPlotOnlyValidRuns() throws IOException {
+    Path own = Files.move(dir.resolve("results/peaks"), dir.resolve("results/scheduler-1k"));
+    List<Measurement> rounds =
+        List.of(
+            peak("silkkv", "burst", 12),
+            peak("silkkv", "burst-start", 90),
+            peak("silkkv", "burst-dropped", 77, "late"),
+            peak("etcd", "burst", 55, "late"));
+    Files.writeString(
+        own.resolve("report.json"),
+        ReportJson.encode(Rounds.report("silkkv", "now", MachineFacts.read(null), rounds)));
+
+    assertThat(written("docs/benchmarks.md"))
+        .contains(
+            "| p99, ms | 12 | † |",
+            "after the start, ms | 90 | – |",
+            "less than a third",
+            "](scheduler-1k.svg)")
+        .doesNotContain("Time to catch up");
+    assertThat(written("docs/scheduler-1k.svg"))
+        .contains(">SilkKV<", "d=\"M70 300L243 380\"")
+        .doesNotContain("etcd", "NaN");
   }
 }

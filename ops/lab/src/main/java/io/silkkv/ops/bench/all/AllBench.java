@@ -60,7 +60,7 @@ public record AllBench(
       try {
         check.accept(section.words(trial));
         if (section.needsRoot()) {
-          tryDevice(bench);
+          tryDevice(bench, section.words(trial).contains("--memory"));
         }
       } catch (OpsException missing) {
         problems.add(section.label() + ": " + missing.getMessage());
@@ -72,9 +72,13 @@ public record AllBench(
     }
   }
 
-  private static void tryDevice(Bench bench) throws IOException, InterruptedException {
+  private static void tryDevice(Bench bench, boolean withMemory)
+      throws IOException, InterruptedException {
     try (Site site = bench.site()) {
       site.controlGroup("", site.ramDisk(site.directory().resolve("disk"), 64 << 20));
+      if (withMemory) {
+        site.memoryGroup("");
+      }
     }
   }
 
@@ -112,7 +116,7 @@ public record AllBench(
             process.destroy();
             process.waitFor();
           });
-      int limit = section.minutes() * 3 / 2 + 3;
+      int limit = section.minutes() * 2 + 3;
       if (!process.waitFor(limit, TimeUnit.MINUTES)) {
         throw new OpsException(ExitCode.FAULT, "it was stopped after " + limit + " minutes");
       }

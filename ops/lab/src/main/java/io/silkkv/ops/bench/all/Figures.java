@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.all;
 
 import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.SystemFacts;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,13 @@ import org.jspecify.annotations.Nullable;
  * @param report empty when the command failed early
  */
 record Figures(Section section, Results.Run run, Optional<Path> report) {
-  static final Set<Section> IN_README = Set.of(Section.EVENTFUL, Section.PEAKS, Section.THROUGHPUT);
+  static final Set<Section> IN_README =
+      Set.of(
+          Section.EVENTFUL,
+          Section.PEAKS,
+          Section.THROUGHPUT,
+          Section.SCHEDULER_16K,
+          Section.SCHEDULER_1K);
 
   private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
@@ -73,7 +80,9 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
               run.option("--rate"),
               run.option("--value"),
               run.option("--prefill"),
-              "with no limit on the page cache",
+              run.words().contains("--memory")
+                  ? "with a memory budget of " + run.option("--memory") + " per node"
+                  : "with no limit on the page cache",
               Loads.read(file).ranking());
     };
   }
@@ -82,6 +91,8 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
     return switch (section) {
       case EVENTFUL -> report.map(file -> Events.read(file).plot().as("worst-windows.svg"));
       case ENGINE -> report.map(file -> Loads.read(file).enginePlot().as("engine-tails.svg"));
+      case SCHEDULER_16K, SCHEDULER_1K ->
+          report.flatMap(file -> TimePlot.of(ReportJson.read(file), section.label() + ".svg"));
       default -> Optional.empty();
     };
   }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.all;
 
+import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.Row;
@@ -21,11 +22,18 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
 
   private static final List<String> OPS = List.of("put", "get");
 
+  /** The workloads that come before or between the rounds. */
+  private static final String ASIDE =
+      ".*(-warm-up|-away|" + PeakPlan.START + "|" + PeakPlan.DROPPED + ")";
+
   static Loads read(Path file) {
-    RunReport report = ReportJson.read(file);
+    return of(ReportJson.read(file));
+  }
+
+  static Loads of(RunReport report) {
     return new Loads(
         report.systems(),
-        report.rows().stream().filter(row -> !row.workload().endsWith("-warm-up")).toList());
+        report.rows().stream().filter(row -> !row.workload().matches(ASIDE)).toList());
   }
 
   List<String> names() {
@@ -83,12 +91,17 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
     return new DotPlot("The engine alone, in peaks on a limited disk", names(), lines);
   }
 
+  private Cell worstWindow(String system) {
+    return higher(system, Metric.WORST_P99_US);
+  }
+
   /** Of puts or of gets, whichever is higher. */
-  Cell worstWindow(String system) {
+  Cell higher(String system, Metric latency) {
     return OPS.stream()
-        .map(op -> millis(system, op, Metric.WORST_P99_US))
+        .map(op -> millis(system, op, latency))
+        .filter(cell -> !cell.equals(Cell.NONE))
         .max(Comparator.comparingDouble(Cell::value))
-        .orElseThrow();
+        .orElse(Cell.NONE);
   }
 
   Cell millis(String system, String op, Metric latency) {
@@ -206,7 +219,7 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
     return Cell.of(row.figure(latency).value() / 1e3, row.invalid());
   }
 
-  private static Cell failed(Stream<Row> rows) {
+  static Cell failed(Stream<Row> rows) {
     return Cell.count(
         rows.mapToDouble(
                 row -> row.figure(Metric.ERRORS).value() + row.figure(Metric.UNANSWERED).value())

@@ -9,7 +9,7 @@ import java.util.function.Function;
 /** The parts of docs/benchmarks.md, the most important first. */
 public enum Section {
   EVENTFUL(
-      19,
+      18,
       "cluster --workload eventful --systems silkkv,etcd --rounds 1 --repeats 3 --keys 40000 --bulk 128MiB"
           + " --seconds 5 --warm-up-seconds 30",
       "--events transfer,kill --repeats 1 --reruns 0 --keys 1000 --seconds 1 --warm-up-seconds 2",
@@ -20,6 +20,37 @@ public enum Section {
           + " --prefill 480MB --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60",
       "--prefill 8MB --rate 100 --peak-seconds 2 --valley-seconds 1 --rounds 1 --warm-up-seconds 2",
       file -> Loads.read(file).tails()),
+  SCHEDULER_16K(
+      16,
+      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 250"
+          + " --value 16384 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
+          + " --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60"),
+  SCHEDULER_1K(
+      24,
+      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 600"
+          + " --value 1024 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
+          + " --memtable 4MiB --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3"
+          + " --warm-up-seconds 60"),
+  FOLLOWERS(
+      4,
+      "cluster --workload burst --systems silkkv,silkkv-uncounted --rate 250 --value 16384"
+          + " --device-limit 20MB/s --prefill 160MB --peak-seconds 15 --valley-seconds 5"
+          + " --rounds 3 --warm-up-seconds 30"),
+  CATCH_UP(
+      5,
+      "cluster --workload burst --systems silkkv,silkkv-uncounted --fault catch-up"
+          + " --rate 250 --value 16384 --device-limit 20MB/s --prefill 160MB --peak-seconds 15"
+          + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
+  CHECKPOINT(
+      6,
+      "cluster --workload burst --systems silkkv,silkkv-uncounted --fault checkpoint"
+          + " --memtable 8MiB --rate 250 --value 16384 --device-limit 20MB/s --prefill 160MB"
+          + " --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
+  ORDERS(
+      10,
+      "cluster --workload burst --systems silkkv,silkkv-none --both-orders --busy-threads 1"
+          + " --rate 500 --value 16384 --device-limit 40MB/s --prefill 480MB --peak-seconds 15"
+          + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
   THROUGHPUT(
       9,
       "cluster --systems silkkv,silkkv-tls,silkkv-resp,etcd,redis --op put,get --inflight 1,64"
@@ -27,9 +58,9 @@ public enum Section {
       "--keys 100 --seconds 1 --rounds 1 --warm-up-seconds 0",
       file -> Loads.read(file).throughput()),
   CAPACITY(
-      9,
-      "cluster --capacity --systems silkkv,etcd,rheakv --value 1024 --keys 10000 --seconds 30"
-          + " --warm-up-seconds 30",
+      7,
+      "cluster --capacity --systems silkkv,etcd,rheakv --value 1024 --keys 10000 --seconds 20"
+          + " --warm-up-seconds 20",
       "--keys 100 --seconds 1 --warm-up-seconds 0",
       file -> Loads.read(file).capacities()),
   ENGINE(
@@ -75,12 +106,23 @@ public enum Section {
     this.table = table;
   }
 
-  /** Its name on the command line, in the pages' markers and among the results. */
-  public String label() {
-    return name().toLowerCase(Locale.ROOT);
+  /** A section of clusters under peaks. */
+  Section(int minutes, String command) {
+    this(
+        minutes,
+        command,
+        "--prefill 8MB --rate 100 --peak-seconds 5 --valley-seconds 1 --rounds 1 --max-rounds 1"
+            + " --warm-up-seconds 2",
+        PeakTable::read);
   }
 
-  int minutes() {
+  /** Its name on the command line, in the pages' markers and among the results. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** An estimate for two CPUs, without reruns. */
+  public int minutes() {
     return minutes;
   }
 

@@ -17,6 +17,8 @@ final class Sheet {
   static String name(String system) {
     return switch (system) {
       case "silkkv", "silkkv-silk" -> "SilkKV";
+      case "silkkv-none" -> "SilkKV without scheduler";
+      case "silkkv-uncounted" -> "SilkKV, replication not counted";
       case "silkkv-tls" -> "SilkKV with TLS";
       case "silkkv-resp" -> "SilkKV's Redis gateway";
       case "rheakv" -> "RheaKV";

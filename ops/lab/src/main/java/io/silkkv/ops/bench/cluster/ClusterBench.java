@@ -42,7 +42,7 @@ public record ClusterBench(
     Times times)
     implements Benchmark {
   /** Fewer rounds tell nothing about the range. */
-  private static final int ROUNDS_TO_QUOTE = 3;
+  static final int ROUNDS_TO_QUOTE = 3;
 
   /**
    * Keeps a system busy; an open loop may have thousands, which would be a flood without a rate.
@@ -77,13 +77,21 @@ public record ClusterBench(
         for (ClusterOp op : ops) {
           for (int calls : inFlight) {
             for (Contestant contestant : contestants) {
-              // Latencies at a rate show what else the machine does; a closed loop keeps it busy.
-              if (load.isOpen()) {
-                awaitCalm(all);
-              }
-              measurements.add(measure(contestant, load.with(calls), op, round));
-              bench.report(null, measurements);
-              heal(contestant);
+              Reruns reruns = new Reruns(times.rounds());
+              boolean again;
+              do {
+                // Latencies at a rate show what else the machine does; a closed loop keeps it busy.
+                if (load.isOpen()) {
+                  awaitCalm(all);
+                }
+                Measurement measured = measure(contestant, load.with(calls), op, round);
+                again = reruns.replaces(measured.load());
+                if (!again) {
+                  measurements.add(measured);
+                  bench.report(null, measurements);
+                }
+                heal(contestant);
+              } while (again);
             }
           }
         }

@@ -82,6 +82,12 @@ public interface ClusterSystem extends AutoCloseable {
     return MEMBERS;
   }
 
+  /**
+   * Before the start: sizes a peer's buffers for this much memory per member, as its operator
+   * would.
+   */
+  default void fitInto(long memoryBytes) {}
+
   /** Starts all members and waits until they serve. */
   void start() throws IOException, InterruptedException;
 

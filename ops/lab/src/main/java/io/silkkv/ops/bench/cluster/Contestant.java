@@ -20,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /** A running system with its load generator. For one thread. */
 public final class Contestant {
+  /** Of the largest values, as many as every client takes. */
+  private static final int FILL_IN_FLIGHT = 32;
+
   private final Site site;
   private final Bench bench;
   private final ClusterSystem system;
@@ -82,8 +85,17 @@ public final class Contestant {
 
   /** Puts every key once. */
   public void fill() throws IOException, InterruptedException {
+    fill(FILL_IN_FLIGHT);
+  }
+
+  /** The same with more puts in flight, if the values are small. */
+  void fillQuickly() throws IOException, InterruptedException {
+    fill(load.valueBytes() <= 2048 ? 8 * FILL_IN_FLIGHT : FILL_IN_FLIGHT);
+  }
+
+  private void fill(int inFlight) throws IOException, InterruptedException {
     bench.note("putting %d keys into %s", load.allKeys(), system.name());
-    generator.fill();
+    generator.fill(inFlight);
   }
 
   /** The member that leads the lowest keys; waits for one. */

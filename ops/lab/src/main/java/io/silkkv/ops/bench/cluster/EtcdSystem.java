@@ -41,6 +41,9 @@ public final class EtcdSystem implements ClusterSystem {
   /** By number; read by whoever closes. */
   private final Map<Integer, Process> members = new ConcurrentHashMap<>();
 
+  /** Of each member; 0 for no limit. */
+  private long memoryBytes;
+
   EtcdSystem(Site site, int basePort) {
     this.binary = PeerProgram.ETCD.find(site.bench().console().environment());
     this.root = site.directory().resolve(name());
@@ -55,6 +58,17 @@ public final class EtcdSystem implements ClusterSystem {
   }
 
   @Override
+  public void fitInto(long bytes) {
+    memoryBytes = bytes;
+  }
+
+  /** By default, up to 100,000 log entries stay in the heap, which grows to twice its live size. */
+  private SortedMap<String, String> tuning() {
+    return new TreeMap<>(
+        memoryBytes == 0 ? Map.of() : Map.of("ETCD_SNAPSHOT_COUNT", "2500", "GOGC", "50"));
+  }
+
+  @Override
   public void start() throws IOException, InterruptedException {
     for (int i = 0; i < MEMBERS; i++) {
       launch(i);
@@ -66,9 +80,11 @@ public final class EtcdSystem implements ClusterSystem {
 
   private void launch(int index) throws IOException {
     Files.createDirectories(directory(index));
+    ProcessBuilder process = new ProcessBuilder(command(index));
+    process.environment().putAll(tuning());
     members.put(
         index,
-        new ProcessBuilder(command(index))
+        process
             .redirectErrorStream(true)
             .redirectOutput(Redirect.appendTo(log(index).toFile()))
             .start());
@@ -165,7 +181,7 @@ public final class EtcdSystem implements ClusterSystem {
     facts.put("members", String.valueOf(MEMBERS));
     facts.put("shards", "1 (etcd has no others)");
     facts.put("quota_backend_bytes", String.valueOf(QUOTA_BYTES));
-    facts.put("settings", "defaults but the quota");
+    facts.put("settings", "defaults but the quota" + (memoryBytes == 0 ? "" : " and " + tuning()));
     facts.put("log_fsync", "true");
     return facts;
   }

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LoadGenerator {
 
-  /** Of the largest values, as many as every client takes. */
-  private static final int FILL_IN_FLIGHT = 32;
-
   private static final long VALUE_SEED = 7;
   private static final double INCOMPRESSIBLE = 1;
 
@@ -47,7 +44,7 @@ public final class LoadGenerator {
   /** The worker as its parent calls it. */
   interface Calls {
     /** Puts every key once, so that each get finds a value. */
-    void fill() throws IOException, InterruptedException;
+    void fill(int inFlight) throws IOException, InterruptedException;
 
     /** Waits for a leader of the lowest keys, and returns its end point. */
     String leader() throws IOException, InterruptedException;
@@ -117,7 +114,7 @@ public final class LoadGenerator {
     return ClusterTarget.awaitLeader(target::leader, parent.nanoClock());
   }
 
-  public void fill() throws InterruptedException {
+  public void fill(int inFlight) throws InterruptedException {
     String unused = leader();
     LoadResult filled =
         new ClosedLoop(parent.nanoClock(), LoadLimits.DEFAULT)
@@ -125,7 +122,7 @@ public final class LoadGenerator {
                 Double.POSITIVE_INFINITY,
                 load.allKeys(),
                 load.fill(),
-                Driver.async(target, Math.min(load.inFlight(), FILL_IN_FLIGHT)),
+                Driver.async(target, Math.min(load.inFlight(), inFlight)),
                 oracle,
                 Progress.Listener.none());
     if (!filled.firstErrors().isEmpty()) {

@@ -1,57 +1,71 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.bench.report.MachineFacts;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.PeakReport;
+import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.device.Commands;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.page.Unit;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Clusters under peaks and valleys, with a limited device per node. Systems run one after another,
  * each alone on the machine: what one leaves to do after a peak would be in the next one's tail.
  */
 public record PeakBench(PeakPlan plan) implements Benchmark {
-  private static final String JAVA_OPTIONS = "SILKKV_JAVA_OPTS";
+  static final String JAVA_OPTIONS = "SILKKV_JAVA_OPTS";
 
   @Override
   public Verdict run(Bench bench) throws IOException, InterruptedException {
     var device =
         new MachineFacts.DeviceFacts("ram", "", (double) plan.limit(), Double.NaN, Double.NaN);
     List<Measurement> rounds = new ArrayList<>();
-    for (String name : plan.systems()) {
-      bench.attempt(name, () -> measure(bench, name, rounds));
-      // The rounds stand before the warm-up. Files are written now, when that disturbs nobody.
-      rounds.sort(Comparator.comparing(round -> !round.workload().equals(plan.workload())));
-      bench.report(device, rounds);
+    List<String> passes = plan.bothOrders() ? List.of("", PeakPlan.REVERSED) : List.of("");
+    List<String> order = new ArrayList<>(plan.systems());
+    for (String pass : passes) {
+      for (String name : order) {
+        bench.attempt(name + pass, () -> measure(bench, name, pass, rounds));
+        // The rounds stand before the warm-up. Files are written now, when that disturbs nobody.
+        rounds.sort(Comparator.comparing(round -> !round.workload().equals(plan.workload())));
+        bench.report(device, rounds);
+      }
+      Collections.reverse(order);
     }
     String heading =
         String.format(
             Locale.ROOT,
-            "%s: %s per node, %d s of warm-up, then %d x %s\nThe median round, and the range of all\n\n",
+            "%s: %s per node, %d s of warm-up, then at least %d x %s\nThe median round, and the range of all\n\n",
             plan.workload(),
             Unit.BYTES_PER_SECOND.text((double) plan.limit()),
             plan.peaks().warmUpSeconds(),
             plan.peaks().rounds(),
             plan.peaks().text());
+    RunReport report = bench.report(device, rounds);
     return Verdict.of(
-        heading + PeakReport.text(bench.report(device, rounds), plan.workload(), bench.width()));
+        passes.stream()
+            .map(pass -> PeakReport.text(report, plan.workload() + pass, bench.width()))
+            .collect(Collectors.joining("\nIn reverse order\n\n", heading, "")));
   }
 
-  private void measure(Bench bench, String name, List<Measurement> rounds)
+  private void measure(Bench bench, String name, String pass, List<Measurement> rounds)
       throws IOException, InterruptedException {
-    try (Site site = bench.site()) {
+    try (Site site = bench.siteNamed(pass.replace("-", ""))) {
       ClusterSystem system =
           ClusterSystem.of(
               site, name, plan.variants(), PeakSettings.filling(plan, name), List.of());
@@ -66,8 +80,13 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
         String own = bench.console().environment().getOrDefault(JAVA_OPTIONS, "");
         silk.setEnvironment(Map.of(JAVA_OPTIONS, own + " -XX:TieredStopAtLevel=1"));
       }
+      MemoryBudget memory = new MemoryBudget(site, system, plan.resources().memoryBytes());
+      system.fitInto(plan.resources().memoryBytes());
       Contestant contestant = new Contestant(site, system, plan.load());
+      memory.join();
       prefill(contestant);
+      // SilkKV's processes are new.
+      memory.join();
       for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
         for (ControlGroup group : groups.get(member)) {
           // A process that waits for its device does not die before it is served.
@@ -76,9 +95,47 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
           limit(group, plan.limit(), plan.iops());
         }
       }
-      try (PeakRun run = new PeakRun(plan, site, contestant, rounds::add)) {
-        run.all();
+      if (plan.resources().busyThreads() > 0) {
+        crowd(site, contestant);
       }
+      // A peer does not tell its backlog, so it runs as long as the systems before it.
+      int least =
+          rounds.stream()
+              .filter(round -> round.workload().equals(plan.workload()))
+              .map(Measurement::round)
+              .reduce(plan.peaks().rounds(), Math::max);
+      try (PeakRun run =
+          new PeakRun(plan, plan.workload() + pass, site, contestant, memory, rounds::add)) {
+        run.all(least);
+      }
+    }
+  }
+
+  /**
+   * Takes CPU from the servers. The generator gets priority, since it would otherwise fall behind.
+   */
+  private void crowd(Site site, Contestant contestant) throws IOException, InterruptedException {
+    try (Stream<Path> threads =
+        Files.list(Path.of("/proc/" + contestant.generatorPid() + "/task"))) {
+      Commands.run(
+          Stream.concat(
+                  Stream.of("renice", "-n", "-10", "-p"),
+                  threads.map(thread -> thread.getFileName().toString()))
+              .toList());
+    } catch (OpsException failure) {
+      site.bench().note("not every thread of the generator has priority: %s", failure.getMessage());
+    }
+    for (int i = 0; i < plan.resources().busyThreads(); i++) {
+      Thread busy =
+          new Thread(
+              () -> {
+                while (!Thread.interrupted()) {
+                  Thread.onSpinWait();
+                }
+              },
+              "bench-busy");
+      site.atEnd("a busy thread", busy::interrupt);
+      busy.start();
     }
   }
 
@@ -106,12 +163,13 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
   }
 
   private void prefill(Contestant contestant) throws IOException, InterruptedException {
-    contestant.fill();
+    contestant.fillQuickly();
     if (contestant.system() instanceof SilkSystem silk) {
       try (SilkReplicas replicas = silk.replicas()) {
         replicas.compactAll();
       }
-      silk.setEnvironment(Map.of());
+      long mib = plan.resources().memoryBytes() >> 20;
+      silk.setEnvironment(mib == 0 ? Map.of() : Map.of("SILKKV_MEMORY_MIB", Long.toString(mib)));
       // A node's scheduler is chosen at its start, and would have held the pre-fill to the limit.
       silk.restartAll(PeakSettings.measured(plan, silk.name()));
     } else {

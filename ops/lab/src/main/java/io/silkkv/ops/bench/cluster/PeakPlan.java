@@ -13,6 +13,7 @@ import java.util.Locale;
  * @param volumes devices of each node, each with these limits
  * @param deviceBytes size of each node's device; 0 for what the load needs
  * @param fault none, or one that {@link Fault#isReturn}
+ * @param bothOrders whether the systems run once more, the last one first
  */
 public record PeakPlan(
     List<String> systems,
@@ -24,8 +25,28 @@ public record PeakPlan(
     long iops,
     int volumes,
     long deviceBytes,
-    Fault fault) {
+    Fault fault,
+    Resources resources,
+    boolean bothOrders) {
+  /** Follows the name of the workload in the second pass of {@link #bothOrders}. */
+  public static final String REVERSED = "-reversed";
+
+  /** Follows the name of a workload for the first half minute after SilkKV's nodes are ready. */
+  public static final String START = "-start";
+
+  /** Follows the name of a workload for the rounds that were run again. */
+  public static final String DROPPED = "-dropped";
+
   private static final long SPARE_BYTES = 512L << 20;
+
+  /**
+   * What the nodes have beside their devices.
+   *
+   * @param memoryBytes of each node, page cache included; 0 for no limit
+   * @param memtableBytes of SilkKV
+   * @param busyThreads that compete with the nodes for CPU
+   */
+  public record Resources(long memoryBytes, long memtableBytes, int busyThreads) {}
 
   public PeakPlan {
     systems = List.copyOf(systems);
@@ -40,6 +61,8 @@ public record PeakPlan(
     return String.format(Locale.ROOT, "%s-%.0f/s-%dB", peaks.name(), peaks.rate(), valueBytes)
         + (iops == 0 ? "" : "-" + iops + "iops")
         + (volumes == 1 ? "" : "-" + volumes + "volumes")
+        + (resources.memoryBytes() == 0 ? "" : "-" + (resources.memoryBytes() >> 20) + "MiB")
+        + (resources.busyThreads() == 0 ? "" : "-" + resources.busyThreads() + "busy")
         + (fault == Fault.NONE ? "" : "-" + fault.optionName());
   }
 

@@ -12,9 +12,11 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +30,8 @@ final class PeakRun implements AutoCloseable {
   private static final int MOST_GRACES = 24;
 
   private final PeakPlan plan;
+  private final String workload;
+  private final MemoryBudget memory;
   private final Bench bench;
   private final Contestant contestant;
   private final Consumer<Measurement> measured;
@@ -38,8 +42,16 @@ final class PeakRun implements AutoCloseable {
   /** What one stretch of load found. */
   private record Driven(Measurement round, ReplicaLooks looks) {}
 
-  PeakRun(PeakPlan plan, Site site, Contestant contestant, Consumer<Measurement> measured) {
+  PeakRun(
+      PeakPlan plan,
+      String workload,
+      Site site,
+      Contestant contestant,
+      MemoryBudget memory,
+      Consumer<Measurement> measured) {
     this.plan = plan;
+    this.workload = workload;
+    this.memory = memory;
     this.bench = site.bench();
     this.contestant = contestant;
     this.measured = measured.andThen(round -> site.bench().note("%s", PeakReport.line(round)));
@@ -50,17 +62,35 @@ final class PeakRun implements AutoCloseable {
     this.replicas = contestant.system() instanceof SilkSystem silk ? silk.replicas() : null;
   }
 
-  void all() throws IOException, InterruptedException {
+  /** Runs this many rounds, and more while the backlog rises. */
+  void all(int leastRounds) throws IOException, InterruptedException {
     int part = 0;
+    Optional<Stretch> start = plan.peaks().start();
+    if (start.isPresent()) {
+      // Peers have been running since before the pre-fill.
+      measured.accept(
+          drive(start.get(), replicas == null ? "-warm-up" : PeakPlan.START, ++part).round());
+    }
     for (Stretch stretch : plan.peaks().warmUp()) {
       measured.accept(drive(stretch, "-warm-up", ++part).round());
     }
     scrape("metrics-warm.txt");
-    for (int round = 1; round <= plan.peaks().rounds(); round++) {
-      measured.accept(
+    Reruns reruns = new Reruns(plan.peaks().rounds());
+    List<Backlog> backlogs = new ArrayList<>();
+    int number = 1;
+    while (number <= leastRounds
+        || (number <= plan.peaks().mostRounds() && Backlog.isRising(backlogs))) {
+      Measurement round =
           plan.fault().isReturn()
-              ? withReturn(Objects.requireNonNull(replicas), round)
-              : doubted(drive(plan.peaks().round(), "", round), new ArrayList<>()));
+              ? withReturn(Objects.requireNonNull(replicas), number)
+              : doubted(drive(plan.peaks().round(), "", number), new ArrayList<>());
+      if (reruns.replaces(round.load())) {
+        measured.accept(round.withWorkload(workload + PeakPlan.DROPPED));
+      } else {
+        measured.accept(round);
+        backlogs.add(round.seconds().backlog());
+        number++;
+      }
     }
     scrape("metrics.txt");
   }
@@ -102,29 +132,46 @@ final class PeakRun implements AutoCloseable {
     if (round.system().equals(SilkVariants.FLOOR) && round.seconds().io().containsKey("l0")) {
       doubts.add("the floor compacted, as an idle tree does: shorten --valley-seconds");
     }
+    if (plan.resources().memoryBytes() > 0
+        && round.figures().getOrDefault(Metric.MEMORY_LIMIT_BYTES, Double.NaN).isNaN()) {
+      doubts.add("the kernel refused the limit of --memory");
+    }
     return round.with(round.load().doubted(doubts));
   }
 
   private Driven drive(Stretch stretch, String suffix, int number)
       throws IOException, InterruptedException {
-    try (var watch = replicas == null ? null : new Sampler<>(1, replicas::look)) {
+    try (var limits = memory.enforce();
+        var cpu = new Sampler<>(1, CpuTicks::read);
+        var watch = replicas == null ? null : new Sampler<>(1, replicas::look)) {
       Measurement round =
           contestant.drive(
-              plan.workload() + suffix,
+              workload + suffix,
               number,
               stretch.drive(plan.peaks().rate(), plan.peaks().valleyRate()));
       ReplicaLooks looks =
           watch == null ? ReplicaLooks.NONE : new ReplicaLooks(watch.end(stretch.seconds() + 1));
+      List<CpuTicks> ticks = cpu.end(stretch.peakSeconds() + 1);
+      long limit = Collections.max(limits.end(1));
       Backlog backlog = looks.backlog(stretch);
       return new Driven(
           round
               .with(new Measurement.Watched(looks.traffic(), List.of(), backlog))
               .with(backlog.figures())
               .with(
+                  ticks.get(Math.min(stretch.peakSeconds(), ticks.size() - 1)).since(ticks.get(0)))
+              .with(
                   Map.of(
-                      Metric.SPACE_AMP, spaceAmplification(),
-                      Metric.LEADER_CHANGES, looks.leaderChanges(),
-                      Metric.BACKGROUND_BYTES_PER_S, looks.backgroundBytes() / stretch.seconds()))
+                      Metric.SPACE_AMP,
+                      spaceAmplification(),
+                      Metric.MEMORY_LIMIT_BYTES,
+                      limit == 0 ? Double.NaN : (double) limit,
+                      Metric.FOLLOWER_LAG,
+                      looks.followerLag(),
+                      Metric.LEADER_CHANGES,
+                      looks.leaderChanges(),
+                      Metric.BACKGROUND_BYTES_PER_S,
+                      looks.backgroundBytes() / stretch.seconds()))
               .withOption("round", plan.peaks().text())
               .withOption("warm_up_seconds", plan.peaks().warmUpSeconds())
               .withOption("device_threads_run", loops.state())

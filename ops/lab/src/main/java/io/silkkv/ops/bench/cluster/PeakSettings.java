@@ -8,6 +8,7 @@ import java.util.Map;
 final class PeakSettings {
   private static final String POLICY = "io.policy";
   private static final String OPTIONS = "engine.options";
+  private static final long FILLING_MEMTABLE_BYTES = 32 << 20;
 
   /** Level 0 is never due, and never full. */
   static final String NO_COMPACTION =
@@ -17,20 +18,21 @@ final class PeakSettings {
 
   /** For the load: the workload's own, and over them those of the system's variant. */
   static List<String> measured(PeakPlan plan, String system) {
-    return lines(measuredByKey(plan, system));
+    return lines(measuredByKey(plan, system, plan.resources().memtableBytes()));
   }
 
   /** For the pre-fill: flushes alone, as fast as they go. */
   static List<String> filling(PeakPlan plan, String system) {
-    Map<String, String> settings = measuredByKey(plan, system);
+    Map<String, String> settings = measuredByKey(plan, system, FILLING_MEMTABLE_BYTES);
     set(settings, POLICY + "=none");
     set(settings, NO_COMPACTION + ",delete-bytes-per-second=0");
     return lines(settings);
   }
 
-  private static Map<String, String> measuredByKey(PeakPlan plan, String system) {
+  private static Map<String, String> measuredByKey(
+      PeakPlan plan, String system, long memtableBytes) {
     Map<String, String> settings = new LinkedHashMap<>();
-    set(settings, "engine.memtable-bytes=32MiB");
+    set(settings, "engine.memtable-bytes=" + memtableBytes);
     // A node starts before its limit holds, so a probe would find the speed of memory.
     set(settings, "io.probe-millis=0");
     if (plan.fault() == Fault.CHECKPOINT) {

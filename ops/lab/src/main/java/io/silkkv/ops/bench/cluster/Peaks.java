@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +15,7 @@ import java.util.stream.Stream;
  * @param valleyRate those of a valley
  * @param valleySeconds 0 makes all rounds one peak
  * @param warmUpSeconds of the same load before the rounds
+ * @param mostRounds further rounds follow while the backlog rises, up to this many in all
  */
 public record Peaks(
     String name,
@@ -22,19 +24,36 @@ public record Peaks(
     double valleyRate,
     int valleySeconds,
     int warmUpSeconds,
-    int rounds) {
+    int rounds,
+    int mostRounds) {
+  private static final int START_SECONDS = 30;
+
   Stretch round() {
     return new Stretch(peakSeconds, valleySeconds);
   }
 
-  /** Rounds, of which the first lacks its beginning: a measured peak follows a whole valley. */
+  /**
+   * The first half minute of the warm-up, which shows cold nodes; empty if the warm-up is shorter.
+   */
+  Optional<Stretch> start() {
+    int valley = round().seconds() < START_SECONDS ? 0 : Math.max(0, START_SECONDS - peakSeconds);
+    return warmUpSeconds < START_SECONDS
+        ? Optional.empty()
+        : Optional.of(new Stretch(START_SECONDS - valley, valley));
+  }
+
+  /**
+   * The rest of the warm-up: rounds, of which the first lacks its beginning, so that a measured
+   * peak follows a whole valley.
+   */
   List<Stretch> warmUp() {
     List<Stretch> stretches = new ArrayList<>();
-    int rest = warmUpSeconds % round().seconds();
+    int seconds = warmUpSeconds - start().map(Stretch::seconds).orElse(0);
+    int rest = seconds % round().seconds();
     if (rest > 0) {
       stretches.add(new Stretch(Math.max(0, rest - valleySeconds), Math.min(rest, valleySeconds)));
     }
-    stretches.addAll(Collections.nCopies(warmUpSeconds / round().seconds(), round()));
+    stretches.addAll(Collections.nCopies(seconds / round().seconds(), round()));
     return stretches;
   }
 
@@ -48,9 +67,13 @@ public record Peaks(
     return new Stretch(peakSeconds - absence().peakSeconds(), valleySeconds);
   }
 
-  /** Of the warm-up and all rounds. */
+  /** Of the warm-up and all rounds, at most. */
   double puts() {
-    return Stream.concat(warmUp().stream(), Collections.nCopies(rounds, round()).stream())
+    return Stream.of(
+                start().stream().toList(),
+                warmUp(),
+                Collections.nCopies(mostRounds + Reruns.limit(rounds), round()))
+            .flatMap(List::stream)
             .mapToDouble(each -> each.peakSeconds() * rate + each.valleySeconds() * valleyRate)
             .sum()
         / 2;

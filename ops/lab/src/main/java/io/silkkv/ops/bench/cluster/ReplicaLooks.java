@@ -109,6 +109,16 @@ record ReplicaLooks(List<Map<String, Replica>> looks) {
             .sum();
   }
 
+  /** The most entries by which one replica was behind another; NaN when no two answered. */
+  double followerLag() {
+    return looks.stream()
+        .filter(look -> look.size() > 1)
+        .map(look -> look.values().stream().mapToLong(Replica::applied).summaryStatistics())
+        .mapToDouble(applied -> (double) (applied.getMax() - applied.getMin()))
+        .max()
+        .orElse(Double.NaN);
+  }
+
   /** Terms that began; NaN when no node answered. */
   double leaderChanges() {
     double[] terms =

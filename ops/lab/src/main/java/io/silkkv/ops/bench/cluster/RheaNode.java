@@ -1,24 +1,33 @@
 package io.silkkv.ops.bench.cluster;
 
 import com.alipay.sofa.jraft.rhea.client.DefaultRheaKVStore;
+import com.alipay.sofa.jraft.rhea.storage.RocksRawKVStore;
+import com.alipay.sofa.jraft.storage.impl.RocksDBLogStorage;
+import com.alipay.sofa.jraft.util.StorageOptionsFactory;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.WorkerLoop;
 import java.nio.file.Path;
 import java.util.List;
+import org.rocksdb.RocksDB;
 
 /** The worker that is one server of RheaKV. */
 public final class RheaNode {
   /**
    * @param members host:port of all servers, this one included
    * @param splitAt first keys of all regions but the first
+   * @param memoryBytes of this server; 0 keeps the default buffers
    */
   public RheaNode(
       WorkerLoop.Parent parent,
       Path dir,
       String address,
       List<String> members,
-      List<String> splitAt) {
+      List<String> splitAt,
+      long memoryBytes) {
+    if (memoryBytes > 0) {
+      sizeBuffers(memoryBytes / 16);
+    }
     DefaultRheaKVStore store = new DefaultRheaKVStore();
     if (!store.init(RheaOptions.server(dir, address, members, splitAt))) {
       throw new OpsException(
@@ -30,5 +39,19 @@ public final class RheaNode {
               + "; why is in its log (keep it with --dir)");
     }
     parent.note("RheaKV listens at %s", address);
+  }
+
+  /** Sizes the memtables and block caches of both RocksDB instances, the log's and the store's. */
+  @SuppressWarnings("deprecation") // JRaft copies the size of a block cache, but no cache object.
+  private static void sizeBuffers(long bytes) {
+    RocksDB.loadLibrary();
+
+    for (Class<?> owner : List.of(RocksDBLogStorage.class, RocksRawKVStore.class)) {
+      StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
+          owner,
+          StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions().setWriteBufferSize(bytes));
+      StorageOptionsFactory.registerRocksDBTableFormatConfig(
+          owner, StorageOptionsFactory.getDefaultRocksDBTableConfig().setBlockCacheSize(bytes));
+    }
   }
 }

@@ -24,6 +24,9 @@ final class RheaSystem implements ClusterSystem {
   private final List<String> splitAt;
   private final Map<Integer, Worker> members = new HashMap<>();
 
+  /** Of each member; 0 for no limit. */
+  private long memoryBytes;
+
   /**
    * @param splitAt first keys of all regions but the first
    */
@@ -39,6 +42,19 @@ final class RheaSystem implements ClusterSystem {
   }
 
   @Override
+  public void fitInto(long bytes) {
+    memoryBytes = bytes;
+  }
+
+  private Map<String, String> environment() {
+    String own = site.bench().console().environment().getOrDefault(PeakBench.JAVA_OPTIONS, "");
+    long heapMib = (memoryBytes >> 20) * 3 / 8;
+    return memoryBytes == 0
+        ? Map.of()
+        : Map.of(PeakBench.JAVA_OPTIONS, own + " -Xms" + heapMib + "m -Xmx" + heapMib + "m");
+  }
+
+  @Override
   public void start() throws IOException, InterruptedException {
     for (int i = 0; i < MEMBERS; i++) {
       launch(i);
@@ -50,7 +66,7 @@ final class RheaSystem implements ClusterSystem {
 
   private void launch(int index) throws IOException {
     Path log = Files.createDirectories(directory(index)).resolve("rheakv.log");
-    var launch = new Worker.Launch("rheakv-node", Map.of(), log, Progress.Listener.none());
+    var launch = new Worker.Launch("rheakv-node", environment(), log, Progress.Listener.none());
     members.put(
         index,
         site.worker(
@@ -59,7 +75,8 @@ final class RheaSystem implements ClusterSystem {
             dataDirectory(index),
             endpoints().get(index),
             endpoints(),
-            splitAt));
+            splitAt,
+            memoryBytes));
   }
 
   private Worker member(int index) {

@@ -60,8 +60,9 @@ public final class SilkVariants {
    * any replica answers, {@code silkkv-stale} with reads that may be a second old (beside puts they
    * would fail the check of what they return), {@code silkkv-snapshot} with scans that show one
    * state, {@code silkkv-tls} as {@code up --tls} starts it, {@code silkkv-none} without a
-   * scheduler, {@link #FLOOR}, {@code silkkv-weight0} whose scheduler does not count replication,
-   * and what the user adds.
+   * scheduler, {@link #FLOOR}, {@code silkkv-weight0} whose scheduler does not count what is sent
+   * to followers, {@code silkkv-uncounted} whose scheduler does not count the log either, and what
+   * the user adds.
    *
    * @param texts {@code NAME:key=value} each; several of a name add up
    */
@@ -79,6 +80,8 @@ public final class SilkVariants {
     // Garbage in blob files would start compactions.
     all.put(FLOOR, List.of(PeakSettings.NO_COMPACTION + ",blob-min-bytes=0"));
     all.put(PREFIX + "weight0", List.of("io.policy=silk:replication-weight=0"));
+    all.put(
+        PREFIX + "uncounted", List.of("io.policy=silk:replication-weight=0", "io.count-log=false"));
     for (String text : texts) {
       int colon = text.indexOf(':');
       if (colon < 1 || text.indexOf('=') < colon + 2) {

@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.frame;
 import io.silkkv.ops.device.BlockDevice;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.Leftovers;
+import io.silkkv.ops.device.MemoryGroup;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.device.ScheduledThreads;
 import io.silkkv.ops.local.LocalCluster;
@@ -78,6 +79,17 @@ public final class Site implements AutoCloseable {
             Files.readAllLines(Path.of("/proc/mounts")),
             PREFIX + ProcessHandle.current().pid() + suffix,
             BlockDevice.of(device));
+    atEnd("the control group " + group, group::close);
+    return group;
+  }
+
+  /**
+   * What can limit memory. A process that joins both kinds of groups needs the same suffix for
+   * them.
+   */
+  public MemoryGroup memoryGroup(String suffix) throws IOException {
+    MemoryGroup group =
+        MemoryGroup.create(Path.of("/proc"), PREFIX + ProcessHandle.current().pid() + suffix);
     atEnd("the control group " + group, group::close);
     return group;
   }

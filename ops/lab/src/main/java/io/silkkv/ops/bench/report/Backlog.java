@@ -18,6 +18,8 @@ public record Backlog(
   /** Of a system that does not tell. */
   public static final Backlog UNKNOWN = new Backlog(0, Map.of(), Map.of());
 
+  private static final double LEVEL_FACTOR = 1.05;
+
   public Backlog {
     debt = Collections.unmodifiableMap(new TreeMap<>(debt));
     levelZero = Collections.unmodifiableMap(new TreeMap<>(levelZero));
@@ -30,6 +32,24 @@ public record Backlog(
         Metric.DEBT_BYTES_END, largest(debt, seconds()),
         Metric.LEVEL0_BYTES_PEAK, largest(levelZero, peakSeconds),
         Metric.LEVEL0_BYTES_END, largest(levelZero, seconds()));
+  }
+
+  /**
+   * Whether the last of these rounds had a clearly higher backlog than all before it. The backlog
+   * is a sawtooth, so only its tops compare.
+   */
+  public static boolean isRising(List<Backlog> rounds) {
+    int last = rounds.size() - 1;
+    return last > 0
+        && highest(rounds.subList(last, last + 1))
+            > LEVEL_FACTOR * highest(rounds.subList(0, last));
+  }
+
+  private static double highest(List<Backlog> rounds) {
+    return rounds.stream()
+        .flatMap(round -> round.debt.values().stream())
+        .flatMap(List::stream)
+        .reduce(Double.NaN, Seconds::larger);
   }
 
   boolean isKnown() {

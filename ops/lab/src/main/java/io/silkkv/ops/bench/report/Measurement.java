@@ -58,6 +58,10 @@ public record Measurement(
     return new Measurement(system, workload, round, load, process, figures, effectiveOptions, seen);
   }
 
+  public Measurement withWorkload(String name) {
+    return new Measurement(system, name, round, load, process, figures, effectiveOptions, seconds);
+  }
+
   public Measurement withOption(String name, Object value) {
     SortedMap<String, String> options = new TreeMap<>(effectiveOptions);
     options.put(name, value.toString());

@@ -39,6 +39,8 @@ public enum Metric {
   RATE_BACK_MS("rate_back_ms", "rate back", Unit.MILLIS, Better.LESS, Scope.RUN),
   /** From the return of a follower until it had caught up. */
   CATCH_UP_S("catch_up_s", "caught up", Unit.SECONDS, Better.LESS, Scope.RUN),
+  /** Log entries that the slowest replica had yet to apply, at most. */
+  FOLLOWER_LAG("follower_lag", "follower lag", Unit.COUNT, Better.LESS, Scope.RUN),
   /** Terms that began under the load. */
   LEADER_CHANGES("leader_changes", "leader changes", Unit.COUNT, Better.LESS, Scope.RUN),
   /** The largest replica's bytes on level 0 at the end of a peak. */
@@ -60,6 +62,12 @@ public enum Metric {
   CPU_S("cpu_s", "CPU", Unit.SECONDS, Better.LESS, Scope.RUN),
   /** Of all servers, without their JIT compilers. */
   CPU_PER_CALL_US("cpu_per_call_us", "CPU/call", Unit.MICROS, Better.LESS, Scope.RUN),
+  /** The idle share of the machine's CPUs in a peak. */
+  CPU_IDLE_PERCENT("cpu_idle_percent", "CPU idle", Unit.PERCENT, Better.NEITHER, Scope.RUN),
+  /** The share that the host of a virtual machine took. */
+  CPU_STOLEN_PERCENT("cpu_stolen_percent", "stolen", Unit.PERCENT, Better.NEITHER, Scope.RUN),
+  /** The most memory that any server was allowed, page cache included. */
+  MEMORY_LIMIT_BYTES("memory_limit_bytes", "memory", Unit.BYTES, Better.NEITHER, Scope.RUN),
   /** Reads and writes of one node's flushes and compactions. */
   BACKGROUND_BYTES_PER_S(
       "background_bytes_per_s", "background", Unit.BYTES_PER_SECOND, Better.LESS, Scope.RUN),

@@ -15,6 +15,9 @@ public final class PeakReport {
   private static final List<Metric> COSTS =
       List.of(
           Metric.CPU_PER_CALL_US,
+          Metric.CPU_IDLE_PERCENT,
+          Metric.CPU_STOLEN_PERCENT,
+          Metric.MEMORY_LIMIT_BYTES,
           Metric.WRITE_AMP,
           Metric.SPACE_AMP,
           Metric.BACKGROUND_BYTES_PER_S);
@@ -74,7 +77,8 @@ public final class PeakReport {
     columns.add(new TextTable.Column("worst 10 s", false));
     columns.add(new TextTable.Column("failed", false));
     List<Metric> more =
-        ResultTable.measured(List.of(Metric.LEADER_CHANGES, Metric.CATCH_UP_S), rows);
+        ResultTable.measured(
+            List.of(Metric.LEADER_CHANGES, Metric.FOLLOWER_LAG, Metric.CATCH_UP_S), rows);
     more.forEach(metric -> columns.add(new TextTable.Column(metric.title(), false)));
     TextTable table = new TextTable(2, columns);
     for (Row row : rows) {

@@ -19,7 +19,7 @@ import java.util.Set;
 /**
  * Joins measurements: the rounds of one system under one workload become one row per operation,
  * with the median round and the range of all. Faults are added up, and one invalid round makes its
- * rows invalid: leaving it out would be choosing the figures.
+ * rows invalid.
  */
 public final class Rounds {
   private static final double NANOS_PER_MICRO = 1e3;

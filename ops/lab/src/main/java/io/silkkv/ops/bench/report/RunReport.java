@@ -44,6 +44,13 @@ public record RunReport(
     return List.copyOf(names);
   }
 
+  /** The seconds behind a row, round by round. */
+  public List<Series> rounds(Row row) {
+    return series.stream()
+        .filter(one -> one.system().equals(row.system()) && one.workload().equals(row.workload()))
+        .toList();
+  }
+
   /** Whether any read returned what it must not. */
   public boolean hasWrongReads() {
     return rows.stream().anyMatch(row -> row.figure(Metric.ORACLE_MISMATCHES).value() > 0);

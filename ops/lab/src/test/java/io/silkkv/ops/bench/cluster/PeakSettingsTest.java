@@ -9,9 +9,20 @@ class PeakSettingsTest {
   private static final String SILK = "io.policy=silk:budget=80,read=40,write=40";
 
   private static PeakPlan plan(String... variants) {
-    Peaks peaks = new Peaks("burst", 500, 50, 25, 10, 60, 3);
+    Peaks peaks = new Peaks("burst", 500, 50, 25, 10, 60, 3, 3);
     return new PeakPlan(
-        List.of(), SilkVariants.of(List.of(variants)), peaks, 1, 1, 40, 0, 1, 0, Fault.NONE);
+        List.of(),
+        SilkVariants.of(List.of(variants)),
+        peaks,
+        1,
+        1,
+        40,
+        0,
+        1,
+        0,
+        Fault.NONE,
+        new PeakPlan.Resources(0, 1 << 20, 0),
+        false);
   }
 
   @Test
@@ -19,6 +30,8 @@ class PeakSettingsTest {
     assertThat(PeakSettings.measured(plan(), "silkkv")).contains(SILK);
     assertThat(PeakSettings.measured(plan(), "silkkv-weight0"))
         .contains(SILK + ",replication-weight=0");
+    assertThat(PeakSettings.measured(plan(), "silkkv-uncounted"))
+        .contains(SILK + ",replication-weight=0", "io.count-log=false");
     assertThat(PeakSettings.measured(plan(), "silkkv-none")).contains("io.policy=none");
   }
 

@@ -7,22 +7,24 @@ import org.junit.jupiter.api.Test;
 
 class PeaksTest {
   private static Peaks burst(int warmUpSeconds) {
-    return new Peaks("burst", 500, 50, 25, 10, warmUpSeconds, 3);
+    return new Peaks("burst", 500, 50, 25, 10, warmUpSeconds, 3, 3);
   }
 
   @Test
   void aWarmUpHasItsLengthAndEndsWithAValley() {
     assertThat(burst(0).warmUp()).isEmpty();
     assertThat(burst(4).warmUp()).containsExactly(new Stretch(0, 4));
-    assertThat(burst(60).warmUp()).containsExactly(new Stretch(50, 10));
-    assertThat(burst(90).warmUp()).containsExactly(new Stretch(20, 10), new Stretch(50, 10));
+    assertThat(burst(4).start()).isEmpty();
+    assertThat(burst(60).start()).contains(new Stretch(30, 0));
+    assertThat(burst(60).warmUp()).containsExactly(new Stretch(20, 10));
+    assertThat(burst(120).warmUp()).containsExactly(new Stretch(20, 10), new Stretch(50, 10));
   }
 
   @Test
   void aRoundSendsItsPeakAndThenItsValley() {
     assertThat(burst(0).round().drive(500, 25).phases())
         .containsExactly(new Phase(50, 500), new Phase(10, 25));
-    assertThat(burst(60).puts()).isEqualTo(4 * 25_250 / 2.0);
+    assertThat(burst(60).puts()).as("with two reruns").isEqualTo(6 * 25_250 / 2.0);
   }
 
   @Test

@@ -49,4 +49,10 @@ class ReplicaLooksTest {
     assertThat(looks.secondsToCatchUp("n2")).isNaN();
     assertThat(looks.then(later).secondsToCatchUp("n2")).isEqualTo(3);
   }
+
+  @Test
+  void theLagIsTheWidestGapOfAnySecond() {
+    assertThat(looks.followerLag()).isEqualTo(60);
+    assertThat(ReplicaLooks.NONE.followerLag()).isNaN();
+  }
 }

@@ -32,6 +32,7 @@ class SilkVariantsTest {
             "silkkv-none",
             "silkkv-floor",
             "silkkv-weight0",
+            "silkkv-uncounted",
             "silkkv-w0",
             "silkkv-deep");
     assertThat(SilkVariants.use("silkkv-w0")).isEqualTo(SilkTarget.Use.DEFAULTS);
@@ -64,6 +65,6 @@ class SilkVariantsTest {
     Console console = new Console(System.out, System.err, false, () -> 0, Map.of());
     ClusterSystem.check(List.of("silkkv", "silkkv-unseparated", "rheakv"), variants, console);
     assertThatThrownBy(() -> ClusterSystem.check(List.of("silkkv-deep"), variants, console))
-        .hasMessageContaining("silkkv-weight0, etcd, rheakv");
+        .hasMessageContaining("silkkv-uncounted, etcd, rheakv");
   }
 }

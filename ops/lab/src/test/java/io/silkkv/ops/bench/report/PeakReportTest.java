@@ -6,6 +6,7 @@ import io.silkkv.ops.page.Figure;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class PeakReportTest {
@@ -54,5 +55,14 @@ class PeakReportTest {
     assertThat(ReportJson.decode(ReportJson.encode(report)).series().get(2).backlog())
         .isEqualTo(report.series().get(2).backlog());
     assertThat(HtmlPage.page(report)).contains("Debt of the largest replica");
+  }
+
+  @Test
+  void aBacklogIsLevelOnceARoundSetsNoNewHigh() {
+    List<Backlog> rounds =
+        Stream.of(3, 7, 4, 7).map(top -> round(1, 1, top * MIB).seconds().backlog()).toList();
+    assertThat(Backlog.isRising(rounds.subList(0, 2))).isTrue();
+    assertThat(Backlog.isRising(rounds)).isFalse();
+    assertThat(Backlog.isRising(List.of(Backlog.UNKNOWN, Backlog.UNKNOWN))).isFalse();
   }
 }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-class RoundsTest {
+public class RoundsTest {
 
   @Test
   void interleavedRoundsOfASystemBecomeOneRowWithMedianAndRange() {
@@ -151,7 +151,7 @@ class RoundsTest {
         "bench", "2026-11-30T00:00:00Z", SyntheticRun.machine(null), List.of(measurements));
   }
 
-  static Measurement measurement(
+  public static Measurement measurement(
       String system, String mode, int round, long p99, long errors, List<String> invalid) {
     return new Measurement(
         system,

@@ -1,0 +1,105 @@
+package io.silkkv.ops.bench.all;
+
+import io.silkkv.ops.bench.cluster.PeakPlan;
+import io.silkkv.ops.bench.report.Backlog;
+import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.ReportJson;
+import io.silkkv.ops.bench.report.Row;
+import io.silkkv.ops.bench.report.RunReport;
+import io.silkkv.ops.bench.report.Series;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Clusters under peaks, with a column for each run of a system, in the order in which they ran. */
+final class PeakTable {
+  private static final double MIB = 1 << 20;
+  private static final double WANTED_IDLE_PERCENT = 100.0 / 3;
+
+  private final RunReport report;
+
+  /** One row of each run. */
+  private final List<Row> runs;
+
+  private final Sheet sheet;
+
+  private PeakTable(RunReport report) {
+    this.report = report;
+    this.runs = Loads.of(report).rows().stream().filter(row -> row.op().equals("put")).toList();
+    this.sheet =
+        new Sheet(
+            Stream.concat(Stream.of(""), runs.stream().map(run -> Sheet.name(run.system())))
+                .toArray(String[]::new));
+  }
+
+  static Sheet read(Path file) {
+    return new PeakTable(ReportJson.read(file)).filled();
+  }
+
+  private Sheet filled() {
+    line("Worst window, ms", run -> loads(run, "").higher(run.system(), Metric.WORST_P99_US));
+    line("p99, ms", run -> loads(run, "").higher(run.system(), Metric.P99_US));
+    line(
+        "p99 of the first 30 s after the start, ms",
+        run -> loads(run, PeakPlan.START).higher(run.system(), Metric.P99_US));
+    line("Failed calls", run -> Loads.failed(loads(run, "").rows().stream()));
+    median("Time to catch up, s", Metric.CATCH_UP_S, 1);
+    highest("Highest follower lag, entries", Metric.FOLLOWER_LAG, 1);
+    line("Rounds", run -> Cell.count(run.rounds()));
+    line(
+        "Highest backlog after a round, MiB",
+        run ->
+            cell(run, run.figure(Metric.DEBT_BYTES_END).max() / MIB)
+                .with(isRising(run) ? ", rising" : ""));
+    median("Flushes and compactions, MB/s", Metric.BACKGROUND_BYTES_PER_S, 1e6);
+    median("Write amplification", Metric.WRITE_AMP, 1);
+    highest("Memory with page cache, MiB", Metric.MEMORY_LIMIT_BYTES, MIB);
+    median("CPU per call, µs", Metric.CPU_PER_CALL_US, 1);
+    median("Idle CPU in a peak, %", Metric.CPU_IDLE_PERCENT, 1);
+    highest("Highest stolen CPU, %", Metric.CPU_STOLEN_PERCENT, 1);
+    boolean scarce =
+        runs.stream()
+            .anyMatch(run -> run.figure(Metric.CPU_IDLE_PERCENT).value() < WANTED_IDLE_PERCENT);
+    return sheet.note(
+        "Latencies are those of puts or of gets, whichever are higher."
+            + (scarce
+                ? " Where less than a third of the CPU was idle, they also show waits for it."
+                : ""));
+  }
+
+  private Loads loads(Row run, String suffix) {
+    return new Loads(
+        report.systems(),
+        report.rows().stream()
+            .filter(
+                row ->
+                    row.system().equals(run.system())
+                        && row.workload().equals(run.workload() + suffix))
+            .toList());
+  }
+
+  private boolean isRising(Row run) {
+    return Backlog.isRising(report.rounds(run).stream().map(Series::backlog).toList());
+  }
+
+  private void median(String title, Metric metric, double unit) {
+    line(title, run -> cell(run, run.figure(metric).value() / unit));
+  }
+
+  private void highest(String title, Metric metric, double unit) {
+    line(title, run -> cell(run, run.figure(metric).max() / unit));
+  }
+
+  private static Cell cell(Row run, double value) {
+    return Double.isNaN(value) ? Cell.NONE : Cell.of(value, run.invalid());
+  }
+
+  /** Leaves out a line that no run has measured. */
+  private void line(String title, Function<Row, Cell> figure) {
+    List<Cell> cells = runs.stream().map(figure).toList();
+    if (!cells.stream().allMatch(Cell.NONE::equals)) {
+      sheet.row(Stream.<Object>concat(Stream.of(title), cells.stream()).toArray());
+    }
+  }
+}

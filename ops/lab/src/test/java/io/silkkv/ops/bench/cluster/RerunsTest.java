@@ -1,0 +1,35 @@
+package io.silkkv.ops.bench.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.ops.bench.load.data.OracleFigures;
+import io.silkkv.ops.bench.load.figures.LoadResult;
+import io.silkkv.ops.bench.report.RoundsTest;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class RerunsTest {
+  private static LoadResult round(long errors, long wrong, String... invalid) {
+    LoadResult any = RoundsTest.measurement("a", "open", 1, 1, errors, List.of()).load();
+    return new LoadResult(
+        "open",
+        1,
+        any.operations(),
+        List.of(),
+        any.generator(),
+        new OracleFigures(1, 1, wrong, List.of(), 0),
+        List.of(invalid),
+        List.of());
+  }
+
+  @Test
+  void onlyTwoInvalidRoundsWithoutFailedCallsOrWrongReadsAreReplaced() {
+    LoadResult late = round(0, 0, "late");
+    assertThat(
+            Stream.of(round(0, 0), round(1, 0, "late"), round(0, 1, "wrong"), late, late, late)
+                .map(new Reruns(3)::replaces))
+        .containsExactly(false, false, false, true, true, false);
+    assertThat(new Reruns(2).replaces(late)).isFalse();
+  }
+}

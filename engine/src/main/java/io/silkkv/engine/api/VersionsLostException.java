@@ -13,7 +13,7 @@ public final class VersionsLostException extends EngineException {
   public VersionsLostException(String engine) {
     super(
         engine
-            + " holds keys whose versions were forgotten: open it without versions of keys, as it"
+            + " holds keys whose versions were forgotten: open it with key-versions=false, as it"
             + " was before, or load the data into a new one",
         null);
   }

@@ -93,7 +93,7 @@ class AccessControlTest {
       root silkkv.v1.Ingest/ GetLimits Upload Commit Discard
       root silkkv.v1.Backup/ Hold Mark Pin Release Export Digest Read Renew Drop
       node silkkv.v1.Transfer/ GetRoster OpenCheckpoint ReadFile ReleaseCheckpoint
-      node silkkv.v1.Transfer/ GetProgress DigestFile GetTime
+      node silkkv.v1.Transfer/ GetProgress DigestFile GetTime CheckFile
       """;
 
   /**

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.WatchCursor;
 import io.silkkv.v1.WatchRequest;
 import io.silkkv.v1.WatchUpdate;
@@ -52,6 +53,12 @@ final class WatchRun implements KvWatch.Source {
   private volatile String lastFailure = "no node has answered";
 
   /**
+   * Which locked key keeps the watch from opening. Some nodes are down then, and their failures
+   * must not hide it. Also read by the thread that opens.
+   */
+  private volatile @Nullable String lockedKey;
+
+  /**
    * @param deadlineNanos how long opening, and each page of the scan, may take
    */
   WatchRun(ClientCore core, WatchStreams streams, WatchOptions options, long deadlineNanos) {
@@ -81,7 +88,10 @@ final class WatchRun implements KvWatch.Source {
     } catch (TimeoutException late) {
       cancel();
       throw new KvException.DeadlineExceeded(
-          "the watch did not open before its deadline; last failure: " + lastFailure, false, null);
+          "the watch did not open before its deadline; last failure: "
+              + Objects.requireNonNullElse(lockedKey, lastFailure),
+          false,
+          null);
     } catch (ExecutionException failure) {
       throw (KvException) Objects.requireNonNull(failure.getCause()).fillInStackTrace();
     }
@@ -220,6 +230,9 @@ final class WatchRun implements KvWatch.Source {
   /** The node has ended the watch, or its stream has ended. */
   void failed(ErrorDetail failure) {
     stream = null;
+    if (failure.getReason() == Reason.CONFLICT) {
+      lockedKey = failure.getMessage();
+    }
     // One node may have old rules, or this stream old credentials.
     boolean hopeless =
         Denials.isDenial(failure)

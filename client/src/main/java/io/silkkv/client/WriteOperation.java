@@ -38,7 +38,6 @@ final class WriteOperation<T> extends Operation<T> {
   private boolean commit;
   private boolean inOneShard = true;
   private boolean renewed;
-  private boolean urgent;
   private long marginNanos;
   private WriteSessions.@Nullable Ticket ticket;
 
@@ -98,9 +97,7 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   void fill(StreamCall.Builder call, RequestHeader header) {
-    WriteRequest.Builder attempt =
-        request.toBuilder()
-            .setHeader(urgent ? header.toBuilder().clearBackground().build() : header);
+    WriteRequest.Builder attempt = request.toBuilder().setHeader(header);
     if (ticket != null) {
       attempt.setSession(ticket.attempt());
     }
@@ -142,11 +139,6 @@ final class WriteOperation<T> extends Operation<T> {
     return request.getMutations(0).getKindCase().name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 
-  /** Before the start: it gives way to nobody, also in a background client. */
-  void urgent() {
-    urgent = true;
-  }
-
   /** The client has taken the call over. */
   void started(long nowNanos) {
     marginNanos = Math.min((deadlineNanos() - nowNanos) / MARGIN_PART, LONGEST_MARGIN_NANOS);
@@ -158,7 +150,7 @@ final class WriteOperation<T> extends Operation<T> {
    * A renewal has nothing to lose.
    */
   boolean isTooLate(long nowNanos) {
-    return !urgent && !maybeApplied() && deadlineNanos() - nowNanos < marginNanos;
+    return !isUrgent() && !maybeApplied() && deadlineNanos() - nowNanos < marginNanos;
   }
 
   /** Whether a node refused the last attempt because of other calls. */

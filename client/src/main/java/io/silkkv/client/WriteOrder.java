@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>Simple writes that wait for one key go together ({@link JoinedWrites}).
  *   <li>A write that ended with an unknown outcome keeps its place until a later one needs it. Then
  *       a {@link FenceOperation} ends the doubt.
+ *   <li>A write whose turn comes just before its deadline is not sent. Under overload that is every
+ *       write, and each would end in doubt.
  * </ul>
  *
  * <p>Confined to the I/O thread.
@@ -45,6 +47,9 @@ final class WriteOrder {
 
   /** What the dispatcher does for it. */
   interface Calls {
+    /** The client's clock, in nanoseconds. */
+    long now();
+
     /** Sends a call that has waited. */
     void dispatch(Operation<?> operation);
 
@@ -103,6 +108,7 @@ final class WriteOrder {
 
   /** Dispatches a new write, now or when its turn has come. */
   void enter(WriteOperation<?> write) {
+    write.started(calls.now());
     Turn turn = new Turn(++lastNumber, write);
     turns.put(write, turn);
     if (turn.keys instanceof WriteKeys.Listed listed) {
@@ -144,7 +150,11 @@ final class WriteOrder {
     }
     Turn earlier = holdingUp(turn);
     if (earlier == null) {
-      send(turn, write);
+      if (write.lastFailure() != null && write.isTooLate(calls.now())) {
+        calls.expire(write);
+      } else {
+        send(turn, write);
+      }
       return;
     }
     write.blocked(WAITING);
@@ -217,6 +227,7 @@ final class WriteOrder {
       return;
     }
     WriteOperation<?> whole = joined.write(calls, () -> separate(members));
+    whole.started(calls.now());
     // It outlasts members that expire.
     Turn turn = new Turn(first.number, whole);
     turn.sent = true;

@@ -204,6 +204,39 @@ class KvClientOrderTest {
   }
 
   @Test
+  void aWriteWhoseTurnComesJustBeforeItsDeadlineIsNotSent() {
+    CompletableFuture<StreamCall> delayed = new CompletableFuture<>();
+    cluster.script((node, call) -> delayed.complete(call) ? FakeCluster.NO_REPLY : null);
+    var first = client.async().put("a", "1");
+    var second = client.async().withDeadline(Duration.ofSeconds(1)).put("a", "2");
+    client.put("b", "3");
+
+    nanos.addAndGet(Duration.ofMillis(900).toNanos());
+    cluster.node("n1").breakStreams();
+    first.join();
+
+    assertThatThrownBy(second::join)
+        .cause()
+        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.maybeApplied()).isFalse());
+    assertThat(client.get("a").orElseThrow().valueText()).isEqualTo("1");
+  }
+
+  @Test
+  void aConflictJustBeforeTheDeadlineIsNotRetried() {
+    cluster.script(
+        (node, call) ->
+            nanos.compareAndSet(0, Duration.ofMillis(900).toNanos())
+                ? FakeCluster.error(KvErrors.refused(Reason.CONFLICT, "key a is locked"))
+                : null);
+
+    assertThatThrownBy(client.async().withDeadline(Duration.ofSeconds(1)).put("a", "1")::join)
+        .cause()
+        .hasMessageContaining("key a is locked")
+        .isInstanceOfSatisfying(KvException.class, e -> assertThat(e.maybeApplied()).isFalse());
+    assertThat(client.get("a")).isEmpty();
+  }
+
+  @Test
   void aWriteThatWaitsEndsByItsOwnDeadlineAndHoldsUpNoOtherKey() {
     CompletableFuture<StreamCall> delayed = new CompletableFuture<>();
     cluster.script((node, call) -> delayed.complete(call) ? FakeCluster.NO_REPLY : null);

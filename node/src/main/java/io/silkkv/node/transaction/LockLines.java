@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 final class LockLines {
-  /** The most writes that may wait for the same keys. */
+  /** The most prepares that may wait for the same keys. Other writes go all at once. */
   static final int MOST_RIVALS = 256;
 
   /** With {@link #MOST_KEYS}, it bounds the time that an event loop takes to walk a line. */
   private static final int MOST_PLACES = 1024;
 
   private static final int MOST_KEYS = 16_384;
+
+  private static final Predicate<Access> NOBODY = other -> false;
 
   private static final Comparator<Place> OLDEST_FIRST =
       (one, other) ->
@@ -54,7 +56,7 @@ final class LockLines {
 
   /** The place of a write that takes no locks; not yet in the line. */
   Place placeOf(long shardId, Access write, long beganNanos) {
-    return new Place(shardId, write, beganNanos, other -> false, other -> false);
+    return new Place(shardId, write, beganNanos, NOBODY, NOBODY);
   }
 
   /** The place of a prepare; not yet in the line. */
@@ -107,13 +109,20 @@ final class LockLines {
       this.failsAfter = failsAfter;
     }
 
+    boolean takesLocks() {
+      return !yieldsTo.equals(NOBODY);
+    }
+
     Access access() {
       return access;
     }
 
-    /** Whether too many older writes wait for its keys. */
+    /** Whether too many older prepares wait for its keys. */
     boolean isCrowdedOut() {
-      return older().stream().filter(other -> yieldsTo.test(other.access)).count() >= MOST_RIVALS;
+      return older().stream()
+              .filter(other -> other.takesLocks() && yieldsTo.test(other.access))
+              .count()
+          >= MOST_RIVALS;
     }
 
     /** Joins the line, unless that is full. Without a place it still yields, but is overtaken. */

@@ -161,8 +161,8 @@ public final class LockQueue {
     }
 
     CompletableFuture<Outcome> begin() {
-      if (takesLocks() && place.isCrowdedOut()) {
-        refuse(", and " + LockLines.MOST_RIVALS + " writes wait already, which is the limit");
+      if (place.takesLocks() && place.isCrowdedOut()) {
+        refuse(", and " + LockLines.MOST_RIVALS + " transactions wait already, which is the limit");
         return outcome;
       }
       place.enter();
@@ -184,7 +184,7 @@ public final class LockQueue {
         outcome.complete(new Outcome.StartOver());
         return;
       }
-      Latch next = takesLocks() ? place.ahead() : null;
+      Latch next = place.takesLocks() ? place.ahead() : null;
       if (!locks.isEmpty()) {
         Held last = locks.get(locks.size() - 1);
         met = List.of(last);
@@ -223,10 +223,6 @@ public final class LockQueue {
           });
     }
 
-    private boolean takesLocks() {
-      return prepare != null && !prepare.decides();
-    }
-
     /** The later keys that its attempt holds. Waits in key order cannot deadlock; this one can. */
     private List<Span> heldOutOfOrder() {
       return prepare != null && prepare.decides()
@@ -246,9 +242,10 @@ public final class LockQueue {
 
     private void refuse(String addition) {
       List<Held> locks = replica.locks().heldAgainst(place.access());
-      outcome.complete(
-          new Outcome.Refused(
-              report.describe(replica.shardId(), locks.isEmpty() ? met : locks) + addition));
+      // The right to delete a range is no right to learn its keys.
+      boolean namesKey = place.access().keys().stream().allMatch(keys -> keys.end() == null);
+      String why = report.describe(replica.shardId(), locks.isEmpty() ? met : locks, namesKey);
+      outcome.complete(new Outcome.Refused(why + addition));
     }
 
     /** Any failure ends the wait, or its place would stay for ever. */

@@ -1,7 +1,6 @@
 package io.silkkv.node.transaction;
 
 import com.google.protobuf.ByteString;
-import io.silkkv.engine.api.Slice;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.replica.Replica;
@@ -85,20 +84,23 @@ public final class LockReport {
 
   /** A message that names the oldest of some locks, and the shard that it waits for. */
   public String describe(long shardId, List<Held> locks) {
+    return describe(shardId, locks, true);
+  }
+
+  String describe(long shardId, List<Held> locks, boolean namesKey) {
     if (locks.isEmpty()) {
       return "other transactions keep keys of this call locked in shard " + shardId;
     }
     Held lock =
         Collections.max(
             locks, Comparator.comparing(each -> ages.atLeast(each.attempt()).toSeconds()));
-    return name(lock.key(), shardId)
+    ByteString key = ByteString.copyFrom(lock.key().toByteBuffer());
+    return (namesKey ? "key " + KeyText.show(key) : "a key")
+        + " in shard "
+        + shardId
         + (ages.lingers(lock)
             ? " has been " + cause(ages.atLeast(lock.attempt()), lock.spans())
             : " is locked by another transaction");
-  }
-
-  private static String name(Slice key, long shardId) {
-    return "key " + KeyText.show(ByteString.copyFrom(key.toByteBuffer())) + " in shard " + shardId;
   }
 
   private String cause(Duration age, List<Span> spans) {

@@ -84,7 +84,7 @@ class ContentionTest extends TransactionFixture {
             error -> {
               assertThat(error.getReason()).isEqualTo(Reason.CONFLICT);
               assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
-              assertThat(error.getMessage()).contains("256 writes wait already");
+              assertThat(error.getMessage()).contains("256 transactions wait already");
             });
   }
 

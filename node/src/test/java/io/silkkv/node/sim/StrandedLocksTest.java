@@ -7,6 +7,7 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.router.KeyText;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Mutation;
 import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
@@ -101,6 +102,12 @@ class StrandedLocksTest extends TransactionFixture {
     strand("c");
 
     assertThat(oldestLock()).isBetween(10L, 17L);
+    var range = Mutation.DeleteRange.newBuilder().setStart(bytes("b")).setEnd(bytes("d"));
+    var deletion = write(Mutation.newBuilder().setDeleteRange(range)).setHeader(TWO_SECONDS);
+    assertThat(call(StreamCall.newBuilder().setWrite(deletion)).getError().getMessage())
+        .as("for a caller who may lack the right to read")
+        .startsWith("a key in shard 2")
+        .contains(DOWN);
     for (SimulatedNode node : List.copyOf(contacts)) {
       contacts = List.of(node);
       assertLockedOut(get("c", ReadMode.READ_LEADER));

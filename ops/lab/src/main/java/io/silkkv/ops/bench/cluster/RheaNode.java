@@ -26,7 +26,7 @@ public final class RheaNode {
       List<String> splitAt,
       long memoryBytes) {
     if (memoryBytes > 0) {
-      sizeBuffers(memoryBytes / 16);
+      sizeMemtables(memoryBytes / 16);
     }
     DefaultRheaKVStore store = new DefaultRheaKVStore();
     if (!store.init(RheaOptions.server(dir, address, members, splitAt))) {
@@ -41,17 +41,14 @@ public final class RheaNode {
     parent.note("RheaKV listens at %s", address);
   }
 
-  /** Sizes the memtables and block caches of both RocksDB instances, the log's and the store's. */
-  @SuppressWarnings("deprecation") // JRaft copies the size of a block cache, but no cache object.
-  private static void sizeBuffers(long bytes) {
+  /** Sizes the memtables of both RocksDB instances, the log's and the store's. */
+  private static void sizeMemtables(long bytes) {
     RocksDB.loadLibrary();
 
     for (Class<?> owner : List.of(RocksDBLogStorage.class, RocksRawKVStore.class)) {
       StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
           owner,
           StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions().setWriteBufferSize(bytes));
-      StorageOptionsFactory.registerRocksDBTableFormatConfig(
-          owner, StorageOptionsFactory.getDefaultRocksDBTableConfig().setBlockCacheSize(bytes));
     }
   }
 }

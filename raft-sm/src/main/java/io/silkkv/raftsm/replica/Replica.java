@@ -81,9 +81,7 @@ public interface Replica {
   Collection<Intent> intents();
 
   /** The heap that those intents take. */
-  default IntentMemory intentMemory() {
-    return new IntentMemory(Long.MAX_VALUE);
-  }
+  IntentMemory intentMemory();
 
   /** The time by which the shard's keys expire, as this replica counts it now. */
   long clockMillis();

@@ -72,6 +72,9 @@ final class Image implements AutoCloseable {
         }
       } catch (IOException | RuntimeException e) {
         made.close();
+        if (e instanceof CorruptionException damage) {
+          replica.damaged(damage);
+        }
         throw e;
       }
       intents = List.of();

@@ -1,6 +1,7 @@
 package io.silkkv.node.sim;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
@@ -93,7 +94,7 @@ public final class SimulatedCut {
         world.after(world.between(0, 2), () -> next(taken));
         return;
       }
-    } catch (ProposalException | EngineClosedException setback) {
+    } catch (ProposalException | EngineClosedException | CorruptionException setback) {
       world.note("a cut fails");
     }
     holds.values().forEach(GroupReplica.Hold::close);

@@ -1,5 +1,7 @@
 package io.silkkv.raftsm.apply;
 
+import io.silkkv.engine.api.EngineException;
+import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.WriteBatch;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandApplier {
   private static final WriteBatch NOTHING = new WriteBatch();
+
+  /** Touches of less than this take no more heap than an ordinary entry. */
+  private static final long SMALL_TOUCH_BYTES = 256 << 10;
 
   private final StorageEngine engine;
   private final ShardState state;
@@ -94,18 +99,40 @@ public final class CommandApplier {
     }
   }
 
-  /** Whether an entry may write stored values again. For any thread. */
+  /**
+   * Whether an entry may write a large amount of stored values again. For any thread; may read
+   * files.
+   */
   public boolean touchesValues(ShardEntry entry) {
-    for (Command command : entry.commands()) {
-      Intent intent =
-          command.step() instanceof TransactionStep.Commit commit
-              ? intents.get(commit.attempt())
-              : null;
-      if (touches(command) || (intent != null && intent.touchedBytes() > 0)) {
-        return true;
+    long bytes = 0;
+    try {
+      for (Command command : entry.commands()) {
+        bytes += bytesToTouch(command);
+        if (bytes >= SMALL_TOUCH_BYTES) {
+          return true;
+        }
       }
+      return false;
+    } catch (EngineException unreadable) {
+      // Applying meets the same fault, and handles it.
+      return true;
     }
-    return false;
+  }
+
+  private long bytesToTouch(Command command) {
+    if (command.step() instanceof TransactionStep.Commit commit) {
+      Intent intent = intents.get(commit.attempt());
+      return intent == null ? 0 : intent.touchedBytes();
+    }
+    long bytes = 0;
+    for (int i = 0; i < command.updates().size() && bytes < SMALL_TOUCH_BYTES; i++) {
+      KeyMetadata found =
+          command.updates().get(i) instanceof Update.Touch touch
+              ? engine.metadata(touch.key())
+              : null;
+      bytes += found == null ? 0 : found.valueBytes();
+    }
+    return bytes;
   }
 
   /** One result per command, in order; one for a split. */

@@ -18,15 +18,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mutations of one log entry so far, and the shard as its conditions see it with them.
  *
- * <p>A condition of a few bytes may name a value of megabytes. So it looks only at a key's version
- * and length. A value is fetched to compare it with one of the same length, which the entry had to
- * carry, or if it is short enough to be a number. Memory is bounded by the entry's size plus the
- * values that it touches.
+ * <p>A condition of a few bytes may name a value of megabytes. So no stored value is kept, only its
+ * version and length. Once the entry has met a large value, it fetches only those that are short
+ * enough to match. Memory is bounded by the entry's size plus one value, and the values that it
+ * touches.
  *
  * <p>Confined to the thread that applies.
  */
 final class PendingWrites {
   private static final KeyState ABSENT = new KeyState(0, -1, null, 0);
+
+  /**
+   * Most values are short, so an entry fetches this much before it asks for their lengths first.
+   */
+  private static final long UNCHECKED_BYTES = 64 << 10;
 
   private final StorageEngine engine;
 
@@ -44,6 +49,9 @@ final class PendingWrites {
   private int indexed;
 
   private long clock;
+
+  /** Of the values that were fetched from the engine; 0 in a draft. */
+  private long fetchedBytes;
 
   /**
    * @param length of the value; negative when the key is absent
@@ -116,15 +124,22 @@ final class PendingWrites {
     return isLive(state) ? state.version() : 0;
   }
 
-  /** Of its value; negative when the key is absent. */
-  int length(Slice key) {
-    KeyState state = state(key);
-    return isLive(state) ? state.length() : -1;
+  /** Whether a key's value is too long to be worth fetching. False proves nothing. */
+  boolean isKnownLongerThan(Slice key, int length) {
+    return checksLengths() && isLive(state(key)) && state(key).length() > length;
+  }
+
+  private boolean checksLengths() {
+    return before == null ? fetchedBytes >= UNCHECKED_BYTES : before.checksLengths();
   }
 
   /** Null when the key is absent or has expired. */
   @Nullable VersionedValue get(Slice key) {
-    return isLive(state(key)) ? stored(key) : null;
+    if (checksLengths() && !isLive(state(key))) {
+      return null;
+    }
+    VersionedValue stored = stored(key);
+    return stored == null || VersionedValue.isOver(stored.expiresAt(), clock) ? null : stored;
   }
 
   /** 0 when the key has no lifetime, or is absent. */
@@ -154,7 +169,7 @@ final class PendingWrites {
   }
 
   private boolean hasValue(Slice key, Slice value) {
-    if (length(key) != value.length()) {
+    if (isKnownLongerThan(key, value.length())) {
       return false;
     }
     VersionedValue found = get(key);
@@ -165,11 +180,23 @@ final class PendingWrites {
   @Nullable VersionedValue stored(Slice key) {
     KeyState state = recall(key);
     if (state == null || (state.value() == null && state.length() >= 0)) {
-      return before == null ? engine.stored(key) : before.stored(key);
+      return before == null ? fetch(key) : before.stored(key);
     }
     return state.value() == null
         ? null
         : new VersionedValue(state.value(), state.version(), state.expiresAt());
+  }
+
+  private @Nullable VersionedValue fetch(Slice key) {
+    VersionedValue stored = engine.stored(key);
+    if (stored == null) {
+      known.put(key, ABSENT);
+    } else {
+      known.put(
+          key, new KeyState(stored.version(), stored.value().length(), null, stored.expiresAt()));
+      fetchedBytes += stored.value().length();
+    }
+    return stored;
   }
 
   private KeyState state(Slice key) {

@@ -89,7 +89,7 @@ final class UpdateResolver {
   }
 
   private @Nullable Fault increment(Update.Increment increment) {
-    if (own.length(increment.key()) > LONGEST_NUMBER) {
+    if (own.isKnownLongerThan(increment.key(), LONGEST_NUMBER)) {
       return Fault.NOT_A_NUMBER;
     }
     VersionedValue found = own.get(increment.key());
@@ -111,6 +111,9 @@ final class UpdateResolver {
 
   /** Only the one way in which a number is written: which digits the JDK knows must not matter. */
   private static OptionalLong number(Slice value) {
+    if (value.length() > LONGEST_NUMBER) {
+      return OptionalLong.empty();
+    }
     String text = value.toUtf8();
     try {
       long number = Long.parseLong(text);

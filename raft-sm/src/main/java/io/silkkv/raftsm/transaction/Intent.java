@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -106,7 +107,7 @@ public record Intent(
       boolean repeats =
           write.value().length() > ITEM_BYTES
               && keys.contains(write.key())
-              && write.value().equals(valueOf(write.key(), latest, stored));
+              && Objects.equals(write.value(), valueOf(write.key(), latest, stored));
       lean.add(repeats ? write.asTouch() : write);
       latest.put(write.key(), write.value());
     }

@@ -48,25 +48,27 @@ class UpdateResolverTest {
   }
 
   @Test
-  void conditionsAndIncrementsFetchNoLargeValue() {
-    List<Slice> lookups = new ArrayList<>();
+  void conditionsAndIncrementsFetchOneLargeValueAtMost() {
+    List<Slice> fetched = new ArrayList<>();
     var engine =
         new FakeEngine(new FakeEngine.Disk(), null) {
           @Override
           public KeyMetadata metadata(Slice key) {
-            lookups.add(key);
+
             return new KeyMetadata(1, 0, 2 << 20);
           }
 
           @Override
           public VersionedValue stored(Slice key) {
-            throw new AssertionError("fetched " + key);
+            fetched.add(key);
+            return new VersionedValue(Slice.wrap(new byte[2 << 20]), 1);
           }
         };
     List<Command> commands =
         List.of(
             Command.updating(null, List.of(), List.of(new Update.Increment(KEY, 1, 0))),
-            Command.updating(null, List.of(new Condition.ValueEquals(KEY, KEY)), List.of()),
+            Command.updating(
+                null, List.of(new Condition.ValueEquals(Slice.utf8("other"), KEY)), List.of()),
             Command.updating(
                 null,
                 List.of(new Condition.Present(KEY)),
@@ -79,7 +81,21 @@ class UpdateResolverTest {
             new CommandResult.Rejected(0, Fault.NOT_A_NUMBER),
             new CommandResult.ConditionFailed(0, 1),
             new CommandResult.Applied(1));
-    assertThat(lookups).containsExactly(KEY);
+    assertThat(fetched).containsExactly(KEY);
+    assertThat(applier.touchesValues(new ShardEntry(0, 0, List.of(touches(1))))).isTrue();
+  }
+
+  @Test
+  void smallTouchesWaitForNoOtherGroup() {
+    var applier =
+        new CommandApplier(
+            new FakeEngine(new FakeEngine.Disk(), null),
+            ShardState.decode(new byte[0], SessionOptions.DEFAULT));
+    var unused =
+        applier.apply(
+            new ShardEntry(0, 0, List.of(Command.of(new WriteBatch().put(KEY, KEY)))), 1, 1);
+
+    assertThat(applier.touchesValues(new ShardEntry(0, 0, List.of(touches(100))))).isFalse();
   }
 
   @ParameterizedTest

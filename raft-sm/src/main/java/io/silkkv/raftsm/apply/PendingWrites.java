@@ -169,7 +169,8 @@ final class PendingWrites {
   }
 
   private boolean hasValue(Slice key, Slice value) {
-    if (isKnownLongerThan(key, value.length())) {
+    KeyState state = checksLengths() ? state(key) : recall(key);
+    if (state != null && state.length() != value.length()) {
       return false;
     }
     VersionedValue found = get(key);

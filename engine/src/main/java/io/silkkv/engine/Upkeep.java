@@ -89,7 +89,7 @@ final class Upkeep {
     if (scrubber.due(resources.nanoTime().getAsLong())) {
       scrubs.request();
     }
-    if (reclaimer.due(resources.room().isFull())) {
+    if (reclaimer.due(resources.room().isUnblocking())) {
       surveys.request();
     }
     engine.flushOld().run();
@@ -116,7 +116,7 @@ final class Upkeep {
 
   private void survey() {
     if (!engine.stopped().getAsBoolean()) {
-      run(IoClass.SCRUB, () -> reclaimer.run(resources.room().isFull()));
+      run(IoClass.SCRUB, () -> reclaimer.run(resources.room().isUnblocking()));
     }
   }
 

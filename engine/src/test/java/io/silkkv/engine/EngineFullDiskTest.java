@@ -114,22 +114,23 @@ class EngineFullDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0", "1000"})
-  void aSmallDeleteMakesRoomOnceWritesAreRefused(String blobMinBytes) {
+  @CsvSource({"0, 95", "1000, 95", "1000, 70"})
+  void aSmallDeleteIsFreedOnAFullDiskIfThatLeavesHalfOfTheReserve(
+      String blobMinBytes, int percentFree) {
     fixture.settings.change(Map.of("blob-min-bytes", blobMinBytes, "target-file-bytes", "1MiB"));
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 70; i++) {
       fixture.put("key" + (100 + i), "v".repeat(2000));
     }
     fixture.rotate("");
     idle(30);
-    otherData = free() - RESERVE + (20 << 10);
+    otherData = free() - RESERVE * percentFree / 100;
     long before = free();
 
     fixture.write(new WriteBatch().deleteRange(Slice.utf8("key110"), Slice.utf8("key114")));
     fixture.rotate("");
     idle(30);
 
-    assertThat(free() - before).isGreaterThan(3 * 2000);
+    assertThat(free() - before > 3 * 2000).isEqualTo(percentFree == 95);
     assertThat(fixture.get("key114")).hasSize(2000);
   }
 

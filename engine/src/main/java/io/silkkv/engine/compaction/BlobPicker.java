@@ -104,15 +104,15 @@ final class BlobPicker {
   }
 
   private Set<Long> wasteful(TableRoom.Offer room) {
-    if (room.full()) {
-      return worst(FULL_PERCENT, room);
-    }
     // Values that return to the tables free no space, so they must not take the last of it.
     if (options.blobMinBytes() == 0 && batchBytes() <= room.bytes()) {
       return worst(0, room);
     }
     boolean thrifty = now.quiet() || census.garbageBytes() > room.bytes();
-    return beyond(thrifty ? QUIET_PERCENT : DUE_PERCENT, room);
+    Set<Long> due = beyond(thrifty ? QUIET_PERCENT : DUE_PERCENT, room);
+    return due.isEmpty() && room.toUnblock() > 0
+        ? worst(FULL_PERCENT, new TableRoom.Offer(room.bytes(), room.toUnblock(), 0))
+        : due;
   }
 
   /** The worst files, if the engine as a whole has this many percent of garbage. */

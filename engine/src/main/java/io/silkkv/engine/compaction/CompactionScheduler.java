@@ -227,6 +227,7 @@ public final class CompactionScheduler {
    * Takes note of writes, long before they fill a memtable; called by each heartbeat.
    *
    * @param total bytes written since the start
+   * @param node where all engines report theirs
    */
   public void noteWrites(long total, NodeWrites node) {
     activity.follow(total - notedBytes, node, clock.instant().getEpochSecond());
@@ -237,11 +238,6 @@ public final class CompactionScheduler {
     if (wasPeak && !peak.lasts()) {
       requestIfDue();
     }
-  }
-
-  /** The same for an engine that is alone on its node. */
-  public void noteWrites(long total) {
-    noteWrites(total, new NodeWrites());
   }
 
   /** For how long the engine has had few writes. */
@@ -439,7 +435,7 @@ public final class CompactionScheduler {
     long room = callbacks.room().offer().atMost() + work.job().place().room().written();
     Levels levels = versions.durable().version().levels();
     synchronized (lock) {
-      shortage.add(work.compaction(), levels, new TableRoom.Offer(0, room, false));
+      shortage.add(work.compaction(), levels, new TableRoom.Offer(0, room, 0));
     }
   }
 

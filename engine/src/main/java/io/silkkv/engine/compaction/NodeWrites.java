@@ -5,9 +5,9 @@ package io.silkkv.engine.compaction;
  * Confined to the thread of the heartbeat.
  */
 public final class NodeWrites {
-  /** The reports of one heartbeat. */
-  record Total(long bytes, int engines) {
-    static final Total NONE = new Total(0, 0);
+  /** The reports of one heartbeat, and its time in seconds since 1970. */
+  record Total(long bytes, int engines, long at) {
+    static final Total NONE = new Total(0, 0, 0);
   }
 
   private Total current = Total.NONE;
@@ -19,8 +19,8 @@ public final class NodeWrites {
     current = Total.NONE;
   }
 
-  void report(long bytes) {
-    current = new Total(current.bytes + bytes, current.engines + 1);
+  void report(long bytes, long now) {
+    current = new Total(current.bytes + bytes, current.engines + 1, now);
   }
 
   /** The total of the previous heartbeat, which is complete. */

@@ -32,13 +32,12 @@ final class WriteActivity {
 
   /** Takes the bytes that the engine has written since the last heartbeat. */
   void follow(long bytes, NodeWrites node, long now) {
-    node.report(bytes);
+    node.report(bytes, now);
     if (bytes >= MANY_BYTES) {
       busyAt = now;
     }
     if (node.last().bytes() >= MANY_BYTES) {
-      // The total is that of the previous heartbeat.
-      nodeBusyAt = now - 1;
+      nodeBusyAt = node.last().at();
     }
     double seconds = (double) bytes * node.last().engines() / MANY_BYTES;
     owedSeconds = Math.min(MOST_OWED_SECONDS, Math.max(0, owedSeconds - 1) + seconds);
@@ -51,13 +50,12 @@ final class WriteActivity {
     flushedAt = now;
   }
 
-  /** For how long the engine itself has had few writes. */
+  /** For how long the engine has had few writes, for itself and for its node. */
   long idleSeconds(long now) {
-    return now - busyAt;
+    return now - Math.max(busyAt, Math.min(nodeBusyAt, overShareAt));
   }
 
   boolean isQuiet(long now) {
-    return now - Math.max(busyAt, flushedAt) >= QUIET_SECONDS
-        && now - Math.min(nodeBusyAt, overShareAt) >= QUIET_SECONDS;
+    return Math.min(idleSeconds(now), now - flushedAt) >= QUIET_SECONDS;
   }
 }

@@ -26,7 +26,7 @@ public final class TableRoom {
   private volatile Supplier<Space> space = () -> UNLIMITED;
 
   /** Written by whoever asks for an offer. */
-  private volatile boolean full;
+  private volatile boolean unblocking;
 
   /** Leased and not written yet. */
   @GuardedBy("this")
@@ -37,9 +37,11 @@ public final class TableRoom {
    *
    * @param bytes without bringing the node much nearer to refusing writes
    * @param atMost if nothing smaller is possible; may be negative
-   * @param full whether writes are refused until space is freed
+   * @param toUnblock for jobs that free little, while writes are refused; otherwise 0. It leaves
+   *     half of the reserve to deletes, because such a job frees nothing while a checkpoint links
+   *     its inputs
    */
-  public record Offer(long bytes, long atMost, boolean full) {}
+  public record Offer(long bytes, long atMost, long toUnblock) {}
 
   /**
    * @param unflushedBytes of all memtables
@@ -65,14 +67,15 @@ public final class TableRoom {
     synchronized (this) {
       usable -= leased;
     }
-    full = now.full();
-    long bytes = Math.min(usable, (usable + floor(now) - now.reserveBytes()) / 2);
-    return new Offer(bytes, usable, now.full());
+    long free = usable + floor(now);
+    long toUnblock = now.full() ? Math.max(0, free - now.reserveBytes() / 2) : 0;
+    unblocking = toUnblock > 0;
+    return new Offer(Math.min(usable, (free - now.reserveBytes()) / 2), usable, toUnblock);
   }
 
-  /** Whether the disk was full at the last {@link #offer}. Does not ask the file system. */
-  public boolean isFull() {
-    return full;
+  /** Whether the last offer had room {@link Offer#toUnblock}. Does not ask the file system. */
+  public boolean isUnblocking() {
+    return unblocking;
   }
 
   private long beyondFloor(Space now) {

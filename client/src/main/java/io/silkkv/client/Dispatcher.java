@@ -535,6 +535,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     return operation.deadlineNanos() - now();
   }
 
+  @Override
   public long now() {
     return sources.nanoTime().getAsLong();
   }

@@ -20,7 +20,15 @@ public final class ExpiryDebt {
   /** Room for a burst, and for the writes that arrive during a few steps. */
   static final long LIMIT_KEYS = 16L * Sweep.LATE_STEP_KEYS;
 
+  private static final int KEYS_PER_PASS = 32;
+
   private final AtomicLong keys = new AtomicLong();
+
+  /**
+   * Conditional writes of one key that may pass the limit until the next step, so that a bulk
+   * writer keeps nobody from taking a lock. They add to the debt like any other.
+   */
+  private final AtomicLong passes = new AtomicLong();
 
   void written(int newKeys) {
     keys.addAndGet(newKeys);
@@ -28,6 +36,7 @@ public final class ExpiryDebt {
 
   void swept(int sweptKeys) {
     keys.updateAndGet(debt -> Math.max(0, debt - (sweptKeys - sweptKeys / 4)));
+    passes.set(sweptKeys / KEYS_PER_PASS);
   }
 
   /** For each tick at which no sweep is late. One good step must not cancel the whole debt. */
@@ -37,11 +46,16 @@ public final class ExpiryDebt {
 
   /** Whether a late shard may take a command. */
   boolean admits(Command command) {
-    return keys.get() < LIMIT_KEYS || !mayCreateExpiringKey(command);
+    if (keys.get() < LIMIT_KEYS) {
+      return true;
+    }
+    long newKeys = newExpiringKeys(command);
+    return newKeys == 0
+        || (newKeys == 1 && !command.conditions().isEmpty() && passes.getAndDecrement() > 0);
   }
 
-  /** False for renewals, such as those of locks: they touch a key, or require that it exists. */
-  private static boolean mayCreateExpiringKey(Command command) {
+  /** Renewals do not count: they touch a key, or require that it exists. */
+  private static long newExpiringKeys(Command command) {
     Set<Slice> existing =
         command.conditions().stream()
             .filter(
@@ -51,6 +65,7 @@ public final class ExpiryDebt {
             .collect(Collectors.toSet());
     return command.updates().stream()
         .filter(update -> update.lifetimeMillis() > 0 && !(update instanceof Update.Touch))
-        .anyMatch(update -> !existing.contains(update.key()));
+        .filter(update -> !existing.contains(update.key()))
+        .count();
   }
 }

@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.AfterEach;
@@ -168,6 +169,18 @@ class SweepTest {
 
     assertThat(drain(sweep, 300)).isEqualTo(written - deleted);
     assertThat(sweep.admits(command(300, puts(0, 1, 0)))).isTrue();
+  }
+
+  @Test
+  void aFewLocksCanBeTakenAfterEachStepHoweverLargeTheDebtIs() {
+    ExpiryDebt debt = new ExpiryDebt();
+    Command take = Command.updating(null, List.of(new Condition.Absent(key(0))), puts(0, 1, 0));
+    debt.written(Integer.MAX_VALUE);
+
+    debt.swept(Sweep.STEP_KEYS);
+
+    assertThat(debt.admits(command(0, puts(0, 1, 0)))).isFalse();
+    assertThat(Collections.nCopies(100, take).stream().filter(debt::admits).toList()).hasSize(16);
   }
 
   private ReplicaStore open(String directory) {

@@ -154,7 +154,13 @@ final class Transaction {
     Map<Integer, CompletableFuture<Answer>> asked = new TreeMap<>();
     for (int part = 0; part < plan.parts().size(); part++) {
       if (!contended.get(part) && part != plan.decider()) {
-        asked.put(part, prepare(attempt, part, false));
+        CompletableFuture<Answer> vote = prepare(attempt, part, false);
+        asked.put(part, vote);
+        if (vote.isDone() && vote.join().is(Locked.class)) {
+          // The attempt has failed. Further locks would only be in the way of the one whose turn it
+          // is.
+          break;
+        }
       }
     }
     return then(
@@ -187,13 +193,16 @@ final class Transaction {
   }
 
   private CompletableFuture<Answer> prepare(Attempt attempt, int index, boolean decides) {
+    boolean holdsLocks = decides || contended.previousSetBit(index - 1) >= 0;
+    // A wait at the last part keeps the key order, and saves a turn that was long waited for.
+    boolean savesTurn = holdsLocks && index == plan.parts().size() - 1;
     return calls.send(
         plan.prepare(attempt, index, decides),
         request()
             .setWrite(plan.parts().get(index).write())
-            .setWait(decides || contended.get(index))
+            .setWait(decides || savesTurn || contended.get(index))
             .setAgeNanos(calls.ageNanos())
-            .setHoldsLocks(decides || contended.previousSetBit(index - 1) >= 0));
+            .setHoldsLocks(holdsLocks));
   }
 
   private CompletableFuture<Answer> count(Attempt attempt, Map<Integer, Answer> votes) {

@@ -31,8 +31,6 @@ final class LockLines {
 
   private static final int MOST_KEYS = 16_384;
 
-  private static final Predicate<Access> NOBODY = other -> false;
-
   private static final Comparator<Place> OLDEST_FIRST =
       (one, other) ->
           one.beganNanos == other.beganNanos
@@ -56,7 +54,7 @@ final class LockLines {
 
   /** The place of a write that takes no locks; not yet in the line. */
   Place placeOf(long shardId, Access write, long beganNanos) {
-    return new Place(shardId, write, beganNanos, NOBODY, NOBODY);
+    return new Place(shardId, write, beganNanos, false, other -> false, other -> false);
   }
 
   /** The place of a prepare; not yet in the line. */
@@ -71,6 +69,7 @@ final class LockLines {
         shardId,
         access,
         beganNanos,
+        true,
         access.wouldBlock(),
         Access.reading(mustNotChange).wouldBlock());
   }
@@ -81,6 +80,7 @@ final class LockLines {
     private final long shardId;
     private final Access access;
     private final long beganNanos;
+    private final boolean takesLocks;
     private final Predicate<Access> yieldsTo;
 
     /**
@@ -100,17 +100,19 @@ final class LockLines {
         long shardId,
         Access access,
         long beganNanos,
+        boolean takesLocks,
         Predicate<Access> yieldsTo,
         Predicate<Access> failsAfter) {
       this.shardId = shardId;
       this.access = access;
       this.beganNanos = beganNanos;
+      this.takesLocks = takesLocks;
       this.yieldsTo = yieldsTo;
       this.failsAfter = failsAfter;
     }
 
     boolean takesLocks() {
-      return !yieldsTo.equals(NOBODY);
+      return takesLocks;
     }
 
     Access access() {

@@ -157,8 +157,7 @@ final class Transaction {
         CompletableFuture<Answer> vote = prepare(attempt, part, false);
         asked.put(part, vote);
         if (vote.isDone() && vote.join().is(Locked.class)) {
-          // The attempt has failed. Further locks would only be in the way of the one whose turn it
-          // is.
+          // The attempt has failed, and further locks would only be in the way of others.
           break;
         }
       }

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -59,7 +60,7 @@ public final class DescriptorCache {
       public ReadableFile openUncached(Path path) throws IOException {
         CachedFile file = new CachedFile(files, path);
         add(file);
-        evict();
+        evictDownTo(limit);
         return file;
       }
 
@@ -118,12 +119,12 @@ public final class DescriptorCache {
     }
     for (CachedFile file : found) {
       file.pin();
-      evict();
+      evictDownTo(limit);
     }
   }
 
-  private void evict() {
-    for (CachedFile victim = lockVictim(); victim != null; victim = lockVictim()) {
+  private void evictDownTo(long count) {
+    for (CachedFile victim = lockVictim(count); victim != null; victim = lockVictim(count)) {
       try {
         victim.release();
       } catch (IOException e) {
@@ -134,9 +135,9 @@ public final class DescriptorCache {
     }
   }
 
-  /** Null within the limit. Skips files that are being read, since their volume may be stalled. */
-  private synchronized @Nullable CachedFile lockVictim() {
-    if (evictable.size() + pinned.size() <= limit) {
+  /** Null within the count. Skips files that are being read, since their volume may be stalled. */
+  private synchronized @Nullable CachedFile lockVictim(long count) {
+    if (evictable.size() + pinned.size() <= count) {
       return null;
     }
     for (int steps = 2 * evictable.size(); steps > 0; steps--) {
@@ -188,7 +189,7 @@ public final class DescriptorCache {
         reopen().read(offset, target, why);
       } finally {
         lock.writeLock().unlock();
-        evict();
+        evictDownTo(limit);
       }
     }
 
@@ -199,7 +200,7 @@ public final class DescriptorCache {
       if (!mayReopen) {
         throw new ClosedChannelException();
       }
-      ReadableFile opened = files.openUncached(path);
+      ReadableFile opened = openByName();
       if (opened.size() != size) {
         opened.close();
         throw new FileSystemException(name, null, "its size changed while it was in use");
@@ -210,6 +211,18 @@ public final class DescriptorCache {
         evictable.add(this);
       }
       return opened;
+    }
+
+    /** A read that fails counts as damage, so it must not fail for lack of a descriptor. */
+    private ReadableFile openByName() throws IOException {
+      try {
+        return files.openUncached(path);
+      } catch (NoSuchFileException missing) {
+        throw missing;
+      } catch (IOException perhapsTooManyOpenFiles) {
+        evictDownTo(limit / 2);
+        return files.openUncached(path);
+      }
     }
 
     void pin() {

@@ -28,6 +28,7 @@ class DescriptorCacheTest {
   private final MemFileSystem disk = new MemFileSystem();
   private final DescriptorCache cache = new DescriptorCache(LIMIT);
   private final FileSystem files = cache.over(new Counting());
+  private int processLimit = Integer.MAX_VALUE;
 
   @Test
   void manyFilesAreReadByManyThreadsThroughFewDescriptors() throws IOException {
@@ -57,6 +58,15 @@ class DescriptorCacheTest {
       read(file);
     }
     assertThat(cache.reopens()).isBetween(81L, 83L);
+  }
+
+  @Test
+  void readsGoOnWhenTheProcessHasNoDescriptorLeft() throws IOException {
+    List<ReadableFile> all = open("/a", 30, 0);
+    processLimit = LIMIT;
+    for (int i = 0; i < all.size(); i++) {
+      assertThat(read(all.get(i))).isEqualTo(i);
+    }
   }
 
   @Test
@@ -136,6 +146,9 @@ class DescriptorCacheTest {
 
     @Override
     public ReadableFile openUncached(Path path) throws IOException {
+      if (descriptors.get() >= processLimit) {
+        throw new IOException("Too many open files");
+      }
       ReadableFile file = super.openUncached(path);
       descriptors.incrementAndGet();
       return new ForwardingReadableFile(file) {

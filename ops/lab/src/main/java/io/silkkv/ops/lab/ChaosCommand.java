@@ -380,6 +380,8 @@ final class ChaosCommand implements Callable<Integer> {
         new ArrayList<>(
             List.of(
                 "engine.memtable-bytes=2MiB",
+                // A flush that is small beside this size would write no blob file.
+                "engine.options=target-file-bytes=1MiB",
                 "raft.keep-log-entries=64",
                 "raft.unflushed-log-bytes=4MiB",
                 "raft.keep-log-millis=5s",

@@ -31,6 +31,7 @@ class ChaosIT {
   static final List<String> SETTINGS =
       List.of(
           "engine.memtable-bytes=2MiB",
+          "engine.options=target-file-bytes=1MiB",
           "raft.keep-log-entries=64",
           "raft.unflushed-log-bytes=2MiB",
           "node.warm-up-millis=0",

@@ -105,7 +105,11 @@ enum Bug {
       return List.of("cluster.groups=2");
     }
     return this == NEEDED_LOG_PURGED || this == BLOB_FILES_DROPPED
-        ? List.of("cluster.groups=1", "raft.unflushed-log-bytes=16KiB", "raft.keep-log-entries=1")
+        ? List.of(
+            "cluster.groups=1",
+            "raft.unflushed-log-bytes=16KiB",
+            "raft.keep-log-entries=1",
+            "engine.options=target-file-bytes=64KiB")
         : List.of("engine.memtable-bytes=2MiB", "raft.keep-log-entries=100000");
   }
 

@@ -95,7 +95,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
     if (refusal == null && command.comparesVersions() && !engine().keepsVersions()) {
       refusal =
           ProposalException.of(
-              Reason.NO_VERSIONS, name + " keeps no versions of keys; compare values instead");
+              Reason.NO_VERSIONS,
+              name
+                  + " keeps no versions of keys (engine.key-versions is false), which ifVersion"
+                  + " and a transact that writes need; compare values instead");
     }
     if (refusal == null && !store.expiryAdmits(command)) {
       refusal =

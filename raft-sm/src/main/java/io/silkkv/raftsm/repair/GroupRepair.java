@@ -320,9 +320,19 @@ public final class GroupRepair {
       restTicks.set(0);
       board.healed(shardId, "rebuild", state.roster().index(), replayed);
     } else {
-      board.advise(shardId, advice);
+      board.advise(
+          shardId, failures.size() == 1 && isStuck(shardId) ? ShardRebuild.RECOVER_ADVICE : advice);
       board.failed(shardId, String.join("; ", failures));
     }
+  }
+
+  /**
+   * Whether damage keeps a shard from its log: in a staged table, or in an engine that was set
+   * aside.
+   */
+  private boolean isStuck(long shardId) {
+    ReplicaStore store = state.stores().find(shardId);
+    return store != null && store.damage() != null && !store.reaches(0);
   }
 
   /** The store of a shard or, while that is empty, those that a merge may still have to read. */

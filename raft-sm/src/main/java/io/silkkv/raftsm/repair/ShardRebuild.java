@@ -37,7 +37,7 @@ final class ShardRebuild {
   private static final String DELETE_ADVICE =
       "no replica can read some of its keys: to give them up, run the `silkkv kv del` commands in"
           + " this node's log, then write them again or restore them from a backup";
-  private static final String RECOVER_ADVICE =
+  static final String RECOVER_ADVICE =
       "the shard needs keys that cannot be read here: start all its replicas; if none of them"
           + " serves it, stop all nodes and run `silkkv recover`, or restore a backup";
   private static final String WAIT_ADVICE =

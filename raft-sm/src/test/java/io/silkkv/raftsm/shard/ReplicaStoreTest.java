@@ -22,6 +22,7 @@ import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.command.SessionStamp;
 import io.silkkv.raftsm.command.ShardEntry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,6 +81,37 @@ class ReplicaStoreTest {
 
     assertThat(engine.rotations).isEqualTo(1);
     assertThat(store.flushed()).isEqualTo(new LogPosition(3, 1, 2));
+  }
+
+  @Test
+  void corruptionThatEndsAFlushIsRepairedAndEndsNoNode() {
+    apply(0, 1);
+
+    engineListener.failed(new CorruptionException("ingested.sst", 0, "bad footer"));
+
+    assertThat(store.damage()).contains("ingested.sst");
+  }
+
+  @Test
+  void aPausedStoreTakesItsStepsAfterItResumes() {
+    store.pauseAt(0);
+    apply(0, 1);
+    assertThat(store.apply(entry(2), new Step(0, 3, 1))).isNull();
+
+    store.resume();
+
+    assertThat(store.apply(entry(2), new Step(0, 3, 1))).containsExactly(new Applied(2));
+  }
+
+  @Test
+  void aStoreNeverGoesBackBehindStepsThatNoLogHolds() {
+    apply(0, 1);
+    apply(1, 2);
+
+    assertThatThrownBy(() -> store.goBackTo(Path.of("/rebuilt"), 0, index -> false))
+        .hasMessageContaining("does not go on from index 0");
+
+    assertThat(store.reaches(1)).isTrue();
   }
 
   @Test

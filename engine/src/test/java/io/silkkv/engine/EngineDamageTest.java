@@ -269,4 +269,22 @@ class EngineDamageTest {
       assertThat(fixture.told.failures).isEmpty();
     }
   }
+
+  @Test
+  void scrubReturnsToOldTablesWhileNewOnesKeepComing() throws IOException {
+    try (EngineFixture fixture = open(BackgroundJobs.manual())) {
+      for (int flush = 0; flush < 20; flush++) {
+        fixture.put("k" + flush, "1");
+        fixture.rotate("");
+        fixture.jobs.runOne(Lane.FLUSH);
+        fixture.nanoTime.addAndGet(TimeUnit.SECONDS.toNanos(500));
+        fixture.resources.heartbeat().beat();
+        fixture.jobs.runOne(Lane.SCRUB);
+        if (flush == 0) {
+          disk.corrupt(tables().get(0), 3, 0x40);
+        }
+      }
+      assertThat(fixture.engine.stats().damagedTables()).isEqualTo(1);
+    }
+  }
 }

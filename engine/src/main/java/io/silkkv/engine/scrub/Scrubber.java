@@ -31,6 +31,12 @@ public final class Scrubber {
   @GuardedBy("lock")
   private long lastNumber;
 
+  /**
+   * Tables from this number on wait for the next round, or steady writes would never let one end.
+   */
+  @GuardedBy("lock")
+  private long roundEnd;
+
   @GuardedBy("lock")
   private long lastNanos;
 
@@ -54,6 +60,7 @@ public final class Scrubber {
     this.stopped = stopped;
     synchronized (lock) {
       this.lastNumber = firstNumber;
+      this.roundEnd = versions.nextFileNumber();
       this.lastNanos = nowNanos;
     }
   }
@@ -120,8 +127,11 @@ public final class Scrubber {
         long number = table.metadata().number();
         if (!skipped.contains(number)) {
           first = lower(first, table);
-          after = number > lastNumber ? lower(after, table) : after;
+          after = number > lastNumber && number < roundEnd ? lower(after, table) : after;
         }
+      }
+      if (after == null) {
+        roundEnd = versions.nextFileNumber();
       }
       TableFile next = after == null ? first : after;
       if (next != null) {

@@ -99,7 +99,8 @@ class EngineRebuildTest {
     }
 
     List<String> rebuild(CheckpointCopy original, EngineCopy patched) throws IOException {
-      EngineMerge.rebuilder(own.resources, own.options).write(original, patched, 0, REBUILT);
+      EngineMerge.rebuilder(own.resources, own.options)
+          .write(original, patched, original.allKeys(), 0, REBUILT);
       assertThat(new EngineInspector(files).verify(REBUILT, progress -> {})).isEmpty();
       try (StorageEngine engine = LsmEngine.open(REBUILT, own.options, own.resources, own.told)) {
         assertThat(engine.flushed()).isEqualTo(own.engine.flushed());

@@ -530,6 +530,15 @@ public final class ReplicaServer implements AutoCloseable {
     hintsExpiry = allowed;
   }
 
+  /**
+   * Tells repairs the key range of each shard.
+   *
+   * @param map the node's current one; must not wait
+   */
+  public void findShardsIn(Supplier<ShardMap> map) {
+    stores.findShardsIn(shardId -> map.get().byId(shardId));
+  }
+
   /** The replica of a group; null unless it was opened. */
   public @Nullable GroupReplica group(long number) {
     return open.group(number);

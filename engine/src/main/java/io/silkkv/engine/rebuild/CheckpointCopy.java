@@ -64,9 +64,11 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
    */
   private record Table(
       Optional<SSTableReader> reader, @Nullable SoundBlocks sound, List<KeyRange> gaps) {
-    Stream<InternalIterator> entries() {
+    Stream<InternalIterator> entries(KeyRange part) {
+      // A patch asks for each lost value by its key. A read-ahead would be wasted every time.
+      boolean oneKey = part.end().equals(KeyRange.after(part.start()));
       return reader.stream()
-          .map(file -> sound == null ? file.iterator(WHY, false) : sound.iterator());
+          .map(file -> sound == null ? file.iterator(WHY, oneKey) : sound.iterator());
     }
   }
 
@@ -86,6 +88,11 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
 
   VersionEdit.Flushed flushed() {
     return flushed;
+  }
+
+  /** The owner's state at the checkpoint's position. */
+  public byte[] attachment() {
+    return flushed.attachment().toByteArray();
   }
 
   /** A range that holds all its keys. */
@@ -156,7 +163,8 @@ public final class CheckpointCopy implements EngineCopy, AutoCloseable {
   private void merge(KeyRange part, RangeDeletions deleted, EngineCopy.Visitor visitor)
       throws IOException, InterruptedException {
     try (InternalIterator entries =
-        new MergingIterator(open.values().stream().flatMap(Table::entries).toList())) {
+        new MergingIterator(
+            open.values().stream().flatMap(table -> table.entries(part)).toList())) {
       Slice key = null;
       entries.seek(part.start(), Long.MAX_VALUE);
       for (; entries.valid() && part.contains(entries.key()); entries.next()) {

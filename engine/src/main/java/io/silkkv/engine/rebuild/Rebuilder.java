@@ -29,8 +29,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes all keys of a copy into the last level of a new engine directory. Keys keep their versions
- * and TTLs. The new directory shares no file with the copy.
+ * Writes a key range of a copy into the last level of a new engine directory. Keys keep their
+ * versions and TTLs. The new directory shares no file with the copy.
  *
  * @param layout of the last level
  * @param fileBytes size at which a table and its blob file end
@@ -46,7 +46,8 @@ public record Rebuilder(
    * @param bytes disk space that it is expected to take
    * @throws IOException also when a key is unreadable, or the disk has no room
    */
-  public void write(CheckpointCopy original, EngineCopy patched, long bytes, Path target)
+  public void write(
+      CheckpointCopy original, EngineCopy patched, KeyRange keys, long bytes, Path target)
       throws IOException {
     long free = room.offer().atMost();
     if (free < bytes) {
@@ -62,7 +63,7 @@ public record Rebuilder(
         target,
         () -> {
           try (Output output = new Output(target, bytes)) {
-            patched.scan(original.allKeys(), output);
+            patched.scan(keys, output);
             output.finishTable();
             return new DirectoryImage(
                 original.flushed(), Levels.of(output.tables), ++output.lastNumber);

@@ -137,6 +137,7 @@ public final class ControlPlane implements AutoCloseable {
     String peerId = settings.self().peerId();
     LongSupplier nanoTime = loop.nanoTime();
     PeerClient client = new PeerClient(channels);
+    storage.server().findShardsIn(maps::map);
     replicas = new ServerReplicas(storage.server(), peerId, maps);
     peers = new ClusterView(client, nanoTime);
     var kept = new KeptStorage(storage.server(), storage.storeMap());

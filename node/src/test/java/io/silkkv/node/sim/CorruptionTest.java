@@ -35,6 +35,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -165,13 +166,7 @@ class CorruptionTest {
             cluster.running().stream()
                 .allMatch(up -> up.plane().state().health().toString().contains("silkkv kv del")));
     assertThat(get(key(4)).getValue()).isEqualTo(values.get(key(4)));
-    WriteRequest.Builder delete = WriteRequest.newBuilder();
-    delete
-        .addMutationsBuilder()
-        .getDeleteRangeBuilder()
-        .setStart(ByteString.fromHex(advice.get(0).group(1)))
-        .setEnd(ByteString.fromHex(advice.get(0).group(2)));
-    call(KvGrpc.getWriteMethod(), delete.build());
+    followAdvice();
 
     values.remove(key(5));
     assertHealed();
@@ -227,6 +222,38 @@ class CorruptionTest {
     split();
 
     assertHealed();
+  }
+
+  @Test
+  void theAdviceForAShardThatWasSplitOffSparesItsSibling() {
+    start(1, false);
+    split();
+    call(KvGrpc.getWriteMethod(), put("l", bytes("value of l")).build());
+    ShardReplica child =
+        cluster.running().get(0).server().replica(cluster.map().find(bytes("l")).shardId());
+    await(child.flush()::isDone);
+    // The split's range tombstone makes this table begin at the empty key.
+    Rot rot = cluster.nodes.get(0).rot();
+    rot.flip(Collections.max(rot.tables(child.shardId())), 3);
+    child.damaged(new CorruptionException("a table", 0, "has rotted"));
+
+    await(() -> !advice.isEmpty());
+    assertThat(ByteString.fromHex(advice.get(0).group(1)).toStringUtf8())
+        .isGreaterThanOrEqualTo(key(6));
+    followAdvice();
+
+    values.keySet().removeIf(key -> key.compareTo(key(6)) >= 0);
+    assertHealed();
+  }
+
+  private void followAdvice() {
+    WriteRequest.Builder delete = WriteRequest.newBuilder();
+    delete
+        .addMutationsBuilder()
+        .getDeleteRangeBuilder()
+        .setStart(ByteString.fromHex(advice.get(0).group(1)))
+        .setEnd(ByteString.fromHex(advice.get(0).group(2)));
+    call(KvGrpc.getWriteMethod(), delete.build());
   }
 
   private void split() {

@@ -1,5 +1,7 @@
 package io.silkkv.raftsm.repair;
 
+import com.google.protobuf.ByteString;
+import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.rebuild.KeyRange;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.GroupState;
@@ -7,12 +9,16 @@ import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.StoreRebuild;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,7 +82,7 @@ final class ShardRebuild {
    */
   void attempt() throws IOException, InterruptedException {
     advice = "";
-    try (StoreRebuild rebuild = store.beginRebuild()) {
+    try (StoreRebuild rebuild = begin()) {
       unreadable = rebuild.unreadable(unreadable);
       if (unreadable.isEmpty()) {
         rebuild.install(this::isReplayable);
@@ -87,7 +93,7 @@ final class ShardRebuild {
       advice = DELETE_ADVICE;
       throw new IOException(UNREADABLE);
     }
-    List<KeyRange> lost = unreadable;
+    List<KeyRange> lost = KeyRange.common(unreadable, mappedKeys().stream().toList());
     List<String> failures = new ArrayList<>();
     for (String peer : member.otherVoters()) {
       try {
@@ -123,7 +129,7 @@ final class ShardRebuild {
       if (aligns) {
         advanceTo(remote.position().index());
       }
-      try (StoreRebuild rebuild = store.beginRebuild()) {
+      try (StoreRebuild rebuild = begin()) {
         store.resume();
         rebuild.patchBy(remote);
         List<KeyRange> left = rebuild.unreadable(unreadable);
@@ -138,6 +144,26 @@ final class ShardRebuild {
     } finally {
       store.resume();
     }
+  }
+
+  private StoreRebuild begin() throws IOException, InterruptedException {
+    // A swap deletes what was set aside, so the log must have brought all of it back.
+    if (store.hasSetAside() && !state.serves(store.shardId())) {
+      advice = RECOVER_ADVICE;
+      throw new IOException("its files cannot be opened");
+    }
+    return store.beginRebuild(mappedKeys().map(KeyRange::start).orElse(Slice.EMPTY));
+  }
+
+  /** Empty while the map does not list the shard. No advice may name a key outside this range. */
+  private Optional<KeyRange> mappedKeys() {
+    Shard shard = state.stores().mapped(store.shardId());
+    if (shard == null) {
+      return Optional.empty();
+    }
+    ByteString end = Objects.requireNonNullElse(shard.end(), Limits.BEHIND_ALL_KEYS);
+    return Optional.of(
+        new KeyRange(Slice.wrap(shard.start().toByteArray()), Slice.wrap(end.toByteArray())));
   }
 
   private void advanceTo(long index) throws IOException, InterruptedException {
@@ -184,7 +210,7 @@ final class ShardRebuild {
         store.shardId(),
         keys.start(),
         keys.end(),
-        HexFormat.of().formatHex(keys.start().toByteArray()),
+        keys.start().isEmpty() ? "''" : HexFormat.of().formatHex(keys.start().toByteArray()),
         HexFormat.of().formatHex(keys.end().toByteArray()));
   }
 }

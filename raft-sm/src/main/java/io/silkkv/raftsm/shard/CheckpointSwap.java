@@ -161,6 +161,10 @@ final class CheckpointSwap {
     files.syncDirectory(directory);
   }
 
+  boolean hasSetAside() throws IOException {
+    return files.exists(damaged());
+  }
+
   /** Deletes the engine, and one that was set aside. A crash leaves it whole or not at all. */
   void discard() throws IOException {
     if (files.exists(engine())) {

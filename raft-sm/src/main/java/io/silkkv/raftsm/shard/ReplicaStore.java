@@ -409,8 +409,12 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
-  /** Takes a checkpoint of all applied steps, or of the flushed ones if the store is halted. */
-  public StoreRebuild beginRebuild() throws IOException, InterruptedException {
+  /**
+   * Takes a checkpoint of all applied steps, or of the flushed ones if the store is halted.
+   *
+   * @param start no key of the shard is smaller
+   */
+  public StoreRebuild beginRebuild(Slice start) throws IOException, InterruptedException {
     receiving.lockInterruptibly();
     mutex.lock();
     try {
@@ -421,7 +425,7 @@ public final class ReplicaStore implements AutoCloseable {
       if (!broken) {
         awaitFlush(now);
       }
-      return new StoreRebuild(this, setup, now.engine());
+      return new StoreRebuild(this, setup, now.engine(), start);
     } catch (IOException | RuntimeException | Error failure) {
       endRebuild();
       throw failure;
@@ -452,20 +456,42 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /**
-   * Ends a halt by going back to the flushed steps, as a restart does.
+   * Ends a halt by going back to the flushed steps, as a restart does. Does nothing if the files
+   * would not open: the running engine may have the only sound copy of a footer.
    *
    * @param replayable whether the log holds all steps after an index; must not wait
    */
-  public void reopen(LongPredicate replayable) throws IOException {
+  public void reopen(LongPredicate replayable) throws IOException, InterruptedException {
+    receiving.lockInterruptibly();
     mutex.lock();
     try {
       checkReplayable(flushed().index(), replayable);
-      closeEngine();
-      openOrStartEmpty();
+      Open now = open;
+      if (now != null && wouldOpen(now.engine())) {
+        closeEngine();
+        openOrStartEmpty();
+      }
     } finally {
       mutex.unlock();
+      endRebuild();
       rotateIfWanted();
     }
+  }
+
+  private boolean wouldOpen(StorageEngine engine) throws IOException {
+    Path trial = swap.scratch(CheckpointSwap.FLAWED);
+    try {
+      LogPosition unused = engine.checkpoint(trial);
+      setup.opener().open(trial, new Callbacks()).close();
+      return true;
+    } catch (CorruptionException e) {
+      return false;
+    }
+  }
+
+  /** Whether its engine began empty, in the place of one that could not be opened. */
+  public boolean hasSetAside() throws IOException {
+    return swap.hasSetAside();
   }
 
   @GuardedBy("mutex")

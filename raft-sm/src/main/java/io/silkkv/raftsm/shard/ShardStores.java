@@ -3,6 +3,7 @@ package io.silkkv.raftsm.shard;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,9 @@ public final class ShardStores implements AutoCloseable {
   private final StagedTables staged;
   private final ConcurrentMap<Long, Claimed> stores = new ConcurrentHashMap<>();
 
+  /** Set while the node starts. */
+  private volatile LongFunction<@Nullable Shard> shardMap = shardId -> null;
+
   private record Claimed(ReplicaStore store, int claims) {}
 
   /** Stores that keep no part of the disk free. */
@@ -46,6 +51,10 @@ public final class ShardStores implements AutoCloseable {
 
   public StagedTables staged() {
     return staged;
+  }
+
+  public void findShardsIn(LongFunction<@Nullable Shard> map) {
+    shardMap = map;
   }
 
   /** The stores that one group needs. Thread-safe. */
@@ -77,6 +86,11 @@ public final class ShardStores implements AutoCloseable {
     /** Null unless it is claimed; never waits. */
     public @Nullable ReplicaStore find(long shardId) {
       return own.get(shardId);
+    }
+
+    /** A shard as the node's map lists it. Its start never changes, but its end may be outdated. */
+    public @Nullable Shard mapped(long shardId) {
+      return shardMap.apply(shardId);
     }
 
     public List<ReplicaStore> all() {

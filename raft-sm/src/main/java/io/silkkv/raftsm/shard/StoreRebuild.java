@@ -4,6 +4,7 @@ import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.ReadView;
+import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.rebuild.CheckpointCopy;
@@ -11,6 +12,7 @@ import io.silkkv.engine.rebuild.EngineCopy;
 import io.silkkv.engine.rebuild.KeyRange;
 import io.silkkv.engine.rebuild.UnreadableKeys;
 import io.silkkv.engine.rebuild.ViewCopy;
+import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.transfer.RemoteCheckpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,17 +32,24 @@ public final class StoreRebuild implements AutoCloseable {
   private final LogPosition position;
   private final ReadView view;
   private final CheckpointCopy own;
+
+  /** After a split, tables and range tombstones also cover the keys of other shards. */
+  private final KeyRange keys;
+
   private EngineCopy patched;
   private @Nullable CheckpointCopy borrowed;
 
   /** The engine must take no write during the call. */
-  StoreRebuild(ReplicaStore store, StoreSetup setup, StorageEngine engine) throws IOException {
+  StoreRebuild(ReplicaStore store, StoreSetup setup, StorageEngine engine, Slice start)
+      throws IOException {
     this.store = store;
     this.setup = setup;
     this.swap = setup.directories(store.shardId());
     this.directory = swap.scratch(CheckpointSwap.FLAWED);
     this.position = engine.checkpoint(directory);
     this.own = new CheckpointCopy(setup.files(), directory, name -> {});
+    Slice end = ShardState.decode(own.attachment(), setup.sessions()).end();
+    this.keys = new KeyRange(start, end == null ? own.allKeys().end() : end);
     this.view = engine.view(IoClass.TRANSFER);
     this.patched = own.patchedBy(new ViewCopy(view));
   }
@@ -70,7 +79,8 @@ public final class StoreRebuild implements AutoCloseable {
    */
   public List<KeyRange> unreadable(List<KeyRange> suspects)
       throws IOException, InterruptedException {
-    return UnreadableKeys.in(patched, suspects.isEmpty() ? List.of(own.allKeys()) : suspects);
+    return UnreadableKeys.in(
+        patched, suspects.isEmpty() ? List.of(keys) : KeyRange.common(suspects, List.of(keys)));
   }
 
   /**
@@ -86,7 +96,7 @@ public final class StoreRebuild implements AutoCloseable {
       setup.opener().verify(sound);
     } catch (CorruptionException e) {
       sound = swap.scratch(CheckpointSwap.REBUILT);
-      setup.opener().rebuilder().write(own, patched, store.fileBytes(), sound);
+      setup.opener().rebuilder().write(own, patched, keys, store.fileBytes(), sound);
       setup.opener().verify(sound);
     }
     store.goBackTo(sound, position.index(), replayable);

@@ -56,6 +56,9 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointService.class);
   static final String CHECKPOINTS = "checkpoints";
 
+  /** The version of a shard's state is the first byte of the engine's attachment. */
+  private static final int NEWEST_STATE_OF_LEVEL_6 = 7;
+
   /** Time to take a checkpoint, and time to swap it in and ask for the log after it. */
   private static final Duration MOMENT = Duration.ofSeconds(60);
 
@@ -269,12 +272,11 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
 
   private CompletableFuture<OpenCheckpointResponse> takeFor(
       OpenCheckpointRequest request, CheckpointSource source) {
-    long shardId = request.getShardId();
     CompletableFuture<LogPosition> flushed = reach(source, request.getMinIndex());
     return request.getAcceptDamaged()
-        ? flushed.handleAsync((position, failure) -> take(shardId, source, 0), this::execute)
+        ? flushed.handleAsync((position, failure) -> take(request, source, 0), this::execute)
         : flushed.thenApplyAsync(
-            position -> take(shardId, source, request.getMinIndex()), this::execute);
+            position -> take(request, source, request.getMinIndex()), this::execute);
   }
 
   private void execute(Runnable task) {
@@ -292,7 +294,24 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
     }
   }
 
-  private OpenCheckpointResponse take(long shardId, CheckpointSource source, long minIndex) {
+  /** A receiver cannot start with a shard state that it cannot decode. */
+  private static void requireKnownState(OpenCheckpointRequest request, CheckpointSource source) {
+    if (request.getFeatureLevel() == 0) {
+      byte[] state = source.engine().attachment();
+      if (state.length > 0 && state[0] > NEWEST_STATE_OF_LEVEL_6) {
+        throw status(
+            Status.FAILED_PRECONDITION,
+            "shard "
+                + request.getShardId()
+                + " is stored in a newer format for now; upgrade the receiver, or try again later");
+      }
+    }
+  }
+
+  private OpenCheckpointResponse take(
+      OpenCheckpointRequest request, CheckpointSource source, long minIndex) {
+    long shardId = request.getShardId();
+    requireKnownState(request, source);
     UUID id = environment.platform().newId();
     PinnedFiles pinned;
     try {
@@ -300,6 +319,13 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
           PinnedFiles.of(source.engine(), files, checkpointsOf(shardId).resolve(id.toString()));
     } catch (IOException e) {
       throw status(Status.INTERNAL, "cannot take a checkpoint of shard " + shardId + ": " + e);
+    }
+    try {
+      // A flush may have ended meanwhile.
+      requireKnownState(request, source);
+    } catch (RuntimeException e) {
+      pinned.close();
+      throw e;
     }
     long index = pinned.position().index();
     if (index < minIndex) {

@@ -13,6 +13,7 @@ import io.silkkv.engine.io.WritableFile;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.transfer.FetchPlan.Item;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import io.silkkv.router.Feature;
 import io.silkkv.router.pace.Backoff;
 import io.silkkv.router.pace.RateLimit;
 import io.silkkv.v1.CheckFileRequest;
@@ -169,12 +170,7 @@ final class Fetch {
             peerId,
             TransferGrpc.newBlockingStub(channel)
                 .withDeadlineAfter(options.stallLimit().toNanos(), TimeUnit.NANOSECONDS)
-                .openCheckpoint(
-                    OpenCheckpointRequest.newBuilder()
-                        .setShardId(shardId)
-                        .setMinIndex(minIndex)
-                        .setAcceptDamaged(true)
-                        .build()));
+                .openCheckpoint(request(shardId, minIndex).setAcceptDamaged(true).build()));
     return new RemoteCheckpoint() {
       @Override
       public LogPosition position() {
@@ -280,9 +276,15 @@ final class Fetch {
     }
   }
 
+  private static OpenCheckpointRequest.Builder request(long shardId, long minIndex) {
+    return OpenCheckpointRequest.newBuilder()
+        .setShardId(shardId)
+        .setMinIndex(minIndex)
+        .setFeatureLevel(Feature.SUPPORTED_LEVEL);
+  }
+
   private FetchPlan open(long shardId, String peerId, long minIndex) throws InterruptedException {
-    OpenCheckpointRequest request =
-        OpenCheckpointRequest.newBuilder().setShardId(shardId).setMinIndex(minIndex).build();
+    OpenCheckpointRequest request = request(shardId, minIndex).build();
     for (int failures = 1; ; failures++) {
       try {
         OpenCheckpointResponse response =

@@ -3,6 +3,8 @@ package io.silkkv.raftsm.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.engine.CheckedDigest;
+import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineIoException;
@@ -112,6 +114,29 @@ class ReplicaStoreTest {
         .hasMessageContaining("does not go on from index 0");
 
     assertThat(store.reaches(1)).isTrue();
+  }
+
+  @Test
+  void anEngineWhoseFilesWouldNotOpenAgainStaysOpen() throws Exception {
+    MemFileSystem real = new MemFileSystem();
+    try (var resources = EngineResources.create(real, 16L << 20, 1L << 20, System::nanoTime, 1);
+        ReplicaStore damaged = Stores.open(Stores.setup(real, Stores.lsm(resources)))) {
+      assertThat(damaged.apply(entry(1), Stores.step(3, 0))).isNotNull();
+      LogPosition flushed = damaged.flush().join();
+      Path directory = Path.of("/data/shards/7/engine");
+      Path table =
+          real.list(directory).stream()
+              .map(directory::resolve)
+              .filter(CheckedDigest::isTable)
+              .findAny()
+              .orElseThrow();
+      real.corrupt(table, real.size(table) - 30, 1);
+
+      damaged.reopen(index -> true);
+
+      assertThat(damaged.hasSetAside()).isFalse();
+      assertThat(damaged.applied()).isEqualTo(flushed);
+    }
   }
 
   @Test

@@ -16,6 +16,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** An engine that is nothing but a directory of files; all that a checkpoint needs. */
 final class FileEngine implements StorageEngine {
+  volatile byte stateVersion = 7;
+
   private final FileSystem files;
   private final Path directory;
   private volatile LogPosition applied;
@@ -97,7 +99,7 @@ final class FileEngine implements StorageEngine {
 
   @Override
   public byte[] attachment() {
-    throw new AssertionError("not part of a transfer");
+    return new byte[] {stateVersion};
   }
 
   @Override

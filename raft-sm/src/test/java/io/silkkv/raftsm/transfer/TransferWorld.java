@@ -68,6 +68,8 @@ final class TransferWorld implements AutoCloseable {
   private final Server server;
   private final ManagedChannel channel;
 
+  final FileEngine shard;
+
   /** Whether the source cannot read a part of its own files. */
   volatile boolean damaged;
 
@@ -84,7 +86,7 @@ final class TransferWorld implements AutoCloseable {
       put(sourceFiles, engine.resolve("00000" + i + ".sst"), bytes);
       contents.put("00000" + i + ".sst", bytes);
     }
-    FileEngine shard = new FileEngine(sourceDisk, engine, APPLIED, new LogPosition(2, 60, 500));
+    shard = new FileEngine(sourceDisk, engine, APPLIED, new LogPosition(2, 60, 500));
     service =
         new CheckpointService(
             new CheckpointService.Environment(

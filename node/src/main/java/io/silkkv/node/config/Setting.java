@@ -342,7 +342,7 @@ public final class Setting<T> {
           "engine.compression-last",
           compression(),
           "zstd",
-          "Compression of the last level, which holds 90% of the data.");
+          "Compression of the last level, which holds 90% of the data, and of blob files.");
   public static final Setting<Integer> ENGINE_DICTIONARY_BYTES =
       of(
           "engine.dictionary-bytes",

@@ -37,4 +37,12 @@ public interface ReplicaListener {
    * @param nanos how long the write and the sync took, without the wait for earlier ones
    */
   default void logSynced(long nanos) {}
+
+  /**
+   * Called like {@link #logSynced}.
+   *
+   * @param bytes an estimate of what the sync wrote to the device, which for small entries is many
+   *     times their size
+   */
+  default void logWritten(long bytes) {}
 }

@@ -167,7 +167,7 @@ public final class KvStateMachine extends BaseStateMachine {
     Position position = start.roster().position();
     new StartingLog(number, files, own, listener)
         .prepare(storage, new LogEnd(position.term(), position.index()), voters);
-    watch = new LogWatch(files, log, own.endMarker(), syncs, listener::fatal);
+    watch = new LogWatch(files, log, own.endMarker(), syncs, listener::logWritten, listener::fatal);
     if (own.ban().inForce()) {
       member.mayVote(false);
     }

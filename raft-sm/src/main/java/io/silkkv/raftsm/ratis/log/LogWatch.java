@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
 import org.apache.ratis.statemachine.StateMachine;
 import org.jspecify.annotations.Nullable;
 
@@ -24,10 +25,17 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The lock is taken under that of Ratis' log, so nothing here calls Ratis.
  */
 public final class LogWatch implements StateMachine.DataApi {
+  /**
+   * What a sync writes besides the segment's growth: the last page again, and about one page of
+   * entries over zeros or of the file system's metadata.
+   */
+  private static final int SYNC_BYTES = 2 * 4096;
+
   private final FileSystem files;
   private final Path log;
   private final LogEndMarker endMarker;
   private final LogSyncs syncs;
+  private final LongConsumer written;
   private final BiConsumer<String, Throwable> fatal;
 
   /** The segment that is being written, once its name is durable. */
@@ -43,6 +51,7 @@ public final class LogWatch implements StateMachine.DataApi {
   private @Nullable Object truncation;
 
   /**
+   * @param written told the estimated bytes that each sync writes to the device
    * @param fatal told when the process has to end
    */
   public LogWatch(
@@ -50,11 +59,13 @@ public final class LogWatch implements StateMachine.DataApi {
       Path log,
       LogEndMarker endMarker,
       LogSyncs syncs,
+      LongConsumer written,
       BiConsumer<String, Throwable> fatal) {
     this.files = files;
     this.log = log;
     this.endMarker = endMarker;
     this.syncs = syncs;
+    this.written = written;
     this.fatal = fatal;
   }
 
@@ -74,7 +85,12 @@ public final class LogWatch implements StateMachine.DataApi {
   }
 
   private synchronized void synced(long index) throws IOException {
-    if (segment == null || !segment.synced()) {
+    long before = segment == null ? 0 : segment.length();
+    if (segment != null && segment.synced()) {
+      written.accept(segment.length() - before + SYNC_BYTES);
+    } else {
+      // The growth is unknown: the segment may hold entries from before the start.
+      written.accept(SYNC_BYTES);
       Path open = Segment.open(files, log);
       if (open == null) {
         throw new IOException("the open segment in " + log + " was deleted");

@@ -61,6 +61,11 @@ final class ZerosAhead {
     return true;
   }
 
+  /** The length of the segment, with its zeros. */
+  long length() {
+    return knownBytes;
+  }
+
   /** Appending cannot touch an entry. {@link FileSystem} appends to new files only. */
   private void appendZeros() {
     try (FileChannel file = FileChannel.open(segment, StandardOpenOption.APPEND)) {

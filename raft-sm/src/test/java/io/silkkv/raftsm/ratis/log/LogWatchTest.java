@@ -8,7 +8,9 @@ import io.silkkv.engine.testkit.Seeded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,6 +23,7 @@ class LogWatchTest {
   @RegisterExtension final Seeded seeded = new Seeded();
   @TempDir Path directory;
   private final MemFileSystem disk = new MemFileSystem();
+  private final List<Long> written = new ArrayList<>();
   private LogFiles log;
   private LogEndMarker witness;
   private LogWatch watch;
@@ -37,6 +40,7 @@ class LogWatchTest {
             LogFiles.LOG,
             witness,
             new LogSyncs(() -> 0, nanos -> {}),
+            written::add,
             (what, cause) -> {
               throw new AssertionError(what, cause);
             });
@@ -109,5 +113,18 @@ class LogWatchTest {
       Files.write(file, damaged);
       assertThat(witness.read()).isNull();
     }
+  }
+
+  @Test
+  void aSyncReportsItsDeviceWritesBeforeAnyEntryIsApplied() throws Exception {
+    Path segment = LogFiles.LOG.resolve("log_inprogress_0");
+    watch.flush(9).get();
+    long before = disk.size(segment);
+    disk.delete(segment);
+    log.open(0, 2_000);
+    watch.flush(2_000).get();
+    watch.flush(2_000).get();
+
+    assertThat(written).containsExactly(8192L, disk.size(segment) - before + 8192, 8192L);
   }
 }

@@ -4,6 +4,7 @@ import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 
@@ -12,6 +13,7 @@ public final class NodeListener implements ReplicaListener {
   private final FaultHandler faults;
   private final EventLog events;
   private final LongConsumer logSyncs;
+  private final LongAdder logWrites = new LongAdder();
   private volatile LongPredicate expected = group -> false;
   private volatile LongPredicate isShard = id -> true;
   private volatile Runnable whenChanged = () -> {};
@@ -53,6 +55,16 @@ public final class NodeListener implements ReplicaListener {
   @Override
   public void logSynced(long nanos) {
     logSyncs.accept(nanos);
+  }
+
+  @Override
+  public void logWritten(long bytes) {
+    logWrites.add(bytes);
+  }
+
+  /** The estimated bytes that syncs of all Raft logs have written to the device. */
+  public long logWrites() {
+    return logWrites.sum();
   }
 
   @Override

@@ -151,7 +151,7 @@ public final class KvNode implements AutoCloseable {
     NodeDisks disks = volumes.start(resources, io, faults);
     server = closers.add("Raft server", startRaft(engine, channels, listener, disks, nanoTime));
     resources.countTraffic(
-        oneVolume && config.get(Setting.IO_COUNT_LOG) ? server::loggedBytes : () -> 0,
+        oneVolume && config.get(Setting.IO_COUNT_LOG) ? listener::logWrites : () -> 0,
         () -> server.replication().appendBytesSent());
     var storage =
         new ControlPlane.Storage(

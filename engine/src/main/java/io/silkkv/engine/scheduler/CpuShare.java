@@ -34,11 +34,12 @@ final class CpuShare {
   private static final double FLOOR = 0.05;
 
   /**
-   * Times in which an average follows a new figure for the most part. Linux counts idle time in
-   * steps of 10 ms.
+   * The clocks are read this seldom. Linux counts in steps of 10 ms, so shorter samples are noise,
+   * and each change of the share wakes all waiting jobs.
    */
-  private static final double PROCESS_NANOS = 100e6;
+  private static final long SAMPLE_NANOS = 100_000_000;
 
+  /** Time in which the averages of calls and of free CPUs follow a new figure for the most part. */
   private static final double MACHINE_NANOS = 500e6;
 
   /** Calls per second above which clients count; the cluster makes fewer by itself. */
@@ -53,18 +54,17 @@ final class CpuShare {
 
   // Confined to the thread that looks.
   private @Nullable Totals last;
-  private double busyCores;
+  private double share;
   private double callRate;
   private double freeCores;
 
-  /** When idle time was last read; null while it is not. */
-  private @Nullable Totals window;
-
-  private long idle;
+  /** The idle time at the last sample; negative if it was not read. */
+  private long idle = -1;
 
   CpuShare(CpuClock clock, int processors) {
     this.clock = clock;
     this.processors = processors;
+    this.share = processors * (1 - RESERVE);
     this.freeCores = processors;
   }
 
@@ -79,46 +79,37 @@ final class CpuShare {
    * @param calls any total that grows with each call of a client
    */
   double look(long time, long calls) {
+    Totals before = last;
+    if (before != null && time - before.time() < SAMPLE_NANOS) {
+      return share;
+    }
     long process = clock.process().getAsLong();
     if (process < 0) {
       return processors;
     }
     long charged = background.get();
     Totals now = new Totals(time, process - charged, charged, calls);
-    Totals before = last;
     last = now;
-    if (before != null && time > before.time()) {
-      long elapsed = time - before.time();
-      busyCores =
-          follow(
-              busyCores, (double) (now.busy() - before.busy()) / elapsed, elapsed / PROCESS_NANOS);
-      callRate =
-          follow(callRate, 1e9 * (calls - before.calls()) / elapsed, elapsed / MACHINE_NANOS);
+    if (before != null) {
+      share = Math.max(left(before, now), processors * FLOOR);
     }
-    double left = processors * (1 - RESERVE) - Math.max(0, busyCores);
-    if (callRate > SERVING) {
-      followMachine(now);
-      left = Math.min(left, freeCores) / 2;
-    } else {
-      window = null;
-    }
-    return Math.max(left, processors * FLOOR);
+    return share;
   }
 
-  private void followMachine(Totals now) {
-    Totals before = window;
-    if (before != null && now.time() - before.time() < PROCESS_NANOS) {
-      return;
-    }
-    long idleNow = clock.idle().getAsLong();
-    if (before != null && idleNow >= 0 && idle >= 0) {
-      long elapsed = now.time() - before.time();
+  private double left(Totals before, Totals now) {
+    double elapsed = (double) (now.time() - before.time());
+    double weight = elapsed / MACHINE_NANOS;
+    double left = processors * (1 - RESERVE) - Math.max(0, now.busy() - before.busy()) / elapsed;
+    callRate = follow(callRate, 1e9 * (now.calls() - before.calls()) / elapsed, weight);
+    boolean serving = callRate > SERVING;
+    long idleNow = serving ? clock.idle().getAsLong() : -1;
+    if (idleNow >= 0 && idle >= 0) {
       double free =
-          (double) (Math.max(0, idleNow - idle) + now.background() - before.background()) / elapsed;
-      freeCores = follow(freeCores, Math.min(free, processors), elapsed / MACHINE_NANOS);
+          (Math.max(0, idleNow - idle) + now.background() - before.background()) / elapsed;
+      freeCores = follow(freeCores, Math.min(free, processors), weight);
     }
-    window = now;
     idle = idleNow;
+    return serving ? Math.min(left, freeCores) / 2 : left;
   }
 
   private static double follow(double average, double figure, double weight) {

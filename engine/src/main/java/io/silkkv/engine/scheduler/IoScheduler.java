@@ -184,9 +184,9 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   /** The calling thread is about to read or write. */
-  void moving() {
+  void moving(IoClass why) {
     if (control != null) {
-      control.requestBegins();
+      control.requestBegins(why);
     }
   }
 

@@ -95,7 +95,7 @@ final class ScheduledFileSystem extends ForwardingFileSystem {
   }
 
   private void timed(IoClass why, Direction direction, Piece piece, int done) throws IOException {
-    scheduler.moving();
+    scheduler.moving(why);
     long began = scheduler.nanoTime();
     piece.move(done);
     scheduler.moved(why, direction, scheduler.nanoTime() - began);

@@ -146,8 +146,11 @@ final class SilkControl implements AutoCloseable {
   }
 
   /** The calling thread is about to read or write. */
-  void requestBegins() {
-    wake();
+  void requestBegins(IoClass why) {
+    // Client reads need no tokens, and a wake-up costs as much CPU as the read.
+    if (why.isThrottled()) {
+      wake();
+    }
     processorWaits.begin();
   }
 

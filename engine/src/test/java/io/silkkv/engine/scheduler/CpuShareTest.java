@@ -85,4 +85,14 @@ class CpuShareTest {
     assertThat(CpuClock.idleIn("null")).isNegative();
     assertThat(CpuClock.idleIn("cpu a b c d e f")).isNegative();
   }
+
+  @Test
+  void aClockThatCountsInTicksGivesASteadyShare() {
+    CpuShare share = new CpuShare(new CpuClock(() -> now / 2 / TICK * TICK, () -> 0), 2);
+    List<Double> shares = new ArrayList<>();
+    for (; now < 100 * TICK; now += TICK) {
+      shares.add(share.look(now, 0));
+    }
+    assertThat(shares.subList(10, 100)).containsOnly(1.3);
+  }
 }

@@ -43,7 +43,7 @@ class ProcessorWaitsTest {
       boolean held = i % 5 == 0;
       now += held ? between : 0;
       waited += held ? between : 0;
-      control.requestBegins();
+      control.requestBegins(IoClass.L0);
       long took = 2 * MILLI + (held ? inVolume + forProcessor : 0);
       now += took;
       waited += held ? forProcessor : 0;

@@ -18,8 +18,17 @@ final class BlockPacker implements AutoCloseable {
   private static final int ZSTD_LEVEL = 3;
   private static final LZ4Compressor LZ4 = LZ4Factory.fastestInstance().fastCompressor();
 
+  /**
+   * After this many blocks in a row that did not shrink, as with images or encrypted values, only
+   * one in {@link #RETRY_EVERY} is tried. A failed attempt of Zstandard costs more than the write.
+   */
+  private static final int INCOMPRESSIBLE_RUN = 64;
+
+  private static final int RETRY_EVERY = 7;
+
   private final Compression compression;
   private final @Nullable ZstdCompressCtx zstd;
+  private long rawInARow;
   private byte[] packed = {};
   private byte @Nullable [] dictionary;
   private @Nullable ZstdDictCompress loaded;
@@ -58,7 +67,9 @@ final class BlockPacker implements AutoCloseable {
    * trailer may be added to the sink.
    */
   void pack(ByteSink contents) {
-    if (compression == Compression.NONE) {
+    long run = rawInARow++;
+    if (compression == Compression.NONE
+        || (zstd != null && run >= INCOMPRESSIBLE_RUN && run % RETRY_EVERY != 0)) {
       keep(contents);
       return;
     }
@@ -73,6 +84,7 @@ final class BlockPacker implements AutoCloseable {
       keep(contents);
       return;
     }
+    rawInARow = 0;
     packed[size] = code;
     LittleEndian.putInt(packed, size + 1, Crc32c.of(packed, 0, size + 1));
     block = packed;

@@ -92,4 +92,22 @@ final class BlockPackerTest {
     assertThat(stored.contents()).isEqualTo(Slice.wrap(contents));
     assertThat(stored.handle().length() * 1024L).isGreaterThanOrEqualTo(contents.length);
   }
+
+  @Test
+  void compressionPausesOnRandomDataAndResumesSoonAfterIt() {
+    byte[] noise = new byte[4096];
+    seeded.random().nextBytes(noise);
+    byte[] text = new byte[4096];
+    System.arraycopy(noise, 0, text, 0, 1024);
+    int shrunk = 0;
+    try (BlockPacker packer = new BlockPacker(Compression.ZSTD)) {
+      for (int i = 0; i < 200; i++) {
+        ByteSink contents = new ByteSink(4096);
+        contents.put(i < 100 ? noise : text, 0, 4096);
+        packer.pack(contents);
+        shrunk += packer.appendTo(new ByteSink(4096)).length() < 4096 ? 1 : 0;
+      }
+    }
+    assertThat(shrunk).isBetween(94, 99);
+  }
 }

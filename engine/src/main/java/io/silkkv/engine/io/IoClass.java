@@ -6,7 +6,7 @@ public enum IoClass {
   LOG,
   /** A get or scan of a client: measured, never throttled. */
   CLIENT_READ,
-  /** Catch-up reads and log shipping to followers: measured, never throttled. */
+  /** Log entries sent to followers: measured, never throttled. */
   REPLICATION,
   /** Opening files and replaying edits while a replica starts: measured, never throttled. */
   RECOVERY,

@@ -73,6 +73,14 @@ public final class ScheduledThreads {
   }
 
   /**
+   * The optimizing compiler alone, for a JVM on saturated CPUs. If the quick compiler starved too,
+   * new code would stay interpreted.
+   */
+  public static ScheduledThreads ofOptimizer(Path tasks) {
+    return new ScheduledThreads(tasks, "C2 Compiler.*", Turn.WHEN_NO_OTHER_DOES);
+  }
+
+  /**
    * Those of the kernel that read and write what is behind a loop device. A disk needs no processor
    * for that, and interrupts whoever has one when it is done.
    *

@@ -22,33 +22,33 @@ public enum Section {
       file -> Loads.read(file).tails()),
   SCHEDULER_16K(
       16,
-      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 250"
+      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 200"
           + " --value 16384 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
           + " --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60"),
   SCHEDULER_1K(
       24,
-      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 600"
+      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 300"
           + " --value 1024 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
           + " --memtable 4MiB --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3"
           + " --warm-up-seconds 60"),
   FOLLOWERS(
       4,
-      "cluster --workload burst --systems silkkv,silkkv-uncounted --rate 250 --value 16384"
-          + " --device-limit 20MB/s --prefill 160MB --peak-seconds 15 --valley-seconds 5"
+      "cluster --workload burst --systems silkkv,silkkv-uncounted --rate 200 --value 16384"
+          + " --device-limit 10MB/s --prefill 80MB --peak-seconds 15 --valley-seconds 5"
           + " --rounds 3 --warm-up-seconds 30"),
   CATCH_UP(
       5,
       "cluster --workload burst --systems silkkv,silkkv-uncounted --fault catch-up"
-          + " --rate 250 --value 16384 --device-limit 20MB/s --prefill 160MB --peak-seconds 15"
+          + " --rate 200 --value 16384 --device-limit 10MB/s --prefill 80MB --peak-seconds 15"
           + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
   CHECKPOINT(
       6,
       "cluster --workload burst --systems silkkv,silkkv-uncounted --fault checkpoint"
-          + " --memtable 8MiB --rate 250 --value 16384 --device-limit 20MB/s --prefill 160MB"
+          + " --memtable 4MiB --rate 200 --value 16384 --device-limit 10MB/s --prefill 80MB"
           + " --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
   ORDERS(
       10,
-      "cluster --workload burst --systems silkkv,silkkv-none --both-orders --busy-threads 1"
+      "cluster --workload burst --systems silkkv,silkkv-none --both-orders"
           + " --rate 500 --value 16384 --device-limit 40MB/s --prefill 480MB --peak-seconds 15"
           + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
   THROUGHPUT(

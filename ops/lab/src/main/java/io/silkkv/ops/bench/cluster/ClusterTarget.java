@@ -20,4 +20,9 @@ interface ClusterTarget extends AsyncLoadTarget {
 
   /** What the client really does, for the report. */
   SortedMap<String, String> facts();
+
+  /** The fastest way to put many different keys. It needs no closing. */
+  default AsyncLoadTarget forFilling() {
+    return this;
+  }
 }

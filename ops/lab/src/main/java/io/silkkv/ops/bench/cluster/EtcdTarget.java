@@ -6,6 +6,7 @@ import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.etcd.jetcd.options.GetOption;
+import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -82,6 +83,11 @@ final class EtcdTarget implements ClusterTarget {
     return retries
         .call(() -> kv.put(ByteSequence.from(key), ByteSequence.from(value)))
         .thenAccept(written -> {});
+  }
+
+  @Override
+  public AsyncLoadTarget forFilling() {
+    return new EtcdFill(puts -> retries.call(() -> kv.txn().Then(puts).commit()));
   }
 
   @Override

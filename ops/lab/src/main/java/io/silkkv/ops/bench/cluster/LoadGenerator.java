@@ -122,7 +122,7 @@ public final class LoadGenerator {
                 Double.POSITIVE_INFINITY,
                 load.allKeys(),
                 load.fill(),
-                Driver.async(target, Math.min(load.inFlight(), inFlight)),
+                Driver.async(target.forFilling(), Math.min(load.inFlight(), inFlight)),
                 oracle,
                 Progress.Listener.none());
     if (!filled.firstErrors().isEmpty()) {

@@ -165,6 +165,11 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
   private void prefill(Contestant contestant) throws IOException, InterruptedException {
     contestant.fillQuickly();
     if (contestant.system() instanceof SilkSystem silk) {
+      // The first half minute is to show cold nodes, not a cold generator.
+      if (plan.peaks().start().isPresent()) {
+        contestant.drive(
+            "warming the generator", 1, Drive.steady(ClusterLoad.ClusterOp.GET, 1000, 4));
+      }
       try (SilkReplicas replicas = silk.replicas()) {
         replicas.compactAll();
       }

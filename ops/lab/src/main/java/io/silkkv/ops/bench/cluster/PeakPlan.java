@@ -39,6 +39,9 @@ public record PeakPlan(
 
   private static final long SPARE_BYTES = 512L << 20;
 
+  /** A node skips its warm-up on a disk with less than 1 GiB free. */
+  private static final long WARM_UP_BYTES = 1280L << 20;
+
   /**
    * What the nodes have beside their devices.
    *
@@ -79,6 +82,7 @@ public record PeakPlan(
         SilkVariants.isSilkKv(system) && fault == Fault.NONE
             ? 2.0 * prefillBytes + 1.25 * put
             : 2.5 * (prefillBytes + put);
-    return (long) bytes + SPARE_BYTES;
+    long least = peaks.start().isPresent() ? prefillBytes + WARM_UP_BYTES : 0;
+    return Math.max(least, (long) bytes + SPARE_BYTES);
   }
 }

@@ -58,7 +58,7 @@ final class PeakRun implements AutoCloseable {
     this.loops = site.deviceThreads();
     this.compiler =
         site.keepArranged(
-            ScheduledThreads.ofCompiler(Path.of("/proc", contestant.generatorPid() + "", "task")));
+            ScheduledThreads.ofOptimizer(Path.of("/proc", contestant.generatorPid() + "", "task")));
     this.replicas = contestant.system() instanceof SilkSystem silk ? silk.replicas() : null;
   }
 

@@ -110,8 +110,12 @@ class StrandedLocksTest extends TransactionFixture {
         .contains(DOWN);
     for (SimulatedNode node : List.copyOf(contacts)) {
       contacts = List.of(node);
-      assertLockedOut(get("c", ReadMode.READ_LEADER));
-      assertLockedOut(get("c", ReadMode.READ_ANY_REPLICA));
+      for (ReadMode mode : List.of(ReadMode.READ_LEADER, ReadMode.READ_ANY_REPLICA)) {
+        StreamCall.Builder read = get("c", mode);
+        // Over the default timeout, two clocks may drift apart by more than the leader's margin.
+        read.getGetBuilder().getHeaderBuilder().mergeFrom(TWO_SECONDS);
+        assertLockedOut(read);
+      }
       assertLockedOut(
           StreamCall.newBuilder().setSnapshotGet(keys("h", "c").setHeader(TWO_SECONDS)));
       assertLockedOut(StreamCall.newBuilder().setWrite(write(put("c", "")).setHeader(TWO_SECONDS)));

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.all;
 
 import io.silkkv.ops.bench.report.MachineFacts;
+import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.SystemFacts;
 import java.nio.file.Path;
@@ -74,7 +75,7 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
           String.format(
               Locale.ROOT,
               "**Peaks on disks of %s**%s, at %s calls/s of %s bytes on %s of data, %s."
-                  + " Worst window in ms, lowest first: %s.",
+                  + " Worst window in ms, lowest first: %s. p99 of the median round: %s.",
               run.option("--device-limit"),
               where,
               run.option("--rate"),
@@ -83,7 +84,8 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
               run.words().contains("--memory")
                   ? "with a memory budget of " + run.option("--memory") + " per node"
                   : "with no limit on the page cache",
-              Loads.read(file).ranking());
+              Loads.read(file).ranking(Metric.WORST_P99_US),
+              Loads.read(file).ranking(Metric.P99_US));
     };
   }
 

@@ -71,11 +71,11 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
     return sheet;
   }
 
-  /** The systems with their worst windows, the lowest first. */
-  String ranking() {
+  /** The systems with one of their latencies, the lowest first. */
+  String ranking(Metric latency) {
     return names().stream()
-        .sorted(Comparator.comparingDouble(system -> worstWindow(system).value()))
-        .map(system -> Sheet.name(system) + " " + worstWindow(system).inWords())
+        .sorted(Comparator.comparingDouble(system -> higher(system, latency).value()))
+        .map(system -> Sheet.name(system) + " " + higher(system, latency).inWords())
         .collect(Collectors.joining("; "));
   }
 
@@ -89,10 +89,6 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
       }
     }
     return new DotPlot("The engine alone, in peaks on a limited disk", names(), lines);
-  }
-
-  private Cell worstWindow(String system) {
-    return higher(system, Metric.WORST_P99_US);
   }
 
   /** Of puts or of gets, whichever is higher. */

@@ -44,7 +44,7 @@ public enum Section {
   CHECKPOINT(
       6,
       "cluster --workload burst --systems silkkv,silkkv-uncounted --fault checkpoint"
-          + " --memtable 4MiB --rate 200 --value 16384 --device-limit 10MB/s --prefill 80MB"
+          + " --memtable 4MiB --rate 200 --value 16384 --device-limit 10MB/s --prefill 16MB"
           + " --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
   ORDERS(
       10,

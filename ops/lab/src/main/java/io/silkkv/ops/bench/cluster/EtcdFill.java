@@ -13,13 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /**
- * Sends the puts of a pre-fill to etcd in transactions, one at a time. The clients of the other
- * systems batch by themselves. The caller's limit on calls in flight bounds the queue. Thread-safe.
+ * Sends the puts of a pre-fill to etcd in transactions. The clients of the other systems batch by
+ * themselves. The caller's limit on calls in flight bounds the queue. Thread-safe.
  */
 final class EtcdFill implements AsyncLoadTarget.Puts {
-  // Within etcd's default limits for a request.
+  /** etcd's default limit for a transaction. */
   private static final int MOST_PUTS = 128;
-  private static final int MOST_BYTES = 1 << 20;
+
+  /** etcd keeps thousands of log entries in memory, whatever their size. */
+  private static final int MOST_BYTES = 16 << 10;
+
+  private static final int MOST_OPEN = 16;
 
   private record Waiting(Op put, int bytes, CompletableFuture<Void> done) {}
 
@@ -29,7 +33,7 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
   private final Queue<Waiting> queue = new ArrayDeque<>();
 
   @GuardedBy("this")
-  private boolean sending;
+  private int open;
 
   EtcdFill(Function<Op[], CompletableFuture<?>> commit) {
     this.commit = commit;
@@ -40,15 +44,16 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
     Op put = Op.put(ByteSequence.from(key), ByteSequence.from(value), PutOption.DEFAULT);
     CompletableFuture<Void> done = new CompletableFuture<>();
     queue.add(new Waiting(put, key.length + value.length, done));
-    if (!sending) {
+    if (open < MOST_OPEN) {
+      open++;
       sendNext();
     }
     return done;
   }
 
   private synchronized void sendNext() {
-    sending = !queue.isEmpty();
-    if (!sending) {
+    if (queue.isEmpty()) {
+      open--;
       return;
     }
     List<Waiting> batch = new ArrayList<>();

@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * each alone on the machine: what one leaves to do after a peak would be in the next one's tail.
  */
 public record PeakBench(PeakPlan plan) implements Benchmark {
-  static final String JAVA_OPTIONS = "SILKKV_JAVA_OPTS";
+  private static final String JAVA_OPTIONS = "SILKKV_JAVA_OPTS";
 
   @Override
   public Verdict run(Bench bench) throws IOException, InterruptedException {

@@ -84,7 +84,8 @@ final class PeakRun implements AutoCloseable {
           plan.fault().isReturn()
               ? withReturn(Objects.requireNonNull(replicas), number)
               : doubted(drive(plan.peaks().round(), "", number), new ArrayList<>());
-      if (reruns.replaces(round.load())) {
+      double stolen = round.figures().getOrDefault(Metric.CPU_STOLEN_PERCENT, 0.0);
+      if (reruns.replaces(round.load(), stolen)) {
         measured.accept(round.withWorkload(workload + PeakPlan.DROPPED));
       } else {
         measured.accept(round);

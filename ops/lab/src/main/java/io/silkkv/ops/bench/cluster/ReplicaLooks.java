@@ -129,17 +129,24 @@ record ReplicaLooks(List<Map<String, Replica>> looks) {
     return terms.length == 0 ? Double.NaN : terms[terms.length - 1] - terms[0];
   }
 
-  /** Seconds until a node had applied what any had a second before; NaN when it never had. */
+  /**
+   * Seconds until a node had applied what any had a second before, and kept up; NaN when it never
+   * had. A node reports a checkpoint's index as applied while it still fetches the files.
+   */
   double secondsToCatchUp(String node) {
     for (int second = 1; second < looks.size(); second++) {
-      Replica own = looks.get(second).get(node);
-      Map<String, Replica> others = new HashMap<>(looks.get(second - 1));
-      others.remove(node);
-      if (own != null && own.applied() >= largest(others, Replica::applied)) {
+      if (keepsUp(node, second) && keepsUp(node, Math.min(second + 2, looks.size() - 1))) {
         return second;
       }
     }
     return Double.NaN;
+  }
+
+  private boolean keepsUp(String node, int second) {
+    Replica own = looks.get(second).get(node);
+    Map<String, Replica> others = new HashMap<>(looks.get(second - 1));
+    others.remove(node);
+    return own != null && own.applied() >= largest(others, Replica::applied);
   }
 
   /** Checkpoints that a node had installed when it last answered. */

@@ -1,10 +1,12 @@
 package io.silkkv.ops.bench.cluster;
 
 import io.silkkv.ops.bench.load.figures.LoadResult;
+import java.util.List;
 
 /** Decides which invalid rounds of one system and load are run again. For one thread. */
 final class Reruns {
   private static final int MOST = 2;
+  private static final double NOISY_PERCENT = 5;
 
   private int left;
 
@@ -27,5 +29,10 @@ final class Reruns {
     }
     left--;
     return true;
+  }
+
+  /** The same, also for a valid round in which the host took CPU time from this machine. */
+  boolean replaces(LoadResult round, double stolenPercent) {
+    return replaces(stolenPercent > NOISY_PERCENT ? round.doubted(List.of("stolen CPU")) : round);
   }
 }

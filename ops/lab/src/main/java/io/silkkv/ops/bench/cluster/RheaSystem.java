@@ -46,14 +46,6 @@ final class RheaSystem implements ClusterSystem {
     memoryBytes = bytes;
   }
 
-  private Map<String, String> environment() {
-    String own = site.bench().console().environment().getOrDefault(PeakBench.JAVA_OPTIONS, "");
-    long heapMib = (memoryBytes >> 20) * 3 / 8;
-    return memoryBytes == 0
-        ? Map.of()
-        : Map.of(PeakBench.JAVA_OPTIONS, own + " -Xms" + heapMib + "m -Xmx" + heapMib + "m");
-  }
-
   @Override
   public void start() throws IOException, InterruptedException {
     for (int i = 0; i < MEMBERS; i++) {
@@ -66,7 +58,7 @@ final class RheaSystem implements ClusterSystem {
 
   private void launch(int index) throws IOException {
     Path log = Files.createDirectories(directory(index)).resolve("rheakv.log");
-    var launch = new Worker.Launch("rheakv-node", environment(), log, Progress.Listener.none());
+    var launch = new Worker.Launch("rheakv-node", Map.of(), log, Progress.Listener.none());
     members.put(
         index,
         site.worker(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.ops.bench.cluster.ReplicaLooks.Replica;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ReplicaLooksTest {
@@ -54,5 +55,16 @@ class ReplicaLooksTest {
   void theLagIsTheWidestGapOfAnySecond() {
     assertThat(looks.followerLag()).isEqualTo(60);
     assertThat(ReplicaLooks.NONE.followerLag()).isNaN();
+  }
+
+  @Test
+  void aFollowerThatStaysAtItsCheckpointHasNotCaughtUp() {
+    ReplicaLooks fetching =
+        new ReplicaLooks(
+            Stream.of(100, 200, 300, 400)
+                .map(leader -> Map.of("n1", at(5, leader), "n2", at(5, 100)))
+                .toList());
+
+    assertThat(fetching.secondsToCatchUp("n2")).isNaN();
   }
 }

@@ -32,4 +32,12 @@ class RerunsTest {
         .containsExactly(false, false, false, true, true, false);
     assertThat(new Reruns(2).replaces(late)).isFalse();
   }
+
+  @Test
+  void aRoundOnANoisyHostIsReplacedUnlessACallFailed() {
+    Reruns reruns = new Reruns(3);
+    assertThat(reruns.replaces(round(0, 0), 1)).isFalse();
+    assertThat(reruns.replaces(round(1, 0), 20)).isFalse();
+    assertThat(reruns.replaces(round(0, 0), 20)).isTrue();
+  }
 }

@@ -24,7 +24,8 @@ public final class ScheduledThreads {
   private enum Turn {
     WHEN_NO_OTHER_DOES("--idle", "0", "when no other thread does"),
     LIKE_ALL_OTHERS("--other", "0", "like all others"),
-    BEFORE_ALL_OTHERS("--fifo", "1", "before all others");
+    /** FIFO, which the threads that they start do not inherit. */
+    BEFORE_ALL_OTHERS("-fR", "1", "before all others");
 
     private final String policy;
     private final String priority;
@@ -78,6 +79,14 @@ public final class ScheduledThreads {
    */
   public static ScheduledThreads ofOptimizer(Path tasks) {
     return new ScheduledThreads(tasks, "C2 Compiler.*", Turn.WHEN_NO_OTHER_DOES);
+  }
+
+  /**
+   * The threads of a load generator that send calls when they are due. A real client does not wait
+   * for a server's CPU. Only for loads that leave these threads mostly idle.
+   */
+  public static ScheduledThreads ofSenders(Path tasks) {
+    return new ScheduledThreads(tasks, "load-[0-9]+", Turn.BEFORE_ALL_OTHERS);
   }
 
   /**

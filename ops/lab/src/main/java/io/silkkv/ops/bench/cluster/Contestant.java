@@ -13,6 +13,7 @@ import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
 import io.silkkv.ops.device.BlockDevice;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -79,8 +80,9 @@ public final class Contestant {
     return system;
   }
 
-  long generatorPid() {
-    return worker.pid();
+  /** Where the kernel shows the generator's threads. */
+  public Path generatorTasks() {
+    return Path.of("/proc", String.valueOf(worker.pid()), "task");
   }
 
   /** Puts every key once. */

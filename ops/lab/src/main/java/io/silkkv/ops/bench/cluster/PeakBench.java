@@ -115,8 +115,7 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
    * Takes CPU from the servers. The generator gets priority, since it would otherwise fall behind.
    */
   private void crowd(Site site, Contestant contestant) throws IOException, InterruptedException {
-    try (Stream<Path> threads =
-        Files.list(Path.of("/proc/" + contestant.generatorPid() + "/task"))) {
+    try (Stream<Path> threads = Files.list(contestant.generatorTasks())) {
       Commands.run(
           Stream.concat(
                   Stream.of("renice", "-n", "-10", "-p"),

@@ -10,7 +10,6 @@ import io.silkkv.ops.bench.report.PeakReport;
 import io.silkkv.ops.device.ScheduledThreads;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +36,7 @@ final class PeakRun implements AutoCloseable {
   private final Consumer<Measurement> measured;
   private final ScheduledThreads loops;
   private final ScheduledThreads compiler;
+  private final ScheduledThreads senders;
   private final @Nullable SilkReplicas replicas;
 
   /** What one stretch of load found. */
@@ -56,9 +56,8 @@ final class PeakRun implements AutoCloseable {
     this.contestant = contestant;
     this.measured = measured.andThen(round -> site.bench().note("%s", PeakReport.line(round)));
     this.loops = site.deviceThreads();
-    this.compiler =
-        site.keepArranged(
-            ScheduledThreads.ofOptimizer(Path.of("/proc", contestant.generatorPid() + "", "task")));
+    this.compiler = site.keepArranged(ScheduledThreads.ofOptimizer(contestant.generatorTasks()));
+    this.senders = site.keepArranged(ScheduledThreads.ofSenders(contestant.generatorTasks()));
     this.replicas = contestant.system() instanceof SilkSystem silk ? silk.replicas() : null;
   }
 
@@ -176,6 +175,7 @@ final class PeakRun implements AutoCloseable {
               .withOption("round", plan.peaks().text())
               .withOption("warm_up_seconds", plan.peaks().warmUpSeconds())
               .withOption("device_threads_run", loops.state())
+              .withOption("generator_sender_threads_run", senders.state())
               .withOption("generator_compiler_threads_run", compiler.state()),
           looks);
     }

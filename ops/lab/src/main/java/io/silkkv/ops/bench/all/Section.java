@@ -45,7 +45,7 @@ public enum Section {
       6,
       "cluster --workload burst --systems silkkv,silkkv-uncounted --fault checkpoint"
           + " --memtable 4MiB --rate 200 --value 16384 --device-limit 10MB/s --prefill 16MB"
-          + " --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
+          + " --peak-seconds 40 --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
   ORDERS(
       10,
       "cluster --workload burst --systems silkkv,silkkv-none --both-orders"

@@ -57,7 +57,7 @@ public final class RosterChanger {
 
   private long seenVersion;
 
-  /** The flushes before each pending split, merge or handover of the map. */
+  /** The flushes before each pending split or merge of the map. */
   private final Map<Record, CompletableFuture<Void>> flushes = new HashMap<>();
 
   /** Those of them that the current tick has asked for. */
@@ -119,6 +119,23 @@ public final class RosterChanger {
     due.clear();
   }
 
+  /**
+   * Proposes the adoption of released shards. Thread-safe, so that the thread which has applied a
+   * release can call it: calls to the shard wait until it is adopted.
+   */
+  public void adoptReleased() {
+    if (!maps.confirmed()) {
+      return;
+    }
+    ShardMap map = maps.map();
+    for (Handover handover : map.handovers()) {
+      Group from = replicas.group(handover.from());
+      if (from != null && released(from, handover.shardId()) != null) {
+        handOver(map, handover);
+      }
+    }
+  }
+
   private void handOver(ShardMap map, Handover handover) {
     Group from = replicas.group(handover.from());
     Group to = replicas.group(handover.to());
@@ -129,12 +146,7 @@ public final class RosterChanger {
     }
     ReleasedShard released = released(from, shardId);
     if (released == null) {
-      Shard shard = Objects.requireNonNull(map.byId(shardId));
-      // A flush may wait for the room that this handover is to make.
-      if (from.founded()
-          && from.shards().contains(shardId)
-          && (!hasRoom.test(shard) || isFlushed(handover, List.of(shard)))
-          && canAdopt(from, to)) {
+      if (from.founded() && from.shards().contains(shardId) && canAdopt(from, to)) {
         propose(map, from, new RosterChange.Release(shardId, handover.id()));
       }
     } else if (released.handoverId() == handover.id() && !to.shards().contains(shardId)) {

@@ -120,7 +120,7 @@ class RosterChangerTest {
     assertThat(proposedTo(source)).as("no leader").isEmpty();
     target.leader = "n2";
     assertThat(proposedTo(source)).as("its leader does not follow the source").isEmpty();
-    assertThat(third.flushes).hasValue(2);
+    assertThat(third.flushes).hasValue(0);
     source.successors = List.of("n2");
     assertThat(proposedTo(source)).containsExactly(new RosterChange.Release(3, HANDING.version()));
   }
@@ -135,6 +135,18 @@ class RosterChangerTest {
     maps.update(HANDING);
     assertThat(proposedTo(target)).containsExactly(ADOPTION);
     target.carried.add(3L);
+    assertThat(proposedTo(target)).isEmpty();
+  }
+
+  @Test
+  void aReleasedShardIsAdoptedWithoutATickAndOnlyOnce() {
+    maps.update(HANDING);
+    target.leader = "n1";
+    target.founded = true;
+    target.changed = new CompletableFuture<>();
+    release();
+    changer.adoptReleased();
+    assertThat(target.changes).containsExactly(ADOPTION);
     assertThat(proposedTo(target)).isEmpty();
   }
 

@@ -1,7 +1,6 @@
 package io.silkkv.raftsm.group;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
-import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -22,6 +21,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +47,9 @@ final class EntryApplier {
 
     /** A new shard has its data on this node. */
     void split(long shardId, long newShardId);
+
+    /** No snapshot may reach this log index before the flush has ended. */
+    void keepLog(long index, CompletableFuture<?> flush);
   }
 
   EntryApplier(Roster roster, ShardStores.Claims stores, Owner owner) {
@@ -180,24 +183,25 @@ final class EntryApplier {
               listed.last(),
               release.handoverId()),
           at);
-      stores.get(listed.shardId()).flushSoon();
     } else if (change instanceof RosterChange.Adopt adopt) {
       Position released = new Position(adopt.term(), adopt.index());
       skip(
           new RosterEntry(
               adopt.shardId(), released.plus(new Position(0, 1)), released.index(), released, 0),
           at);
+      // Not at the release: calls wait from there to here, and the logs need the disk.
+      stores.get(adopt.shardId()).flushSoon();
     } else {
-      drop(listed(((RosterChange.Drop) change).shardId()));
+      drop(listed(((RosterChange.Drop) change).shardId()), at);
     }
   }
 
-  /** No later snapshot waits for the flush that the release began. As a rule it has ended. */
-  private void drop(RosterEntry listed) {
+  /** Later rosters do not list the shard, but its steps stay in the log until it has flushed. */
+  private void drop(RosterEntry listed, Position at) {
     ReplicaStore store = stores.get(listed.shardId());
     if (store.reaches(listed.last().index()) && store.flushed().index() < listed.last().index()) {
       // A store reports its own failures.
-      var unused = store.flush().exceptionally(failure -> LogPosition.NONE).join();
+      owner.keepLog(at.index(), store.flush());
     }
     roster.remove(listed.shardId());
   }

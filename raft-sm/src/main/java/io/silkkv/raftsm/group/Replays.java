@@ -6,6 +6,7 @@ import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -72,6 +73,11 @@ final class Replays {
           @Override
           public void split(long shardId, long newShardId) {
             listener.split(shardId, newShardId);
+          }
+
+          @Override
+          public void keepLog(long index, CompletableFuture<?> flush) {
+            snapshots.keepLog(index, flush);
           }
         });
   }

@@ -9,7 +9,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -47,6 +49,9 @@ public final class Snapshots {
 
   /** Flushes that were asked for here and have not ended, by shard. */
   private final Set<Long> flushing = ConcurrentHashMap.newKeySet();
+
+  /** Running flushes of dropped shards, each with the log index of its drop. */
+  private final Map<CompletableFuture<?>, Long> dropping = new ConcurrentHashMap<>();
 
   /** Rosters that may become the snapshot, oldest first. */
   @GuardedBy("this")
@@ -148,9 +153,16 @@ public final class Snapshots {
     return marks.isEmpty() ? durable : marks.get(marks.size() - 1);
   }
 
+  /** No snapshot reaches this log index before the flush has ended, however it ends. */
+  void keepLog(long index, CompletableFuture<?> flush) {
+    dropping.put(flush, index);
+    var unused = flush.whenComplete((done, failure) -> dropping.remove(flush));
+  }
+
   /** Whether a roster could become the snapshot. Never waits. */
   boolean isFlushed(Roster roster) {
-    if (roster.index() <= durable().index()) {
+    if (roster.index() <= durable().index()
+        || dropping.values().stream().anyMatch(index -> index <= roster.index())) {
       return false;
     }
     Waiver now = waiver;

@@ -2,9 +2,11 @@ package io.silkkv.engine;
 
 import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
+import io.silkkv.engine.checkpoint.PinnedVersion;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.VolumeException;
@@ -31,6 +33,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes one engine directory from checkpoints of disjoint key ranges. Tables inside their part's
@@ -62,8 +65,20 @@ public final class EngineMerge {
    * @param checkpoint made by {@link io.silkkv.engine.api.StorageEngine#checkpoint}; only read
    * @param clockShift how far the new engine's clock is ahead of this part's; its keys keep their
    *     time left
+   * @param pinned null unless the directory is that of an open engine
    */
-  public record Part(Path checkpoint, Slice start, Slice end, long clockShift) {
+  public record Part(
+      Path checkpoint, Slice start, Slice end, long clockShift, @Nullable PinnedTables pinned) {
+    /** One in a checkpoint. */
+    public Part(Path checkpoint, Slice start, Slice end, long clockShift) {
+      this(checkpoint, start, end, clockShift, null);
+    }
+
+    /** One in an open {@link LsmEngine}. The merge fails if that engine is closed meanwhile. */
+    public Part(PinnedTables pinned, Slice start, Slice end, long clockShift) {
+      this(pinned.directory(), start, end, clockShift, pinned);
+    }
+
     /** One whose clock goes on. */
     public Part(Path checkpoint, Slice start, Slice end) {
       this(checkpoint, start, end, 0);
@@ -140,20 +155,38 @@ public final class EngineMerge {
 
   private DirectoryImage fill(List<Part> parts, VersionEdit.Flushed flushed) throws IOException {
     for (Part part : parts) {
-      blobNumbers.clear();
-      StoredState state = StoredState.read(files, part.checkpoint());
-      LogPosition own = state.flushed().position();
-      if (own.sequence() > flushed.position().sequence()) {
-        throw new IllegalArgumentException(
-            flushed.position() + " has a smaller sequence than " + own + " of " + part);
-      }
-      for (int level = 0; level < Levels.COUNT; level++) {
-        for (TableMetadata table : state.levels().tables(level)) {
-          take(part, state.levels(), level, table);
-        }
+      if (part.pinned() == null) {
+        StoredState state = StoredState.read(files, part.checkpoint());
+        takeAll(part, state.levels(), state.flushed().position(), flushed.position());
+      } else {
+        takePinned(part, (PinnedVersion) part.pinned(), flushed.position());
       }
     }
     return new DirectoryImage(flushed, Levels.of(tables), ++lastNumber);
+  }
+
+  private void takePinned(Part part, PinnedVersion pinned, LogPosition merged) throws IOException {
+    try {
+      takeAll(part, pinned.state().version().levels(), pinned.state().flushed().position(), merged);
+    } catch (IOException | RuntimeException e) {
+      pinned.checkOpen();
+      throw e;
+    }
+    pinned.checkOpen();
+  }
+
+  private void takeAll(Part part, Levels levels, LogPosition own, LogPosition merged)
+      throws IOException {
+    if (own.sequence() > merged.sequence()) {
+      throw new IllegalArgumentException(
+          merged + " has a smaller sequence than " + own + " of " + part);
+    }
+    blobNumbers.clear();
+    for (int level = 0; level < Levels.COUNT; level++) {
+      for (TableMetadata table : levels.tables(level)) {
+        take(part, levels, level, table);
+      }
+    }
   }
 
   private void take(Part part, Levels shape, int level, TableMetadata table) throws IOException {

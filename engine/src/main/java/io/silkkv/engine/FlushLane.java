@@ -12,7 +12,9 @@ import io.silkkv.engine.scheduler.IoJob;
 import io.silkkv.engine.scheduler.Lane;
 import io.silkkv.engine.version.TableStore;
 import io.silkkv.engine.version.VersionSet;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -42,6 +44,9 @@ final class FlushLane {
 
   /** The newest rotation that the owner waits for. Written by the engine's writer. */
   private volatile Future<?> awaited = CompletableFuture.completedFuture(LogPosition.NONE);
+
+  /** No flush starts before it has completed. Written by the engine's writer. */
+  private volatile CompletableFuture<?> barrier = CompletableFuture.allOf();
 
   /**
    * The engine whose memtables are flushed.
@@ -95,6 +100,12 @@ final class FlushLane {
     awaited = rotation;
   }
 
+  /** See {@link io.silkkv.engine.api.StorageEngine#flushAfter}. */
+  void waitFor(CompletableFuture<?> condition) {
+    barrier = CompletableFuture.allOf(barrier, condition);
+    var unused = barrier.whenComplete((done, failure) -> slot.request());
+  }
+
   private boolean isExpress() {
     return !awaited.isDone() && queue.waitingBytes() <= EXPRESS_BYTES;
   }
@@ -111,10 +122,13 @@ final class FlushLane {
 
   private void flushNext() {
     PendingFlush next = queue.peek();
-    if (next == null || engine.stopped().getAsBoolean()) {
+    // Read second: a barrier is set before the rotations that it must hold back.
+    CompletableFuture<?> condition = barrier;
+    if (next == null || !condition.isDone() || engine.stopped().getAsBoolean()) {
       return;
     }
     try {
+      var unused = condition.join();
       engine.flushing().accept(next.flushed().position());
       long written = flush(next);
       waitsForRoom = written < 0;
@@ -123,6 +137,9 @@ final class FlushLane {
       }
       count.incrementAndGet();
       bytes.addAndGet(written);
+    } catch (CompletionException e) {
+      engine.failed().accept(Objects.requireNonNullElse(e.getCause(), e));
+      return;
     } catch (RuntimeException | Error e) {
       engine.failed().accept(e);
       return;

@@ -9,6 +9,7 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.EngineStats.StallCause;
 import io.silkkv.engine.api.KeyMetadata;
 import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
@@ -17,6 +18,7 @@ import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.VersionsLostException;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.checkpoint.CheckpointWriter;
+import io.silkkv.engine.checkpoint.PinnedVersion;
 import io.silkkv.engine.compaction.CompactionScheduler;
 import io.silkkv.engine.compaction.LevelTargets;
 import io.silkkv.engine.flush.FlushQueue;
@@ -336,6 +338,11 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public void flushAfter(CompletableFuture<?> condition) {
+    flushes.waitFor(condition);
+  }
+
+  @Override
   public boolean acceptsWrites() {
     StallCause cause = stallCause();
     stalls.note(cause);
@@ -459,6 +466,11 @@ public final class LsmEngine implements StorageEngine {
   }
 
   @Override
+  public PinnedTables pinTables() {
+    return PinnedVersion.of(resources.files(), store.directory(), versions);
+  }
+
+  @Override
   public long bytesIn(Slice start, Slice end) {
     return state.bytesIn(start, end);
   }
@@ -517,7 +529,8 @@ public final class LsmEngine implements StorageEngine {
         flushQueue.waitingBytes(),
         Math.max(0, options.get().memtableBytes() - writer.active().sizeBytes()),
         l0Fill(),
-        deferredFill(levels),
+        // Somebody waits for a trim, so nothing may be deferred.
+        Math.max(deferredFill(levels), compactions.isTrimming() ? 1 : 0),
         compactions.debtBytes(levels));
   }
 

@@ -3,8 +3,11 @@ package io.silkkv.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.EngineIoException;
 import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.PinnedTables;
+import io.silkkv.engine.api.Probe;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
@@ -138,6 +141,45 @@ class EngineMergeTest {
     merge.write(node, TARGET);
     assertThatThrownBy(() -> merge.write(node, TARGET)).isInstanceOf(EngineIoException.class);
     merge.verify(node, TARGET);
+  }
+
+  @Test
+  void pinnedTablesOutlastACompactionButNotTheirEngine() {
+    Shard shard = newShard();
+    shard.churn(40);
+    shard.flush();
+    try (PinnedTables pinned = shard.engine.pinTables()) {
+      var part = new EngineMerge.Part(pinned, Slice.EMPTY, END, 0);
+      Merge merge = new Merge(List.of(part), shard.engine.applied(), new TreeMap<>(shard.expected));
+      shard.churn(60);
+      node.jobs.runAll();
+      merge.write(node, TARGET);
+      merge.verify(node, TARGET);
+
+      shard.engine.close();
+      assertThatThrownBy(() -> merge.write(node, newDirectory()))
+          .isInstanceOf(EngineClosedException.class);
+    }
+  }
+
+  @Test
+  void linkedTablesKeepTheirCachedBlocksUntilTheLastEngineCloses() {
+    Shard parent = newShard();
+    parent.write(new WriteBatch().put(MIDDLE, Slice.utf8("in a blob file".repeat(9))));
+    Path copy = parent.checkpoint();
+    VersionedValue value = parent.engine.get(MIDDLE);
+    Shard child = new Shard(copy, parent.expected);
+    var part = new EngineMerge.Part(child.checkpoint(), Slice.EMPTY, END);
+    new Merge(List.of(part), child.engine.applied(), child.expected).write(node, TARGET);
+    Shard merged = new Shard(TARGET, child.expected);
+
+    for (Shard shard : List.of(parent, child, merged)) {
+      assertThat(shard.engine.probe(MIDDLE)).isEqualTo(new Probe.Found(value));
+      shard.engine.close();
+    }
+    try (StorageEngine again = new Shard(TARGET, child.expected).engine) {
+      assertThat(again.probe(MIDDLE)).isEqualTo(new Probe.Unknown());
+    }
   }
 
   private Merge threeTablesEach() {

@@ -67,6 +67,15 @@ public interface StorageEngine extends AutoCloseable {
   CompletableFuture<LogPosition> rotate(byte[] attachment);
 
   /**
+   * Starts no flush until a condition has completed. Writes and rotations go on, and no thread
+   * waits. If the condition fails, the next flush fails the engine with that cause. The owner
+   * serializes this call with its writes.
+   */
+  default void flushAfter(CompletableFuture<?> condition) {
+    throw new UnsupportedOperationException("this engine cannot delay its flushes");
+  }
+
+  /**
    * Whether a leader should admit new writes: false while memtable memory is used up or too many L0
    * files wait for compaction. Advisory; {@link #write} works regardless.
    */
@@ -181,8 +190,17 @@ public interface StorageEngine extends AutoCloseable {
   LogPosition checkpoint(Path target);
 
   /**
+   * Keeps the files of the durable state in place, so that a merge needs no checkpoint of them.
+   *
+   * @throws CorruptionException when one of them is missing
+   */
+  default PinnedTables pinTables() {
+    throw new UnsupportedOperationException("this engine has no tables to pin");
+  }
+
+  /**
    * Compacts away the tables that reach beyond {@code [start, end)}, where all keys must be deleted
-   * and flushed. A merge then only links files.
+   * and flushed. A merge then only links files. The node defers no compaction meanwhile.
    *
    * @return completes when that is done, cannot be done now, or has taken a minute; never
    *     exceptionally

@@ -1,7 +1,7 @@
 package io.silkkv.engine.cache;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -66,7 +66,7 @@ public final class BlockCache {
   @GuardedBy("lock")
   private final EvictionOrder meta;
 
-  private final AtomicLong lastId = new AtomicLong();
+  private final CacheIds ids = new CacheIds();
   private final RecentlyMade made = new RecentlyMade(MOST_MADE);
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
@@ -98,7 +98,22 @@ public final class BlockCache {
 
   /** A number for a file just opened; unlike file names it is unique in the whole node. */
   public long newId() {
-    return lastId.incrementAndGet();
+    return ids.next();
+  }
+
+  /**
+   * A number that all open hard links of a file share, and with it their blocks.
+   *
+   * @param identity equal only for links of one file; null when that is not known
+   */
+  public long sharedId(@Nullable Object identity) {
+    return identity == null ? ids.next() : ids.acquire(identity);
+  }
+
+  /** A reader is done with a number of either kind. Returns false while others still use it. */
+  @CanIgnoreReturnValue
+  public boolean releaseId(long cacheId) {
+    return ids.release(cacheId);
   }
 
   /**

@@ -101,8 +101,8 @@ public final class CompactionScheduler {
   /** Replaced as a whole by {@link #reclaim}. */
   private volatile Set<Long> reclaimable = Set.of();
 
-  @GuardedBy("lock")
-  private @Nullable Trim trim;
+  /** Written under the lock. */
+  private volatile @Nullable Trim trim;
 
   /** What had been written at the last heartbeat. Used by its thread only. */
   private long notedBytes;
@@ -170,7 +170,7 @@ public final class CompactionScheduler {
     }
     slots.addAll(levelZeroSlots);
     for (int i = 0; i < first.maxDeepJobs(); i++) {
-      slots.add(jobs.slot(Lane.DEEP, () -> runNext(this::pickDeeper)));
+      slots.add(jobs.slot(Lane.DEEP, () -> runNext(this::pickDeeper), () -> isTrimming() ? 1 : 0));
     }
   }
 
@@ -261,9 +261,15 @@ public final class CompactionScheduler {
       trim =
           new Trim(start.copy(), end.copy(), clock.instant().getEpochSecond() + TRIM_SECONDS, over);
     }
+    callbacks.io().changed();
     request();
     endTrim();
     return over.copy();
+  }
+
+  /** Whether somebody waits for a {@link #trim}. Takes no lock. */
+  public boolean isTrimming() {
+    return trim != null;
   }
 
   /**
@@ -285,6 +291,7 @@ public final class CompactionScheduler {
         trim = ending.equals(trim) ? null : trim;
       }
       ending.over().complete(null);
+      callbacks.io().changed();
     }
   }
 

@@ -3,6 +3,7 @@ package io.silkkv.engine.io;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file operations that SilkKV needs. Durability is explicit: the bytes of a file survive a
@@ -52,6 +53,14 @@ public interface FileSystem {
 
   /** Size of a file in bytes. */
   long size(Path file) throws IOException;
+
+  /**
+   * A value that is equal for all hard links of a finished file, and for no other file while that
+   * one exists. Null when the file system cannot tell.
+   */
+  default @Nullable Object identity(Path file) throws IOException {
+    return null;
+  }
 
   /** Bytes that may still be written to the volume of a directory; 0 when that cannot be told. */
   long freeBytes(Path directory);

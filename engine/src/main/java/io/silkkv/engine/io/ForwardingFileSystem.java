@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Passes every operation on to other files. Whoever adds something to a file system extends it and
@@ -64,6 +65,11 @@ public abstract class ForwardingFileSystem implements FileSystem {
   @Override
   public boolean exists(Path path) throws IOException {
     return target.exists(path);
+  }
+
+  @Override
+  public @Nullable Object identity(Path file) throws IOException {
+    return target.identity(file);
   }
 
   @Override

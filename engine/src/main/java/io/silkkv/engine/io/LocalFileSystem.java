@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -167,6 +168,15 @@ public final class LocalFileSystem implements FileSystem {
   @Override
   public boolean exists(Path path) {
     return Files.exists(path);
+  }
+
+  @Override
+  public @Nullable Object identity(Path file) throws IOException {
+    BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+    // The number of an inode alone could come back, after a file was deleted under its reader.
+    return found.fileKey() == null
+        ? null
+        : List.of(found.fileKey(), found.lastModifiedTime(), found.size());
   }
 
   @Override

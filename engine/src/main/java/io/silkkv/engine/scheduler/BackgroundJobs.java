@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Runs background work of all engines of a node. Work is announced through a {@link Slot}, one per
  * engine and kind: a slot is queued at most once and never runs twice at a time, so a queue is
  * never longer than the number of slots and needs no other bound. The most urgent slot of a lane
- * goes first, and among those the one that has waited longest. The flush lane has one more thread
+ * goes first, and among those the one that has waited longest. The flush lane has two more threads
  * for <em>express</em> runs, which are short and must not wait for long ones.
  *
  * <p>Three modes: {@link #threads} for use; {@link #inline}, where the thread that asks does the
@@ -49,6 +49,9 @@ public final class BackgroundJobs implements AutoCloseable {
 
   /** So many slots, or a whole queue, may go before another until it is one step more urgent. */
   private static final int PASSES_PER_STEP = 4;
+
+  /** A merge waits for the flushes of two engines. */
+  private static final int EXPRESS_THREADS = 2;
 
   private final Mode mode;
   private final ReentrantLock lock = new ReentrantLock();
@@ -81,9 +84,9 @@ public final class BackgroundJobs implements AutoCloseable {
         addThread(lane, Integer.toString(i), false, onStart);
       }
     }
-    if (mode == Mode.THREADS) {
+    for (int i = 0; mode == Mode.THREADS && i < EXPRESS_THREADS; i++) {
       // Requests wait for these runs, so the thread does not give way to them.
-      addThread(Lane.FLUSH, "express", true, lane -> {});
+      addThread(Lane.FLUSH, "express-" + i, true, lane -> {});
     }
   }
 

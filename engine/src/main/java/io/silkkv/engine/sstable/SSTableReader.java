@@ -84,7 +84,8 @@ public final class SSTableReader implements AutoCloseable {
    * when opening fails it is closed.
    *
    * @param name path of the file, for messages
-   * @param cacheId number from {@link BlockCache#newId} that no other open file has
+   * @param cacheId number from {@link BlockCache#newId} or {@link BlockCache#sharedId}; the reader
+   *     releases it
    * @param why class of the reads that opening takes
    * @throws CorruptionException when the file is no table, or a damaged one
    * @throws io.silkkv.engine.api.FormatTooNewException when a newer release wrote it
@@ -107,6 +108,7 @@ public final class SSTableReader implements AutoCloseable {
     try {
       return new SSTableReader(blocks, cacheId, cache, why, listing);
     } catch (EngineException e) {
+      cache.releaseId(cacheId);
       try {
         blocks.close();
       } catch (EngineException closing) {
@@ -346,6 +348,11 @@ public final class SSTableReader implements AutoCloseable {
    */
   @Override
   public void close() {
+    if (!cache.releaseId(cacheId)) {
+      // Another engine reads the same file through a hard link.
+      file.close();
+      return;
+    }
     BlockIterator entries = new BlockIterator(file.name());
     try {
       for (int at = 0; at < top.size(); at++) {

@@ -51,6 +51,10 @@ public final class TableStore {
     this.tableMemory = tableMemory;
   }
 
+  public Path directory() {
+    return directory;
+  }
+
   /** Whether a table is laid out as one that would be written to a place now. */
   public boolean fits(TableFile table, Tier tier) {
     // An ingested table is compressed for the last level, and passes the others as it is.
@@ -196,8 +200,10 @@ public final class TableStore {
   }
 
   private SSTableReader read(Path path, long bytes, SSTableReader.Listing listing, IoClass why) {
+    Object identity;
     ReadableFile file;
     try {
+      identity = files.identity(path);
       file = files.openUncached(path);
     } catch (NoSuchFileException e) {
       throw new CorruptionException(
@@ -210,7 +216,8 @@ public final class TableStore {
       throw new CorruptionException(
           path.toString(), -1, "it has " + file.size() + " bytes, the manifest says " + bytes);
     }
-    return SSTableReader.open(file, path.toString(), cache.newId(), cache, why, listing);
+    long cacheId = cache.sharedId(identity);
+    return SSTableReader.open(file, path.toString(), cacheId, cache, why, listing);
   }
 
   private Path path(long number) {

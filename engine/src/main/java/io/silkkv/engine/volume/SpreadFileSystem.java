@@ -155,6 +155,12 @@ public final class SpreadFileSystem extends ForwardingFileSystem {
   }
 
   @Override
+  public @Nullable Object identity(Path file) throws IOException {
+    UUID id = Reference.read(first, file);
+    return id == null ? first.identity(file) : id;
+  }
+
+  @Override
   public long size(Path file) throws IOException {
     UUID id = Reference.read(first, file);
     if (id == null) {

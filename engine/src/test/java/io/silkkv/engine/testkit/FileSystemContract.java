@@ -63,6 +63,17 @@ public abstract class FileSystemContract {
   }
 
   @Test
+  void onlyHardLinksShareAnIdentity() throws IOException {
+    files.create(home.resolve("a"), IoClass.FLUSH).close();
+    files.create(home.resolve("other"), IoClass.FLUSH).close();
+    Object identity = files.identity(home.resolve("a"));
+    files.link(home.resolve("a"), home.resolve("link"));
+
+    assertThat(files.identity(home.resolve("link"))).isEqualTo(identity);
+    assertThat(files.identity(home.resolve("other"))).isNotEqualTo(identity);
+  }
+
+  @Test
   void writesOnlyTheRemainingBytesOfABuffer() throws IOException {
     ByteBuffer part = ByteBuffer.wrap("xxabcxx".getBytes(UTF_8)).position(2).limit(5);
     try (WritableFile file = files.create(home.resolve("a"), IoClass.FLUSH)) {

@@ -195,6 +195,13 @@ public final class MemFileSystem implements FileSystem {
   }
 
   @Override
+  public Object identity(Path file) throws IOException {
+    synchronized (lock) {
+      return fileAt(file);
+    }
+  }
+
+  @Override
   public long size(Path file) throws IOException {
     synchronized (lock) {
       return fileAt(file).size();

@@ -139,9 +139,14 @@ public final class GroupReplica implements Group {
         new RosterChange.Adopt(listed.shardId(), listed.last().term(), listed.last().index()));
   }
 
+  @Override
+  public boolean prepare(RosterChange change) {
+    return hosted().preparations().prepare(change);
+  }
+
   /**
-   * Changes the shards that the group carries, at its leader. Flush a shard before it is divided or
-   * merged, or calls wait for that too. May be repeated.
+   * Changes the shards that the group carries, at its leader. {@link #prepare} a split or merge
+   * first, or calls wait for that work too. May be repeated.
    *
    * @param mapVersion of the shard map that asks for it
    * @return false for a repeat, and when the group has made a change of a newer map. Fails with a

@@ -307,7 +307,9 @@ public final class ReplicaServer implements AutoCloseable {
   private @Nullable CheckpointSource checkpointSource(long shardId) {
     ReplicaStore store = stores.find(shardId);
     ShardReplica replica = open.shard(shardId);
-    return store == null
+    boolean served = replica != null && replica.group().serves(shardId);
+    // A copy of an early child would lack its mark.
+    return store == null || (store.isEarly() && !served)
         ? null
         : new CheckpointSource(
             store.engine(),

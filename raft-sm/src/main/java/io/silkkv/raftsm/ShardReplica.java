@@ -221,6 +221,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public CompletableFuture<Void> readBarrier() {
     GroupReplica now = group;
+    if (now.leads() && !now.serves(shardId())) {
+      // No quorum round would change that, and reads that wait for a merge ask again and again.
+      return CompletableFuture.failedFuture(GroupReplica.notServed(shardId()));
+    }
     return now.readBarrier(name)
         .thenRun(
             () -> {

@@ -574,7 +574,9 @@ class SharedGroupsTest {
   private static void assertNoRead(ShardReplica replica) {
     assertThat(replica.canReadNow()).isFalse();
     assertThat(replica.fresherThan(Duration.ofHours(1))).isFalse();
-    assertNotReady(replica.readBarrier());
+    CompletableFuture<Void> barrier = replica.readBarrier();
+    assertThat(barrier).as("refused without a quorum round").isDone();
+    assertNotReady(barrier);
   }
 
   private static void assertNotReady(CompletableFuture<?> call) {

@@ -230,7 +230,7 @@ public final class ControlPlane implements AutoCloseable {
         keeper,
         joiner,
         new GroupChanger(settings.self().peerId(), maps, replicas, peers, services::readMap),
-        soon -> new RosterChanger(maps, replicas, hasRoom, services::refreshMap, loop.lane(), soon),
+        soon -> new RosterChanger(maps, replicas, hasRoom, services::refreshMap, soon),
         new SoloSplitter(maps, replicas, hasRoom),
         new Coordinator(maps, writer, peers, placer, loop.lane(), loop.nanoTime()),
         turns,

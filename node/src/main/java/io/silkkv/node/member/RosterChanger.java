@@ -8,24 +8,17 @@ import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
 import io.silkkv.raftsm.replica.Group;
-import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Merge;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +37,6 @@ public final class RosterChanger {
   private final ReplicaDirectory replicas;
   private final Predicate<Shard> hasRoom;
   private final Runnable refreshMap;
-  private final Executor flushing;
   private final Runnable tickSoon;
 
   private record Proposal(long group, RosterChange change) {}
@@ -57,16 +49,9 @@ public final class RosterChanger {
 
   private long seenVersion;
 
-  /** The flushes before each pending split or merge of the map. */
-  private final Map<Record, CompletableFuture<Void>> flushes = new HashMap<>();
-
-  /** Those of them that the current tick has asked for. */
-  private final Set<Record> due = new HashSet<>();
-
   /**
    * @param hasRoom whether no disk that holds a shard is full
    * @param refreshMap reads the map again soon
-   * @param flushing begins flushes, which may wait for an entry that is being applied
    * @param tickSoon has {@link #tick} called again in a few milliseconds
    */
   public RosterChanger(
@@ -74,13 +59,11 @@ public final class RosterChanger {
       ReplicaDirectory replicas,
       Predicate<Shard> hasRoom,
       Runnable refreshMap,
-      Executor flushing,
       Runnable tickSoon) {
     this.maps = maps;
     this.replicas = replicas;
     this.hasRoom = hasRoom;
     this.refreshMap = refreshMap;
-    this.flushing = flushing;
     this.tickSoon = tickSoon;
   }
 
@@ -115,8 +98,6 @@ public final class RosterChanger {
         propose(map, group, new RosterChange.Found(shards));
       }
     }
-    flushes.keySet().retainAll(due);
-    due.clear();
   }
 
   /**
@@ -178,18 +159,16 @@ public final class RosterChanger {
 
   private void divide(ShardMap map, Group group, Shard shard) {
     Split split = split(shard);
-    if (canMake(group, List.of(shard), split.newShardId())
-        && isFlushed(Objects.requireNonNull(shard.split()), List.of(shard))) {
-      propose(map, group, new RosterChange.Divide(shard.shardId(), split));
+    if (canMake(group, List.of(shard), split.newShardId())) {
+      prepareAndPropose(map, group, new RosterChange.Divide(shard.shardId(), split));
     }
   }
 
   private void merge(ShardMap map, Group group, Merge merge) {
     Shard left = Objects.requireNonNull(map.byId(merge.left()));
     Shard right = Objects.requireNonNull(map.byId(merge.right()));
-    if (canMake(group, List.of(left, right), merge.newShardId())
-        && isFlushed(merge, List.of(left, right))) {
-      propose(
+    if (canMake(group, List.of(left, right), merge.newShardId())) {
+      prepareAndPropose(
           map,
           group,
           new RosterChange.Merge(
@@ -202,6 +181,15 @@ public final class RosterChanger {
     }
   }
 
+  private void prepareAndPropose(ShardMap map, Group group, RosterChange change) {
+    if (group.prepare(change)) {
+      propose(map, group, change);
+    } else if (group.leads()) {
+      // No event tells when the followers are prepared.
+      tickSoon.run();
+    }
+  }
+
   /** Whether a new shard can be made from others now. */
   private boolean canMake(Group group, List<Shard> sources, long newShardId) {
     List<Long> carried = group.shards();
@@ -209,50 +197,6 @@ public final class RosterChanger {
     return !carried.contains(newShardId)
         && sources.stream().map(Shard::shardId).allMatch(carried::contains)
         && (sources.size() == 1 || sources.stream().allMatch(hasRoom));
-  }
-
-  /**
-   * Leader and followers flush beforehand, so that little is left to do when the entry is applied.
-   */
-  private boolean isFlushed(Record change, List<Shard> shards) {
-    due.add(change);
-    return flushes.computeIfAbsent(change, unused -> prepare(shards)).isDone();
-  }
-
-  /** A failure counts as done: this only saves time, and the engine reports its own faults. */
-  private CompletableFuture<Void> prepare(List<Shard> sources) {
-    CompletableFuture<Void> all = flush(sources);
-    if (sources.size() > 1) {
-      // A merge would rewrite what a split has left in their tables, while their calls wait.
-      all =
-          all.thenCompose(
-              flushed ->
-                  onEach(
-                      sources,
-                      (replica, shard) -> replica.engine().trim(slice(shard.start()), end(shard))));
-    }
-    // Writes have gone on meanwhile.
-    all = all.thenCompose(done -> flush(sources));
-    var unused = all.whenComplete((done, failure) -> tickSoon.run());
-    return all;
-  }
-
-  private CompletableFuture<Void> flush(List<Shard> shards) {
-    return onEach(shards, (replica, shard) -> replica.flush());
-  }
-
-  private CompletableFuture<Void> onEach(
-      List<Shard> shards, BiFunction<Replica, Shard, CompletableFuture<?>> step) {
-    List<CompletableFuture<?>> steps = new ArrayList<>();
-    for (Shard shard : shards) {
-      Replica replica = replicas.replica(shard.shardId());
-      if (replica != null) {
-        steps.add(
-            CompletableFuture.completedFuture(replica)
-                .thenComposeAsync(each -> step.apply(each, shard), flushing));
-      }
-    }
-    return CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new));
   }
 
   /** Does nothing at a follower. */

@@ -45,7 +45,6 @@ class RosterChangerTest {
           new FakeReplicas().add(source.on("n1")).add(third.on("n1")).add(target.on("n1")),
           shard -> room,
           () -> refreshes++,
-          Runnable::run,
           () -> retries++);
 
   private List<RosterChange> proposedTo(FakeShard group) {
@@ -73,28 +72,31 @@ class RosterChangerTest {
   }
 
   @Test
-  void everyReplicaFlushesTwiceBeforeTheLeaderSplits() {
+  void everyReplicaPreparesBeforeTheLeaderSplits() {
+    var divide = new RosterChange.Divide(3, new Split(6, Slice.utf8("k"), Slice.utf8("n")));
     maps.update(Splitting.plan(MAP, 3, ByteString.copyFromUtf8("k")));
+    source.prepared = false;
     assertThat(proposedTo(source)).isEmpty();
-    assertThat(third.flushes).hasValue(2);
+    assertThat(source.preparing).containsExactly(divide);
+    assertThat(retries).as("a follower does not poll").isZero();
+
     source.leader = "n1";
-    assertThat(proposedTo(source))
-        .containsExactly(
-            new RosterChange.Divide(3, new Split(6, Slice.utf8("k"), Slice.utf8("n"))));
+    assertThat(proposedTo(source)).isEmpty();
+    assertThat(retries).isOne();
+    source.prepared = true;
+    assertThat(proposedTo(source)).containsExactly(divide);
     source.carried.add(6L);
     assertThat(proposedTo(source)).isEmpty();
-    assertThat(third.flushes).hasValue(2);
   }
 
   @Test
-  void aMergeWaitsForTheTrimOfItsPartsAndAnotherFlush() {
+  void aMergeWaitsForItsPreparation() {
     maps.update(Merging.plan(MAP, 2, 3));
     source.leader = "n1";
-    third.engine.trimmed = new CompletableFuture<>();
+    source.prepared = false;
     assertThat(proposedTo(source)).isEmpty();
-    third.engine.trimmed.complete(null);
+    source.prepared = true;
     assertThat(proposedTo(source)).hasSize(1);
-    assertThat(third.flushes).hasValue(2);
   }
 
   @Test

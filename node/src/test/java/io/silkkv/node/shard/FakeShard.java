@@ -27,6 +27,7 @@ import io.silkkv.raftsm.transaction.Locks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -109,6 +110,11 @@ public final class FakeShard {
 
   /** Roster changes that were proposed; they have no effect. */
   public final List<RosterChange> changes = new ArrayList<>();
+
+  /** Those that it was asked to prepare, and what it answers. */
+  public final Set<RosterChange> preparing = new HashSet<>();
+
+  public volatile boolean prepared = true;
 
   /** Answers them. */
   public volatile CompletableFuture<Boolean> changed = CompletableFuture.completedFuture(true);
@@ -243,6 +249,12 @@ public final class FakeShard {
     @Override
     public List<ReleasedShard> released() {
       return released;
+    }
+
+    @Override
+    public boolean prepare(RosterChange change) {
+      preparing.add(change);
+      return prepared;
     }
 
     @Override

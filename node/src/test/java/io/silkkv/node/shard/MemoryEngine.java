@@ -130,14 +130,6 @@ public final class MemoryEngine implements StorageEngine {
     return new byte[0];
   }
 
-  /** What each trim returns. */
-  public volatile CompletableFuture<Void> trimmed = CompletableFuture.completedFuture(null);
-
-  @Override
-  public CompletableFuture<Void> trim(Slice start, Slice end) {
-    return trimmed;
-  }
-
   @Override
   public LogPosition checkpoint(Path target) {
     return LogPosition.NONE;

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One machine of a simulated cluster: its disks, and the product's code in its present process. */
@@ -132,6 +133,18 @@ final class SimulatedNode {
     if (host != null) {
       files.crashAtMutation(world.random().nextInt(1, 40));
     }
+  }
+
+  /** Sees each file operation of the present process, and cuts the power after one that fits. */
+  void cutPowerAfter(Predicate<FaultInjectingFileSystem.Call> last) {
+    FaultInjectingFileSystem mounted = files;
+    mounted.failWhen(
+        call -> {
+          if (last.test(call)) {
+            mounted.crashAtMutation(1);
+          }
+          return false;
+        });
   }
 
   /** Restarts on another disk, and returns the one that it had. */

@@ -129,9 +129,13 @@ class UpgradeIT {
         install(current);
         for (String node : cluster.local().spec().nodeIds()) {
           assertThat(map(cluster).featureLevel()).as("beside an old node").isEqualTo(6);
+          // The node stops in the middle of this split, and the next build goes on with it.
+          long parent = beginSplit(cluster, node + "-during");
           stop(cluster, node);
           cluster.restart(node);
+          awaitRest(cluster, parent, load);
           leadAndServeAShortLivedClient(cluster, node);
+          splitAndMerge(cluster, node + "-upgraded", load);
           load.assertGoesOn();
           sample.assertWhole();
         }
@@ -239,6 +243,22 @@ class UpgradeIT {
     long group = cluster.admin().handOver(merged, AdminClient.NEW_GROUP);
     awaitRest(cluster, merged, load);
     assertThat(map(cluster).byId(merged).groupNumber()).isEqualTo(group);
+  }
+
+  /** Returns the id of the parent. */
+  private static long beginSplit(TestCluster cluster, String key) {
+    ByteString at = ByteString.copyFromUtf8(key);
+    long parent = map(cluster).find(at).shardId();
+    cluster.admin().splitShard(parent, at);
+    return parent;
+  }
+
+  private static void splitAndMerge(TestCluster cluster, String key, ReleaseLoad load)
+      throws IOException {
+    long parent = beginSplit(cluster, key);
+    awaitRest(cluster, parent, load);
+    cluster.admin().mergeShards(parent, map(cluster).find(ByteString.copyFromUtf8(key)).shardId());
+    awaitRest(cluster, parent, load);
   }
 
   private static void awaitRest(TestCluster cluster, long shard, ReleaseLoad load)

@@ -35,6 +35,7 @@ final class EntryApplier {
 
   private final Roster roster;
   private final ShardStores.Claims stores;
+  private final Map<Long, ReplicaStore> earlyChildren;
   private final Owner owner;
 
   /** Who runs an applier. */
@@ -52,9 +53,17 @@ final class EntryApplier {
     void keepLog(long index, CompletableFuture<?> flush);
   }
 
-  EntryApplier(Roster roster, ShardStores.Claims stores, Owner owner) {
+  /**
+   * @param earlyChildren by the id of the parent, whose steps they are offered until its next split
+   */
+  EntryApplier(
+      Roster roster,
+      ShardStores.Claims stores,
+      Map<Long, ReplicaStore> earlyChildren,
+      Owner owner) {
     this.roster = roster;
     this.stores = stores;
+    this.earlyChildren = earlyChildren;
     this.owner = owner;
   }
 
@@ -142,6 +151,10 @@ final class EntryApplier {
       return null;
     }
     CommandResult result = stores.ingest(entry, at.index(), listed.step(at));
+    ReplicaStore child = earlyChildren.get(listed.shardId());
+    if (child != null) {
+      stores.mirrorIngest(entry, child, listed.step(at));
+    }
     passed(listed, at);
     return result;
   }
@@ -223,23 +236,19 @@ final class EntryApplier {
     }
   }
 
-  /** The parent gives up the keys only once the child has them durably. */
   private void divide(LogEntry.Change entry, RosterEntry listed, Split split, Position at)
       throws IOException {
     long before = listed.last().index();
-    ReplicaStore child = stores.get(split.newShardId());
-    if (child.applied().index() < before) {
-      stores.newShards().copy(stores.get(listed.shardId()), before, child);
-    }
-    boolean made = false;
-    if (child.applied().index() >= before) {
-      made =
-          offer(listed, new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split), at)
-              != null;
-    } else {
-      passed(listed, at);
-    }
-
+    earlyChildren.remove(listed.shardId());
+    boolean made =
+        stores
+            .newShards()
+            .split(
+                stores.get(listed.shardId()),
+                stores.get(split.newShardId()),
+                new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split),
+                listed.step(at));
+    passed(listed, at);
     offer(
         new RosterEntry(split.newShardId(), listed.offset(), before, listed.last(), 0),
         ShardEntry.trim(entry.leaderMillis(), entry.sessionBytes(), split.at()),
@@ -276,6 +285,10 @@ final class EntryApplier {
   @CanIgnoreReturnValue
   private @Nullable List<CommandResult> offer(RosterEntry listed, ShardEntry entry, Position at) {
     List<CommandResult> results = stores.get(listed.shardId()).apply(entry, listed.step(at));
+    ReplicaStore child = earlyChildren.get(listed.shardId());
+    if (child != null) {
+      var unused = child.apply(entry, listed.step(at).mirror());
+    }
     passed(listed, at);
     return results;
   }

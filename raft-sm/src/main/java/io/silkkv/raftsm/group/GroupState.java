@@ -3,6 +3,7 @@ package io.silkkv.raftsm.group;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -53,6 +55,9 @@ public final class GroupState implements AutoCloseable {
   /** Claimed shards without a roster entry, and an index from which on they had none. */
   @GuardedBy("lock")
   private final Map<Long, Long> left = new HashMap<>();
+
+  /** By the id of the parent. Added under the lock, and gone before the roster passes the split. */
+  private final Map<Long, ReplicaStore> earlyChildren = new ConcurrentHashMap<>();
 
   @GuardedBy("storing")
   private boolean storeFailed;
@@ -97,7 +102,7 @@ public final class GroupState implements AutoCloseable {
     this.roster = start.roster();
     this.passed = passed;
     this.snapshots = new Snapshots(start, stores, setup);
-    this.replays = new Replays(stores, snapshots, log, this::settledIndex, listener);
+    this.replays = new Replays(stores, earlyChildren, snapshots, log, this::settledIndex, listener);
     this.applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
     this.replaying = new Chore(setup.replays());
     this.snapshotting = new Chore(setup.snapshots());
@@ -240,6 +245,7 @@ public final class GroupState implements AutoCloseable {
       synchronized (lock) {
         if (received.index() > roster.index()) {
           installs.incrementAndGet();
+          earlyChildren.clear();
           roster = received.copy();
           applier = replays.applier(roster, () -> snapshots.newest().roster(), false);
         }
@@ -273,6 +279,26 @@ public final class GroupState implements AutoCloseable {
       replayFailed(failure);
       return 0;
     }
+  }
+
+  /**
+   * Offers an early child the steps of its parent: those since a roster, and then each new one.
+   * Does nothing unless the split is still to come.
+   */
+  public void mirror(RosterChange.Divide divide, ReplicaStore child, Roster from) {
+    long parent = divide.shardId();
+    synchronized (lock) {
+      if (closed || !serves(parent) || !stores.get(parent).holds(divide.split().at())) {
+        return;
+      }
+      earlyChildren.put(parent, child);
+    }
+    long unused = catchUp(child.shardId(), from);
+  }
+
+  /** Never waits. */
+  public void stopMirroring(long childId) {
+    earlyChildren.values().removeIf(child -> child.shardId() == childId);
   }
 
   /**

@@ -24,6 +24,7 @@ final class Replays {
   private static final Logger LOG = LoggerFactory.getLogger(Replays.class);
 
   private final ShardStores.Claims stores;
+  private final Map<Long, ReplicaStore> earlyChildren;
   private final Snapshots snapshots;
   private final LogTail log;
   private final LongSupplier appliedIndex;
@@ -43,11 +44,13 @@ final class Replays {
    */
   Replays(
       ShardStores.Claims stores,
+      Map<Long, ReplicaStore> earlyChildren,
       Snapshots snapshots,
       LogTail log,
       LongSupplier appliedIndex,
       GroupListener listener) {
     this.stores = stores;
+    this.earlyChildren = earlyChildren;
     this.snapshots = snapshots;
     this.log = log;
     this.appliedIndex = appliedIndex;
@@ -59,6 +62,7 @@ final class Replays {
     return new EntryApplier(
         roster,
         stores,
+        earlyChildren,
         new EntryApplier.Owner() {
           @Override
           public void missed(long shardId, long needs) {

@@ -12,6 +12,7 @@ import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.group.StartingRoster;
+import io.silkkv.raftsm.prepare.Preparations;
 import io.silkkv.raftsm.repair.CheckpointDownload;
 import io.silkkv.raftsm.repair.GroupFetch;
 import io.silkkv.raftsm.repair.GroupRepair;
@@ -53,6 +54,7 @@ public final class HostedGroup {
   private final Newcomers newcomers;
   private final GroupRepair repair;
   private final CheckpointDownload download;
+  private final Preparations preparations;
 
   /**
    * @param passed the entry after which the log goes on
@@ -92,10 +94,22 @@ public final class HostedGroup {
             member::votes,
             environment.threads().apply(ReplicaThreads.Work.CHECKPOINT_INSTALL),
             environment.later());
+    this.preparations =
+        new Preparations(
+            state,
+            environment.stores(),
+            member,
+            environment.copies(),
+            environment.threads().apply(ReplicaThreads.Work.PREPARE),
+            environment.nanoTime());
   }
 
   public GroupState state() {
     return state;
+  }
+
+  public Preparations preparations() {
+    return preparations;
   }
 
   public GroupRepair repair() {
@@ -108,7 +122,8 @@ public final class HostedGroup {
     return new Progress(
         state.isWhole() ? index : -1,
         repair.status().phase() != RepairStatus.Phase.HEALTHY,
-        state.roster().founded() && state.isCurrent() ? state.passed() : -1);
+        state.roster().founded() && state.isCurrent() ? state.passed() : -1,
+        preparations.prepared());
   }
 
   /** As {@link GroupMember#changeMembers}; new voters also need all shards. */
@@ -197,6 +212,7 @@ public final class HostedGroup {
     state.tick(() -> !holdsLog() && mayPurge.getAsBoolean());
     repair.tick();
     newcomers.tick();
+    preparations.tick();
   }
 
   /**
@@ -214,6 +230,7 @@ public final class HostedGroup {
   /** What was flushed before a stop is not replayed after it. */
   public void close() {
     download.close();
+    preparations.close();
     if (!state.isClosed() && mayPurge.getAsBoolean()) {
       state.snapshot();
     }

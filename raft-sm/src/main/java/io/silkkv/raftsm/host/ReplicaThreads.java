@@ -28,6 +28,7 @@ public final class ReplicaThreads implements AutoCloseable {
     CHECKPOINT_INSTALL(4),
     REPAIR(1),
     LOG_REPLAY(2),
+    PREPARE(2),
     LOG_RECLAIM(1),
     SNAPSHOT(1),
     EXPIRY(Math.max(1, Runtime.getRuntime().availableProcessors() / 8)),

@@ -19,6 +19,7 @@ import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.ratis.log.LogDirectory;
 import io.silkkv.raftsm.recover.KnownRanges.Range;
+import io.silkkv.raftsm.shard.EarlyMark;
 import io.silkkv.raftsm.shard.EngineOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
 import io.silkkv.raftsm.shard.ShardStores;
@@ -176,6 +177,10 @@ public final class Salvage {
       groups.forEach(group -> group.vouchFor(copy));
       if (has.sequence() == 0 && copy.getGroup() == 0) {
         // It stands in for files that are lost, or that never arrived.
+        return;
+      }
+      if (copy.getGroup() == 0 && new EarlyMark(disk.files(), directory).exists()) {
+        // The log does not reach its split, and its parent has newer writes.
         return;
       }
       if (shardId != META) {

@@ -76,6 +76,15 @@ public interface Group {
   List<ReleasedShard> released();
 
   /**
+   * Starts the disk work of a split or merge, so that calls need not wait for it. Call it at every
+   * replica, and at the leader again and again. Never waits. The id of a new shard must never be
+   * used for another change.
+   *
+   * @return at the leader, whether to propose the change now
+   */
+  boolean prepare(RosterChange change);
+
+  /**
    * Changes the roster, at the leader. Completes with false for a repeat or a refusal; fails with
    * {@link io.silkkv.raftsm.ProposalException}.
    *

@@ -13,7 +13,7 @@ import java.util.List;
  * <pre>
  * engine     what the replica uses
  * incoming   a checkpoint that is being received; may be incomplete, the next attempt goes on with it
- * made       a checkpoint that a split or merge is making; left and right are what a merge reads
+ * made       a checkpoint that a split or merge is making
  * rebuilt    a checkpoint that a rebuild is making; flawed and borrowed are what it reads
  * ready      a complete checkpoint, to be swapped in
  * replaced   the engine before the last swap; to be deleted
@@ -24,17 +24,18 @@ import java.util.List;
  * start. Not thread-safe.
  */
 final class CheckpointSwap {
+  static final String MADE = "made";
   static final String FLAWED = "flawed";
   static final String BORROWED = "borrowed";
   static final String REBUILT = "rebuilt";
 
-  /** Other releases receive into {@code repair}. */
+  /** Other releases receive into {@code repair}, and merge {@code left} and {@code right}. */
   private static final List<String> NAMES =
       List.of(
           "engine",
           "incoming",
           "repair",
-          "made",
+          MADE,
           "left",
           "right",
           "ready",
@@ -46,6 +47,9 @@ final class CheckpointSwap {
 
   private final FileSystem files;
   private final Path directory;
+
+  /** Whether this process has synced the name of the directory. Any thread may set it. */
+  private volatile boolean named;
 
   /**
    * @param directory the replica's own directory; the group of the same number has its files there
@@ -72,7 +76,15 @@ final class CheckpointSwap {
   }
 
   void deleteRebuildFiles() throws IOException {
-    for (String name : List.of(FLAWED, BORROWED, REBUILT)) {
+    deleteAll(FLAWED, BORROWED, REBUILT);
+  }
+
+  void deleteMergeFiles() throws IOException {
+    deleteAll(MADE, "left", "right");
+  }
+
+  private void deleteAll(String... names) throws IOException {
+    for (String name : names) {
       deleteDirectory(directory.resolve(name));
     }
   }
@@ -131,6 +143,20 @@ final class CheckpointSwap {
   }
 
   /**
+   * Makes the first engine of a new shard by one rename, which {@link #syncNames} must follow.
+   *
+   * @return false when the checkpoint needs {@link #commit} and {@link #finish} instead
+   */
+  boolean placeFirst(Path checkpoint) throws IOException {
+    if (!checkpoint.endsWith(MADE) || exists() || hasSetAside()) {
+      return false;
+    }
+    createDirectory();
+    files.rename(checkpoint, engine());
+    return true;
+  }
+
+  /**
    * Swaps a complete checkpoint in, if there is one. No engine may be open.
    *
    * @return whether there was one
@@ -184,13 +210,17 @@ final class CheckpointSwap {
    * The names of this directory and its parent are synced at every start, because a process that
    * ended right after creating them may not have come so far.
    */
-  private void createDirectory() throws IOException {
+  void createDirectory() throws IOException {
     files.createDirectories(directory);
+    if (named) {
+      return;
+    }
     Path parent = directory.toAbsolutePath().getParent();
     for (int level = 0; level < 2 && parent != null; level++) {
       files.syncDirectory(parent);
       parent = parent.getParent();
     }
+    named = true;
   }
 
   /** Engines and checkpoints are flat, so one level is enough. */

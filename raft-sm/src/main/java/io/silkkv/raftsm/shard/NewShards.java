@@ -1,23 +1,38 @@
 package io.silkkv.raftsm.shard;
 
+import static io.silkkv.raftsm.shard.CheckpointSwap.MADE;
+
 import io.silkkv.engine.EngineMerge;
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.PinnedTables;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
+import io.silkkv.raftsm.command.ShardEntry;
 import io.silkkv.raftsm.history.HistoryRecords;
 import io.silkkv.v1.HistoryRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes the data of a new shard from that of its parents on this node. Each parent is taken exactly
  * as it was before the entry, so all replicas make the same. Tables are linked, not copied.
+ *
+ * <p>A split has an <em>early child</em> as a rule: an open copy of the parent that takes the
+ * parent's steps until the entry. Its files are always a past state of the parent. The parent
+ * flushes past the entry only after the child has flushed up to it. So after any crash, either the
+ * child has its keys, or the log brings the parent to the entry again.
  */
 public final class NewShards {
-  private static final String MADE = "made";
+  private static final Logger LOG = LoggerFactory.getLogger(NewShards.class);
   private final StoreSetup setup;
 
   /** One of two shards that are merged, as it was at an index. */
@@ -27,20 +42,62 @@ public final class NewShards {
     this.setup = setup;
   }
 
-  /** Makes a store equal to its parent; does nothing unless that is just at the index. */
-  public void copy(ReplicaStore parent, long index, ReplicaStore child) throws IOException {
-    Path made = setup.directories(child.shardId()).scratch(MADE);
-    ReplicaStore.Copy copy = parent.copyAt(index, made);
-    if (copy != null) {
-      child.replace(made, index, false);
-      // Both have the same files. The parent must keep its keys until the child can open them.
-      if (!child.reaches(index)) {
-        child.corruption().ifPresent(parent::halt);
+  /** Opens an early child from what its parent has flushed. The parent goes on meanwhile. */
+  public void prepareSplit(ReplicaStore parent, Slice at, ReplicaStore child) throws IOException {
+    CheckpointSwap directories = setup.directories(child.shardId());
+    synchronized (child.copying) {
+      Path made = directories.scratch(MADE);
+      try {
+        LogPosition position = parent.engine().checkpoint(made);
+        // Asked afterwards: a checkpoint from behind the split lacks the child's keys.
+        if (parent.holds(at)) {
+          new EarlyMark(setup.files(), made).create();
+          child.replace(made, position.index(), false);
+        }
+      } finally {
+        directories.deleteDirectory(made);
       }
+    }
+  }
+
+  /**
+   * Brings the child to the step before a split, and applies the split to the parent. Waits for the
+   * disk only if no early child is at that step.
+   *
+   * @return whether the parent took the step now
+   */
+  public boolean split(ReplicaStore parent, ReplicaStore child, ShardEntry entry, Step step)
+      throws IOException {
+    long before = step.after();
+    if (!child.canStore(before) && parent.applied().index() == before) {
+      copy(parent, before, child);
+    }
+    if (!child.canStore(before)) {
+      return false;
+    }
+    if (child.applied().index() == before) {
       parent.corruption().ifPresent(child::damaged);
-      child
-          .clock()
-          .inherit(copy.state().clock().stamps(), parent.clock().millisSince(copy.state().clock()));
+      ShardClock logged = child.clock().logged();
+      child.clock().inherit(logged.stamps(), parent.clock().millisSince(logged));
+    }
+    return parent.giveAway(entry, step, child.takeOver(before));
+  }
+
+  /** Makes a store equal to its parent; does nothing unless that is just at the index. */
+  private void copy(ReplicaStore parent, long index, ReplicaStore child) throws IOException {
+    LOG.info(
+        "shard {} was not prepared here, so it is copied from shard {} now",
+        child.shardId(),
+        parent.shardId());
+    synchronized (child.copying) {
+      Path made = setup.directories(child.shardId()).scratch(MADE);
+      if (parent.copyAt(index, engine -> engine.checkpoint(made)) != null) {
+        child.replace(made, index, false);
+        // Both have the same files. The parent must keep its keys until the child can open them.
+        if (!child.reaches(index)) {
+          child.corruption().ifPresent(parent::halt);
+        }
+      }
     }
   }
 
@@ -53,55 +110,35 @@ public final class NewShards {
     CheckpointSwap child = setup.directories(shardId);
     if (!child.exists()) {
       Path made = child.scratch(MADE);
-      if (parent.copyAt(index, made) != null) {
+      if (parent.copyAt(index, engine -> engine.checkpoint(made)) != null) {
         child.commit(made);
       }
     }
     return child.exists();
   }
 
+  /** Does those fsyncs of a merge that do not depend on its parents. */
+  public void prepareMerge(ReplicaStore child) throws IOException {
+    child.createDirectory();
+  }
+
   /** Gives a store the keys and sessions of two, if both are just at their indexes and sound. */
   public void merge(Parent left, Parent right, ReplicaStore child, long term, long index)
       throws IOException {
-    CheckpointSwap directories = setup.directories(child.shardId());
-    Path leftFiles = directories.scratch("left");
-    Path rightFiles = directories.scratch("right");
-    Path made = directories.scratch(MADE);
-    try {
-      ReplicaStore.Copy first = left.store().copyAt(left.index(), leftFiles);
-      ReplicaStore.Copy second = right.store().copyAt(right.index(), rightFiles);
+    // It flushes while this thread waits for the left one.
+    right.store().flushSoon();
+    try (Source first = Source.pin(left);
+        Source second = Source.pin(right)) {
       if (first == null || second == null) {
         return;
       }
-      long sequence = Math.max(first.position().sequence(), second.position().sequence());
-      LongFunction<HistoryRecord> end =
-          after ->
-              HistoryRecords.merged(after, left.start(), right.end(), child.shardId(), sequence);
-      left.store().retire(first, end);
-      right.store().retire(second, end);
-      ShardState state = ShardState.merged(first.state(), second.state());
-      setup
-          .merger()
-          .merge(
-              List.of(part(left, leftFiles, first, state), part(right, rightFiles, second, state)),
-              made,
-              new LogPosition(term, index, sequence),
-              state.encode());
-      child.replace(made, index, false);
-      if (child.reaches(index)) {
-        left.store().corruption().or(right.store()::corruption).ifPresent(child::damaged);
-      }
-      long passed =
-          Math.min(
-              left.store().clock().millisSince(first.state().clock()),
-              right.store().clock().millisSince(second.state().clock()));
-      child.clock().inherit(state.clock().stamps(), passed);
+      unite(first, second, child, term, index);
     } catch (CorruptionException cause) {
       child.damaged(cause);
+    } catch (EngineClosedException replaced) {
+      LOG.info("shard {} is left to the repair: {}", child.shardId(), replaced.getMessage());
     } finally {
-      for (Path used : List.of(leftFiles, rightFiles, made)) {
-        directories.deleteDirectory(used);
-      }
+      setup.directories(child.shardId()).deleteMergeFiles();
     }
     if (!child.reaches(index)) {
       // If no replica could merge them, a rebuild finds out which parent is damaged.
@@ -110,8 +147,57 @@ public final class NewShards {
     }
   }
 
-  private static EngineMerge.Part part(
-      Parent parent, Path files, ReplicaStore.Copy copy, ShardState merged) {
-    return new EngineMerge.Part(files, parent.start(), parent.end(), copy.state().shiftTo(merged));
+  private void unite(Source left, Source right, ReplicaStore child, long term, long index)
+      throws IOException {
+    long sequence = Math.max(left.copy.position().sequence(), right.copy.position().sequence());
+    LongFunction<HistoryRecord> end =
+        after ->
+            HistoryRecords.merged(
+                after, left.parent.start(), right.parent.end(), child.shardId(), sequence);
+    left.store().retire(left.copy, end);
+    right.store().retire(right.copy, end);
+    ShardState state = ShardState.merged(left.copy.state(), right.copy.state());
+    Path made = setup.directories(child.shardId()).scratch(MADE);
+    setup
+        .merger()
+        .merge(
+            List.of(left.partOf(state), right.partOf(state)),
+            made,
+            new LogPosition(term, index, sequence),
+            state.encode());
+    child.replace(made, index, false);
+    if (child.reaches(index)) {
+      left.store().corruption().or(right.store()::corruption).ifPresent(child::damaged);
+    }
+    long passed = Math.min(left.millisSinceStamp(), right.millisSinceStamp());
+    child.clock().inherit(state.clock().stamps(), passed);
+  }
+
+  /** A parent of a merge, flushed and with its files pinned. */
+  private record Source(Parent parent, ReplicaStore.Copy<PinnedTables> copy)
+      implements AutoCloseable {
+    static @Nullable Source pin(Parent parent) {
+      ReplicaStore.Copy<PinnedTables> copy =
+          parent.store().copyAt(parent.index(), StorageEngine::pinTables);
+      return copy == null ? null : new Source(parent, copy);
+    }
+
+    ReplicaStore store() {
+      return parent.store();
+    }
+
+    EngineMerge.Part partOf(ShardState merged) {
+      return new EngineMerge.Part(
+          copy.files(), parent.start(), parent.end(), copy.state().shiftTo(merged));
+    }
+
+    long millisSinceStamp() {
+      return store().clock().millisSince(copy.state().clock());
+    }
+
+    @Override
+    public void close() {
+      copy.files().close();
+    }
   }
 }

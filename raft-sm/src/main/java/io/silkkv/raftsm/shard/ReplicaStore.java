@@ -80,6 +80,9 @@ public final class ReplicaStore implements AutoCloseable {
   /** Held, outside of the mutex, by whoever receives or rebuilds a checkpoint. */
   private final ReentrantLock receiving = new ReentrantLock();
 
+  /** Held, outside of all mutexes, by whoever copies a parent into this store. */
+  final Object copying = new Object();
+
   /** What cannot be read; null when nothing is known. */
   private final AtomicReference<@Nullable CorruptionException> damage = new AtomicReference<>();
 
@@ -103,6 +106,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   // Written by any thread.
   private volatile boolean rotationWanted;
+  private volatile boolean early;
   private volatile long pauseIndex = Long.MAX_VALUE;
   private volatile @Nullable Sweep sweep;
   private volatile LongConsumer appliedUpTo = index -> {};
@@ -198,23 +202,87 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   private @Nullable List<CommandResult> applyNow(ShardEntry entry, Step step) {
-    return take(
+    return take(step, now -> applyTo(now, entry, step));
+  }
+
+  private List<CommandResult> applyTo(Open now, ShardEntry entry, Step step) {
+    Split split = entry.split();
+    if (split != null && holds(split.at())) {
+      // Before the keys are deleted: readers look at it after they have read.
+      end = split.at().copy();
+    }
+    List<CommandResult> results = now.applier().apply(entry, step.term(), step.index());
+    record(
+        now,
         step,
-        now -> {
-          Split split = entry.split();
-          if (split != null && holds(split.at())) {
-            // Before the keys are deleted: readers look at it after they have read.
-            end = split.at().copy();
-          }
-          List<CommandResult> results = now.applier().apply(entry, step.term(), step.index());
-          record(
-              now,
-              (after, upTo) ->
-                  split == null
-                      ? HistoryRecords.written(after, now.applier().written())
-                      : HistoryRecords.split(after, upTo, split));
-          return results;
-        });
+        (after, upTo) ->
+            split == null
+                ? HistoryRecords.written(after, now.applier().written())
+                : HistoryRecords.split(after, upTo, split));
+    return results;
+  }
+
+  /**
+   * Applies a split to the parent, in memory. Its files keep the child's keys until the child has
+   * stored them.
+   *
+   * @return whether the step was taken now
+   */
+  boolean giveAway(ShardEntry split, Step step, CompletableFuture<?> childStored) {
+    List<CommandResult> results =
+        take(
+            step,
+            now -> {
+              now.engine().flushAfter(childStored);
+              return applyTo(now, split, step);
+            });
+    return results != null;
+  }
+
+  /**
+   * Starts to store what the child of a split has got from its parent, up to an index.
+   *
+   * @return fails with a {@link CorruptionException}, so that a parent that waits for it is
+   *     repaired: it goes back to its files, and makes the child again
+   */
+  CompletableFuture<Void> takeOver(long index) {
+    LogPosition stored = flushed();
+    return (stored.index() >= index ? CompletableFuture.completedFuture(stored) : flush())
+        .exceptionally(failure -> flushed())
+        .thenAccept(
+            position -> {
+              if (position.index() < index) {
+                throw new CorruptionException(
+                    swap.engine().toString(), -1, "the new shard of a split was not flushed");
+              }
+              deleteEarlyMark();
+            });
+  }
+
+  private void deleteEarlyMark() {
+    try {
+      if (early) {
+        new EarlyMark(setup.files(), swap.engine()).delete();
+        early = false;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Whether its engine has the {@link EarlyMark}. */
+  public boolean isEarly() {
+    return early;
+  }
+
+  /** Whether the steps up to an index are in its files, or a flush can put them there. */
+  boolean canStore(long index) {
+    return reaches(index) || flushed().index() >= index;
+  }
+
+  /** Makes its directory durable ahead of its first engine. */
+  void createDirectory() throws IOException {
+    swap.createDirectory();
   }
 
   /**
@@ -237,7 +305,8 @@ public final class ReplicaStore implements AutoCloseable {
                 return null;
               }
               CommandResult result = applier.apply(entry, file, step.term(), step.index());
-              record(now, (after, upTo) -> HistoryRecords.ingested(after, upTo, entry.ingest()));
+              record(
+                  now, step, (after, upTo) -> HistoryRecords.ingested(after, upTo, entry.ingest()));
               return List.of(result);
             });
     if (results == null) {
@@ -254,14 +323,16 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /** Adds the step that was just applied to the history, if it changed a watched shard. */
-  private void record(Open now, BiFunction<Long, Long, HistoryRecord> step) {
-    if (now.state().watched() && now.engine().applied().sequence() > applied.sequence()) {
-      history.record(step.apply(applied.sequence(), now.engine().applied().sequence()));
+  private void record(Open now, Step step, BiFunction<Long, Long, HistoryRecord> change) {
+    if (!step.mirrored()
+        && now.state().watched()
+        && now.engine().applied().sequence() > applied.sequence()) {
+      history.record(change.apply(applied.sequence(), now.engine().applied().sequence()));
     }
   }
 
   /** Ends the history of a shard that is merged, durably: no replay repeats a finished merge. */
-  void retire(Copy last, LongFunction<HistoryRecord> end) {
+  void retire(Copy<?> last, LongFunction<HistoryRecord> end) {
     if (last.state().watched()) {
       history.record(end.apply(last.position().sequence()));
       history.sync(last.position().sequence());
@@ -319,11 +390,15 @@ public final class ReplicaStore implements AutoCloseable {
     if (step.after() < 0) {
       open(true);
     }
+    // The mutex of a store that is behind may be held for the fsyncs of a swap.
+    if (!isNext(step)) {
+      return null;
+    }
     List<CommandResult> results;
     mutex.lock();
     try {
       Open now = open;
-      if (now == null || !reaches(step.after()) || reaches(step.index()) || isPaused()) {
+      if (now == null || !isNext(step) || isPaused()) {
         return null;
       }
       results = work.apply(now);
@@ -347,6 +422,10 @@ public final class ReplicaStore implements AutoCloseable {
     }
     appliedUpTo.accept(step.index());
     return results;
+  }
+
+  private boolean isNext(Step step) {
+    return reaches(step.after()) && !reaches(step.index()) && (!step.mirrored() || early);
   }
 
   /** Makes everything that is applied now durable. The future completes with its position. */
@@ -373,14 +452,14 @@ public final class ReplicaStore implements AutoCloseable {
     rotateIfWanted();
   }
 
-  /** A checkpoint, and what the shard knew at its position. */
-  record Copy(LogPosition position, ShardState state) {}
+  /** Files of the shard, and what it knew at their position. */
+  record Copy<T>(LogPosition position, ShardState state, T files) {}
 
   /**
-   * Flushes and links the files into a new directory; null unless the store is just at an index and
-   * has all its files.
+   * Flushes, and then links or pins the files; null unless the store is just at an index and has
+   * all its files.
    */
-  @Nullable Copy copyAt(long index, Path target) {
+  <T> @Nullable Copy<T> copyAt(long index, Function<StorageEngine, T> keepFiles) {
     mutex.lock();
     try {
       Open now = open;
@@ -388,9 +467,10 @@ public final class ReplicaStore implements AutoCloseable {
         return null;
       }
       awaitFlush(now);
-      return new Copy(
-          now.engine().checkpoint(target),
-          ShardState.decode(now.engine().attachment(), setup.sessions()));
+      return new Copy<>(
+          now.engine().flushed(),
+          ShardState.decode(now.engine().attachment(), setup.sessions()),
+          keepFiles.apply(now.engine()));
     } catch (CorruptionException cause) {
       halt(cause);
       return null;
@@ -634,7 +714,7 @@ public final class ReplicaStore implements AutoCloseable {
   void replace(Path checkpoint, long index, boolean always) throws IOException {
     mutex.lock();
     try {
-      if (closed || (!always && applied.index() >= index)) {
+      if (closed || (!always && open != null && canStore(index))) {
         swap.deleteDirectory(checkpoint);
       } else {
         swapIn(checkpoint);
@@ -649,9 +729,11 @@ public final class ReplicaStore implements AutoCloseable {
   @GuardedBy("mutex")
   private void swapIn(Path checkpoint) throws IOException {
     try {
-      swap.commit(checkpoint);
-      closeEngine();
-      swap.finish();
+      if (open != null || !swap.placeFirst(checkpoint)) {
+        swap.commit(checkpoint);
+        closeEngine();
+        swap.finish();
+      }
       damage.set(null);
       openOrStartEmpty();
     } catch (IOException | RuntimeException | Error failure) {
@@ -860,6 +942,7 @@ public final class ReplicaStore implements AutoCloseable {
     ShardState state;
     try {
       swap.syncNames();
+      early = new EarlyMark(setup.files(), swap.engine()).exists();
       state = ShardState.decode(engine.attachment(), setup.sessions());
     } catch (IOException | RuntimeException | Error failure) {
       engine.close();

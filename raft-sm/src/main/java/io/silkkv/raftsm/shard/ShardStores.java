@@ -127,6 +127,12 @@ public final class ShardStores implements AutoCloseable {
       return store.ingest(entry, file, () -> giveUp(entry, logIndex), step);
     }
 
+    /** Offers an early child an ingest of its parent. It stays behind if the table is missing. */
+    public void mirrorIngest(LogEntry.Ingestion entry, ReplicaStore child, Step step) {
+      Path file = staged.use(entry.ingest(), child, step.index());
+      var unused = child.ingest(entry, file, () -> false, step.mirror());
+    }
+
     private boolean giveUp(LogEntry.Ingestion entry, long logIndex) {
       if (logIndex > tablesLostUpTo) {
         return false;

@@ -5,5 +5,16 @@ package io.silkkv.raftsm.shard;
  * store can tell whether it has missed one.
  *
  * @param after index of the shard's previous step; -1 when there was none
+ * @param mirrored whether it is a step of the parent, offered to the early child of a split
  */
-public record Step(long after, long term, long index) {}
+public record Step(long after, long term, long index, boolean mirrored) {
+  /** A step of the shard itself. */
+  public Step(long after, long term, long index) {
+    this(after, term, index, false);
+  }
+
+  /** The same step for the shard's early child. */
+  public Step mirror() {
+    return new Step(after, term, index, true);
+  }
+}

@@ -136,7 +136,10 @@ public final class CheckpointFetcher {
             result.complete(
                 Optional.of(
                     new Progress(
-                        said.getWholeIndex(), said.getNeedsCopy(), said.getFollowedIndex())));
+                        said.getWholeIndex(),
+                        said.getNeedsCopy(),
+                        said.getFollowedIndex(),
+                        said.getPrepares() ? said.getPreparedList() : null)));
           }
 
           @Override

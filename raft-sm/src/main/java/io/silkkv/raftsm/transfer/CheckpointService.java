@@ -36,6 +36,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -210,6 +211,8 @@ public final class CheckpointService extends TransferGrpc.TransferImplBase {
             .setWholeIndex(progress.wholeIndex())
             .setNeedsCopy(progress.needsCopy())
             .setFollowedIndex(progress.followedIndex())
+            .setPrepares(progress.prepared() != null)
+            .addAllPrepared(Objects.requireNonNullElse(progress.prepared(), List.of()))
             .build());
     observer.onCompleted();
   }

@@ -27,7 +27,16 @@ class GroupCrashTest {
   @RegisterExtension final Seeded seeded = new Seeded();
 
   @ParameterizedTest
-  @ValueSource(strings = {"found", "split", "merge", "handover", "ingest"})
+  @ValueSource(
+      strings = {
+        "found",
+        "split",
+        "prepared split",
+        "merge",
+        "prepared merge",
+        "handover",
+        "ingest"
+      })
   void everyStepLeavesOneOwnerNoOrphanAndRetriesExactlyOnce(String operation) throws IOException {
     CrashRecorder recorder = new CrashRecorder(new MemFileSystem(), seeded, 1);
     History history = new History(recorder.files());
@@ -40,6 +49,17 @@ class GroupCrashTest {
       switch (operation) {
         case "split" -> history.split(10);
         case "merge" -> history.merge(25);
+        case "prepared split" -> {
+          history.prepareSplit(10, () -> history.put(2, 12));
+          history.put(5, 13);
+          history.split(10);
+          history.leader.stores.find(2).flush().join();
+        }
+        case "prepared merge" -> {
+          history.prepareMerge(25);
+          history.put(5, 27);
+          history.merge(25);
+        }
         case "handover" -> history.handOver(3);
         case "ingest" -> {
           history.ingest(2, table, true);
@@ -58,6 +78,7 @@ class GroupCrashTest {
     int stride = Rounds.stride();
     for (int i = seeded.random().nextInt(stride); i < crashes.size(); i += stride) {
       try (SimulatedNode node = new SimulatedNode(crashes.get(i), history.logs)) {
+        node.looksAhead = seeded.random().nextBoolean();
         node.catchUp(seeded.random());
         history.verify(node);
       }
@@ -73,6 +94,7 @@ class GroupCrashTest {
         int staged = history.tables.size();
         history.goOn(random, 25);
         try (SimulatedNode node = new SimulatedNode(disk, history.logs)) {
+          node.looksAhead = true;
           for (TestTable table : history.tables.subList(staged, history.tables.size())) {
             table.stage(node.stores.staged());
           }
@@ -93,6 +115,7 @@ class GroupCrashTest {
     try (History history = new History(new MemFileSystem());
         SimulatedNode node = new SimulatedNode(new MemFileSystem(), history.logs)) {
       node.peer = history.leader;
+      node.looksAhead = true;
       history.goOn(random, 30);
       for (TestTable table : history.tables) {
         if (random.nextBoolean()) {

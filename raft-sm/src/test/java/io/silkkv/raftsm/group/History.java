@@ -150,12 +150,29 @@ final class History implements AutoCloseable {
     }
   }
 
+  /** What {@link #split} would log now. */
+  RosterChange.Divide splitAt(int at) {
+    return new RosterChange.Divide(owner(at).shardId(), new Split(nextId, key(at), end(at)));
+  }
+
+  void prepareSplit(int at, SimulatedNode.Meanwhile meanwhile) throws IOException {
+    leader.prepare(owner(at).group(), splitAt(at), nextId, meanwhile);
+  }
+
+  private RosterChange.Merge mergeAt(int at) {
+    int start = owners.lowerKey(at);
+    return new RosterChange.Merge(
+        owner(start).shardId(), owner(at).shardId(), nextId, key(start), key(at), end(at));
+  }
+
+  void prepareMerge(int key) throws IOException {
+    leader.prepare(owner(key).group(), mergeAt(owners.floorKey(key)), nextId, () -> {});
+  }
+
   void split(int at) throws IOException {
     if (!owners.containsKey(at)) {
       Owner parent = owner(at);
-      change(
-          parent.group(),
-          new RosterChange.Divide(parent.shardId(), new Split(nextId, key(at), end(at))));
+      change(parent.group(), splitAt(at));
       owners.put(at, new Owner(nextId++, parent.group()));
     }
   }
@@ -169,10 +186,7 @@ final class History implements AutoCloseable {
       if (owner(at).group() != group) {
         handOver(at);
       }
-      change(
-          group,
-          new RosterChange.Merge(
-              owner(start).shardId(), owner(at).shardId(), nextId, key(start), key(at), end(at)));
+      change(group, mergeAt(at));
       owners.remove(at);
       owners.put(start, new Owner(nextId++, group));
     }

@@ -38,6 +38,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -179,6 +180,24 @@ class SalvageTest {
 
     assertThat(found.getCopiesList()).extracting(ShardCopy::getSequence).containsExactly(101L);
     assertThat(found.getWarningsList()).anyMatch(line -> line.contains("after version 101"));
+  }
+
+  @Test
+  void theEarlyChildOfASplitCountsOnlyOnceTheLogHasTheSplit() throws IOException {
+    List<LogEntry> log =
+        new ArrayList<>(List.of(change(new RosterChange.Found(List.of(2L))), put("a"), put("x")));
+    write(2, log);
+    survey();
+    Files.createDirectories(dir.resolve("shards/5"));
+    Files.move(dir.resolve("shards/recovery/shards/2/engine"), dir.resolve("shards/5/engine"));
+    Files.createFile(dir.resolve("shards/5/engine/EARLY"));
+    log.add(put("y"));
+    write(2, log);
+    assertThat(survey().getCopiesList()).extracting(ShardCopy::getShardId).containsExactly(2L);
+
+    log.add(change(new RosterChange.Divide(2, new Split(5, Slice.utf8("m"), Slice.utf8("z")))));
+    write(2, log);
+    assertThat(survey().getCopiesList()).extracting(ShardCopy::getSequence).containsExactly(4L, 4L);
   }
 
   private Survivor survey() throws IOException {

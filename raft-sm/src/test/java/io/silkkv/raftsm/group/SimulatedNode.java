@@ -9,9 +9,12 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.io.WritableFile;
+import io.silkkv.raftsm.Members;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.LogEntry;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.prepare.Preparations;
 import io.silkkv.raftsm.repair.PeerCopies;
 import io.silkkv.raftsm.shard.LsmOpener;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -27,10 +30,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
 /** Groups 2 and 3 on one node, with real engines and without Raft: the test moves their logs. */
@@ -45,6 +51,13 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
 
   SimulatedNode peer;
   long entryLimit = Long.MAX_VALUE;
+  final Members member = new Members(List.of("peer"));
+
+  /** Whether {@link #catchUp} prepares the splits that it is about to apply. */
+  boolean looksAhead;
+
+  /** Whether it tells its progress as a release that does not prepare. */
+  boolean isOld;
 
   /** Peer ids that do not tell their progress. */
   final Set<String> silent = new HashSet<>();
@@ -60,7 +73,12 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   private final Map<Long, List<LogEntry>> logs;
   private final Map<Long, GroupState> groups = new TreeMap<>();
   private final EngineResources resources;
-  private long nanos;
+  private final Map<Long, Preparations> preparations = new TreeMap<>();
+
+  /** The steps of preparations, which run on the test's thread. */
+  private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
+
+  private volatile long nanos;
   private int checkpoints;
 
   SimulatedNode(FileSystem files, Map<Long, List<LogEntry>> logs) throws IOException {
@@ -87,6 +105,8 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
               this,
               new GroupState.Setup(
                   LOG_LIMIT, () -> entryLimit, Runnable::run, Runnable::run, () -> nanos)));
+      preparations.put(
+          group, new Preparations(group(group), stores, member, this, steps::add, () -> nanos));
     }
   }
 
@@ -102,6 +122,41 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
 
   GroupState group(long number) {
     return groups.get(number);
+  }
+
+  Preparations preparations(long group) {
+    return preparations.get(group);
+  }
+
+  /** What a test does meanwhile. */
+  @FunctionalInterface
+  interface Meanwhile {
+    void run() throws IOException;
+  }
+
+  /** Prepares a change to its end, and does something else before each step. */
+  void prepare(long group, RosterChange change, long newShardId, Meanwhile meanwhile)
+      throws IOException {
+    Preparations own = preparations(group);
+    while (!own.prepare(change) && !own.prepared().contains(newShardId)) {
+      if (steps.isEmpty()) {
+        LockSupport.parkNanos(100_000);
+      } else {
+        meanwhile.run();
+        steps.remove().run();
+      }
+    }
+  }
+
+  private void prepareNextSplit(long group) throws IOException {
+    List<LogEntry> log = logs.get(group);
+    for (LogEntry entry : log.subList((int) group(group).roster().index() + 1, log.size())) {
+      if (entry instanceof LogEntry.Change change
+          && change.change() instanceof RosterChange.Divide divide) {
+        prepare(group, divide, divide.split().newShardId(), () -> {});
+        return;
+      }
+    }
   }
 
   boolean lags(long group) {
@@ -120,6 +175,9 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   void catchUp(RandomGenerator random) throws IOException {
     double bias = random.nextDouble(0.01, 0.99);
     while (lags(2) || lags(3)) {
+      if (looksAhead && random.nextBoolean()) {
+        prepareNextSplit(random.nextLong(2, 4));
+      }
       applyNext(!lags(3) || (lags(2) && random.nextDouble() < bias) ? 2 : 3);
       if (random.nextInt(4) == 0) {
         tick();
@@ -134,11 +192,13 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   void tick() {
     nanos += TimeUnit.MILLISECONDS.toNanos(100);
     groups.values().forEach(group -> group.tick(() -> true));
+    preparations.values().forEach(Preparations::tick);
     stores.staged().sweep();
   }
 
   /** Flushes all, takes snapshots, and deletes what nobody needs then. */
   void settle() throws IOException {
+    preparations.values().forEach(Preparations::tick);
     for (GroupState group : groups.values()) {
       group.roster().entries().forEach(listed -> stores.find(listed.shardId()).flush().join());
       group.snapshot();
@@ -179,7 +239,12 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     return silent.contains(peerId)
         ? CompletableFuture.failedFuture(new IOException(peerId + " is silent"))
         : CompletableFuture.completedFuture(
-            Optional.of(new Progress(there.isWhole() ? index : -1, !there.isWhole(), index)));
+            Optional.of(
+                new Progress(
+                    there.isWhole() ? index : -1,
+                    !there.isWhole(),
+                    index,
+                    peer.isOld ? null : peer.preparations(group).prepared())));
   }
 
   @Override

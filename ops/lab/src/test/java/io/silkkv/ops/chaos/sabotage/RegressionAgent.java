@@ -45,6 +45,12 @@ public final class RegressionAgent {
               "io.silkkv.raftsm.repair.GroupRepair",
               named("handOver").and(takesArguments(1)),
               NotInAFetch.class);
+      case "parent-flushes-early" ->
+          SabotageAgent.change(
+              instrumentation,
+              "io.silkkv.engine.LsmEngine",
+              named("flushAfter"),
+              SabotageAgent.Skipped.class);
       default -> throw new IllegalArgumentException(fault);
     }
   }

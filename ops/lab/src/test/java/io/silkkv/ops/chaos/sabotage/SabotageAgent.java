@@ -75,7 +75,8 @@ public final class SabotageAgent {
         change(instrumentation, table, named("record"), Skipped.class);
       }
       case SESSIONS_LOST_IN_A_SPLIT ->
-          change(instrumentation, STORE, named("copyAt"), NotHandedOn.class);
+          change(
+              instrumentation, STORE, named("giveAway").or(named("takeOver")), NotHandedOn.class);
       case NEEDED_LOG_PURGED -> {
         change(instrumentation, STORE, named("hasFlushed"), NeedsNoLog.class);
         change(
@@ -213,7 +214,9 @@ public final class SabotageAgent {
 
     @Advice.OnMethodEnter
     static void enter(@Advice.FieldValue("open") Object open) throws ReflectiveOperationException {
-      forgetOutcomes(open);
+      if (open != null) {
+        forgetOutcomes(open);
+      }
     }
   }
 

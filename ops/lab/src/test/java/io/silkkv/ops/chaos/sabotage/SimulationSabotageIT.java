@@ -3,6 +3,7 @@ package io.silkkv.ops.chaos.sabotage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.sim.ClusterSimulation;
+import io.silkkv.node.sim.ReshapeSimulation;
 import io.silkkv.ops.chaos.txn.TransactionSimulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,6 +78,12 @@ class SimulationSabotageIT {
   void findsASabotageOfTransactions(String bug, String strikes, String finding) throws Exception {
     assertThat(search(TransactionSimulation.class, TransactionAgent.class, bug, strikes))
         .containsPattern(finding);
+  }
+
+  @Test
+  void findsAParentThatFlushesPastASplitBeforeItsChild() throws Exception {
+    assertThat(search(ReshapeSimulation.class, RegressionAgent.class, "parent-flushes-early", ""))
+        .containsPattern("no end of a split .* no log on this node goes on");
   }
 
   private String search(Class<?> simulation, Class<?> agent, String argument, String strikes)

@@ -1,0 +1,77 @@
+package io.silkkv.raftsm.prepare;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.ShardStores;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * Flushes and trims the parents of a merge. The merge would otherwise rewrite what a split has left
+ * in their SST files, while their calls wait.
+ *
+ * @param claims its own, so that the group's snapshots and repairs do not see the child
+ */
+record MergePreparation(
+    RosterChange.Merge merge, GroupState state, ShardStores.Claims claims, Executor executor)
+    implements Preparation {
+  @Override
+  public long newShardId() {
+    return merge.newShardId();
+  }
+
+  @Override
+  public boolean isAhead() {
+    return state.roster().served(merge.left()) != null
+        && state.roster().served(merge.right()) != null;
+  }
+
+  @Override
+  public CompletableFuture<?> start() {
+    return CompletableFuture.allOf(
+            trim(merge.left(), merge.start(), merge.at()),
+            trim(merge.right(), merge.at(), merge.end()))
+        .thenRunAsync(this::createDirectory, executor)
+        .thenCompose(created -> finish());
+  }
+
+  private CompletableFuture<?> trim(long shardId, Slice start, Slice end) {
+    return on(shardId, ReplicaStore::flush)
+        .thenCompose(flushed -> on(shardId, store -> store.engine().trim(start, end)));
+  }
+
+  private void createDirectory() {
+    try {
+      if (!state.isClosed() && isAhead()) {
+        claims.newShards().prepareMerge(claims.get(newShardId()));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Writes have gone on meanwhile, and the merge must flush whatever is in memory. */
+  @Override
+  public CompletableFuture<?> finish() {
+    return CompletableFuture.allOf(
+        on(merge.left(), ReplicaStore::flush), on(merge.right(), ReplicaStore::flush));
+  }
+
+  private CompletableFuture<?> on(long shardId, Function<ReplicaStore, CompletableFuture<?>> work) {
+    ReplicaStore store = state.stores().find(shardId);
+    return store == null
+        ? CompletableFuture.allOf()
+        : CompletableFuture.completedFuture(store)
+            .thenComposeAsync(each -> work.apply(each), executor);
+  }
+
+  @Override
+  public void close() {
+    claims.close();
+  }
+}

@@ -1,0 +1,175 @@
+package io.silkkv.raftsm.prepare;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.group.GroupMember;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.repair.PeerCopies;
+import io.silkkv.raftsm.shard.ShardStores;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The splits and merges that a group's replica prepares. The leader also waits for its followers,
+ * for a limited time. It does not wait for one that is silent, in repair, or of a release that does
+ * not prepare.
+ *
+ * <p>Thread-safe; no method waits.
+ */
+public final class Preparations implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Preparations.class);
+
+  /** Followers get this long after the leader is prepared, plus twice the time that it took. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  private final GroupState state;
+  private final ShardStores stores;
+  private final GroupMember member;
+  private final PeerCopies copies;
+  private final Executor executor;
+  private final LongSupplier nanoTime;
+
+  /** By the id of the new shard; no more than the shard map has planned. */
+  private final Map<Long, Pending> pending = new ConcurrentSkipListMap<>();
+
+  /** Never false again. */
+  private volatile boolean closed;
+
+  /**
+   * @param executor for work that waits for the disk
+   */
+  public Preparations(
+      GroupState state,
+      ShardStores stores,
+      GroupMember member,
+      PeerCopies copies,
+      Executor executor,
+      LongSupplier nanoTime) {
+    this.state = state;
+    this.stores = stores;
+    this.member = member;
+    this.copies = copies;
+    this.executor = executor;
+    this.nanoTime = nanoTime;
+  }
+
+  /** See {@link io.silkkv.raftsm.replica.Group#prepare}. */
+  public boolean prepare(RosterChange change) {
+    Preparation work = workFor(change);
+    if (work == null || !work.isAhead()) {
+      return true;
+    }
+    Pending fresh = new Pending(work);
+    Pending known = pending.putIfAbsent(work.newShardId(), fresh);
+    if (known == null) {
+      fresh.start();
+      // The group may have been closed meanwhile.
+      tick();
+    }
+    return member.leads() && (known == null ? fresh : known).isReady();
+  }
+
+  private @Nullable Preparation workFor(RosterChange change) {
+    if (change instanceof RosterChange.Divide divide) {
+      return new SplitPreparation(divide, state, stores.newClaims(), executor);
+    }
+    return change instanceof RosterChange.Merge merge
+        ? new MergePreparation(merge, state, stores.newClaims(), executor)
+        : null;
+  }
+
+  /** The ids of the new shards for which this replica has done what it can. */
+  public List<Long> prepared() {
+    return pending.values().stream()
+        .filter(each -> each.deadline.isDone())
+        .map(each -> each.work.newShardId())
+        .toList();
+  }
+
+  /** Forgets the changes that are applied. Call it every 100 ms or so. */
+  public void tick() {
+    pending.forEach(
+        (shardId, each) -> {
+          if ((closed || !each.work.isAhead()) && pending.remove(shardId, each)) {
+            var unused = each.deadline.thenRun(each.work::close);
+          }
+        });
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    tick();
+  }
+
+  private final class Pending {
+    private final Preparation work;
+
+    /** When the wait for followers ends. Completes once this replica's own work has ended. */
+    private final CompletableFuture<Long> deadline = new CompletableFuture<>();
+
+    /** The answer to the last poll. */
+    @GuardedBy("this")
+    private CompletableFuture<Boolean> followersReady = CompletableFuture.completedFuture(false);
+
+    @GuardedBy("this")
+    private @Nullable CompletableFuture<?> finishing;
+
+    Pending(Preparation work) {
+      this.work = work;
+    }
+
+    void start() {
+      long began = nanoTime.getAsLong();
+      var unused =
+          work.start()
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure != null) {
+                      LOG.info(
+                          "shard {} cannot be prepared: {}",
+                          work.newShardId(),
+                          failure.getMessage());
+                    }
+                    long now = nanoTime.getAsLong();
+                    deadline.complete(now + 2 * (now - began) + GRACE.toNanos());
+                  });
+    }
+
+    synchronized boolean isReady() {
+      if (finishing == null && deadline.isDone() && !waitsForFollowers()) {
+        finishing = work.finish();
+      }
+      return finishing != null && finishing.isDone();
+    }
+
+    @GuardedBy("this")
+    private boolean waitsForFollowers() {
+      if (followersReady.isDone() && !followersReady.join()) {
+        followersReady = poll(work.newShardId());
+      }
+      return !followersReady.getNow(false) && nanoTime.getAsLong() - deadline.join() < 0;
+    }
+  }
+
+  private CompletableFuture<Boolean> poll(long newShardId) {
+    CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+    for (String peer : member.successors()) {
+      CompletableFuture<Boolean> ready =
+          copies
+              .progress(state.roster().group(), peer)
+              .thenApply(said -> said.isEmpty() || !said.get().hasYetToPrepare(newShardId))
+              .exceptionally(silent -> true);
+      all = all.thenCombine(ready, Boolean::logicalAnd);
+    }
+    return all;
+  }
+}

@@ -1,0 +1,268 @@
+package io.silkkv.raftsm.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.api.LogPosition;
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
+import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.prepare.Preparations;
+import io.silkkv.raftsm.shard.EarlyMark;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.TestTable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What planned events cost the apply thread, which is the test's own. The first new shard is 5. */
+class PreparedChangesTest {
+  private static final Path CHILD = SimulatedNode.SHARDS.resolve("5");
+
+  @RegisterExtension final Seeded seeded = new Seeded();
+
+  private final MemFileSystem disk = new MemFileSystem();
+  private final FaultInjectingFileSystem files = new FaultInjectingFileSystem(disk);
+  private final CompletableFuture<Void> unblocked = new CompletableFuture<>();
+  private History history;
+
+  @BeforeEach
+  void start() throws IOException {
+    history = new History(files);
+    history.put(3, 15, 25);
+    history.leader.settle();
+  }
+
+  @AfterEach
+  void stop() {
+    unblocked.complete(null);
+    history.close();
+  }
+
+  @Test
+  void aSplitAwaitsNoFsyncAndOpensNoFile() throws IOException {
+    history.prepareSplit(10, () -> history.put(2, 12));
+    history.ingest(6, history.stage(6), false);
+    history.put(4, 14);
+    blockSyncsIn(SimulatedNode.SHARDS);
+    List<Call> calls = recordOwnCalls();
+
+    history.split(10);
+    history.put(4, 14, 24);
+
+    assertThat(calls).isEmpty();
+    unblocked.complete(null);
+    history.verify(history.leader);
+  }
+
+  @Test
+  void theSplitOfAShardThatWasNeverWrittenOpensNoEngine() throws IOException {
+    history.close();
+    var blank = new FaultInjectingFileSystem(new MemFileSystem());
+    history = new History(blank);
+    history.prepareSplit(30, () -> {});
+    blank.failWhen(call -> call.path().startsWith(CHILD) && call.operation() == Operation.LIST);
+    history.split(30);
+    history.put(25, 35);
+    blank.heal();
+    history.verify(history.leader);
+  }
+
+  @Test
+  void whileTheChildCannotSyncAllPutsFinishAndTheParentKeepsItsFiles() throws IOException {
+    history.prepareSplit(10, () -> {});
+    history.put(4, 14);
+    blockSyncsIn(CHILD);
+    history.split(10);
+    CompletableFuture<LogPosition> parentFlush = store(2).flush();
+    history.put(5, 16, 26);
+    // This flush has queued behind the parent's.
+    store(4).flush().join();
+
+    assertThat(parentFlush).isNotDone();
+    assertSurvivesAPowerCut();
+    unblocked.complete(null);
+    parentFlush.join();
+    assertSurvivesAPowerCut();
+  }
+
+  @Test
+  void aParentWhoseChildIsClosedUnflushedNeverFlushesPastTheSplit() throws IOException {
+    history.prepareSplit(10, () -> {});
+    history.put(4, 14);
+    LogPosition before = store(2).flushed();
+    store(5).close();
+    history.split(10);
+
+    assertThat(store(2).flush().handle((done, failure) -> failure.getCause()).join())
+        .isInstanceOf(CorruptionException.class);
+    assertThat(store(2).flushed()).isEqualTo(before);
+    assertSurvivesAPowerCut();
+  }
+
+  @Test
+  void aPreparationThatComesAfterTheSplitLeavesTheChildAlone() throws IOException {
+    history.split(10);
+    history.put(4);
+    store(2).flush().join();
+
+    history
+        .leader
+        .group(2)
+        .stores()
+        .newShards()
+        .prepareSplit(store(2), Slice.utf8("k110"), store(5));
+
+    history.verify(history.leader);
+  }
+
+  @Test
+  void theChildIsMarkedAsEarlyUntilItHasStoredTheSplit() throws IOException {
+    Path engine = CHILD.resolve("engine");
+    history.prepareSplit(10, () -> {});
+    assertThat(new EarlyMark(disk.crashCloneLosingAll(), engine).exists()).isTrue();
+    history.put(14);
+    history.split(10);
+    history.leader.settle();
+    assertThat(new EarlyMark(disk.crashCloneLosingAll(), engine).exists()).isFalse();
+  }
+
+  @Test
+  void anIngestAndThePinOfABackupAwaitNoFsync() throws IOException {
+    TestTable table = history.stage(2);
+    blockSyncsIn(SimulatedNode.SHARDS);
+
+    history.ingest(2, table, true);
+    store(2).pin().view().close();
+    history.put(4, 24);
+
+    unblocked.complete(null);
+    history.verify(history.leader);
+  }
+
+  @Test
+  void aMergeAwaitsTwoFlushesAndSevenFsyncsAndRewritesNothing() throws IOException {
+    history.split(10);
+    history.prepareMerge(10);
+    history.put(4, 14);
+    long flushes = flushes(2) + flushes(5);
+    List<Call> calls = recordOwnCalls();
+
+    history.merge(10);
+
+    assertThat(flushes(2) + flushes(5) - flushes).isEqualTo(2);
+    assertThat(calls).filteredOn(PreparedChangesTest::isSync).hasSize(7);
+    assertThat(calls)
+        .noneMatch(
+            call ->
+                call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst"));
+    history.verify(history.leader);
+  }
+
+  @Test
+  void theParentsOfAMergeFlushTogether() throws IOException {
+    history.put(4, 24);
+    // Neither flush ends unless the other has begun.
+    List<CompletableFuture<Void>> began =
+        List.of(new CompletableFuture<>(), new CompletableFuture<>());
+    files.failWhen(
+        call -> {
+          if (call.operation() == Operation.SYNC && call.path().toString().endsWith(".sst")) {
+            began
+                .get(call.path().startsWith(SimulatedNode.SHARDS.resolve("2")) ? 0 : 1)
+                .complete(null);
+            began.forEach(CompletableFuture::join);
+          }
+          return false;
+        });
+    history.merge(25);
+    history.verify(history.leader);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"prepared", "silent", "old", "late"})
+  void theLeaderWaitsForAFollowerUntilItIs(String what) throws IOException {
+    try (SimulatedNode follower = new SimulatedNode(new MemFileSystem(), history.logs)) {
+      follower.catchUp(seeded.random());
+      SimulatedNode leader = history.leader;
+      leader.peer = follower;
+      leader.member.leads = true;
+      RosterChange.Divide divide = history.splitAt(10);
+      history.prepareSplit(10, () -> {});
+      Preparations preparations = leader.preparations(2);
+      assertThat(preparations.prepare(divide)).isFalse();
+
+      switch (what) {
+        case "prepared" -> follower.prepare(2, divide, 5, () -> {});
+        case "silent" -> leader.silent.add("peer");
+        case "old" -> follower.isOld = true;
+        default -> {
+          for (int tick = 0; tick < 50; tick++) {
+            leader.tick();
+          }
+        }
+      }
+      assertThat(preparations.prepare(divide)).isTrue();
+    }
+  }
+
+  private ReplicaStore store(long shardId) {
+    return history.leader.stores.find(shardId);
+  }
+
+  private long flushes(long shardId) {
+    return store(shardId).engine().stats().flushes();
+  }
+
+  private void assertSurvivesAPowerCut() throws IOException {
+    try (SimulatedNode node = new SimulatedNode(disk.crashClone(seeded.random()), history.logs)) {
+      node.catchUp(seeded.random());
+      history.verify(node);
+    }
+  }
+
+  private void blockSyncsIn(Path directory) {
+    files.failWhen(
+        call -> {
+          if (isSync(call) && call.path().startsWith(directory)) {
+            unblocked.join();
+          }
+          return false;
+        });
+  }
+
+  private List<Call> recordOwnCalls() {
+    Thread own = Thread.currentThread();
+    List<Call> calls = new CopyOnWriteArrayList<>();
+    files.failWhen(
+        call -> {
+          if (Thread.currentThread().equals(own) && !changesNothing(call)) {
+            calls.add(call);
+          }
+          return false;
+        });
+    return calls;
+  }
+
+  private boolean changesNothing(Call call) {
+    return call.operation() == Operation.CREATE_DIRECTORIES && disk.exists(call.path());
+  }
+
+  /** A new directory is synced into its parent. */
+  private static boolean isSync(Call call) {
+    return List.of(Operation.SYNC, Operation.SYNC_DIRECTORY, Operation.CREATE_DIRECTORIES)
+        .contains(call.operation());
+  }
+}

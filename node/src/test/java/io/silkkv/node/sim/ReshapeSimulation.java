@@ -1,5 +1,6 @@
 package io.silkkv.node.sim;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.grpc.MethodDescriptor;
 import io.silkkv.engine.EngineOptions;
@@ -34,9 +35,13 @@ public final class ReshapeSimulation {
   private static final List<Operation> STEPS =
       List.of(Operation.SYNC, Operation.SYNC_DIRECTORY, Operation.RENAME);
 
+  /** Splits in which the power fails as soon as the parent has flushed past the entry. */
+  private static final int RACES = 6;
+
   private final World world;
   private final SimulatedCluster cluster;
   private final List<Key> keys;
+  private boolean cutsAfterParentFlush;
 
   private ReshapeSimulation(World world, int nodes) {
     this.world = world;
@@ -85,6 +90,12 @@ public final class ReshapeSimulation {
     keys.forEach(Key::start);
     await("the start", () -> isWhole() && cluster.map().featureLevel() == Feature.SUPPORTED_LEVEL);
     world.every(() -> world.between(1, 40), this::pressParent);
+    for (int round = 0; round < RACES; round += stride) {
+      cutsAfterParentFlush = true;
+      reshape(0, 3, this::split);
+      cutsAfterParentFlush = false;
+      reshape(0, 2, this::merge);
+    }
     boolean crashed = true;
     for (int step = 1 + world.random().nextInt(stride);
         crashed && world.findings().isEmpty();
@@ -98,7 +109,8 @@ public final class ReshapeSimulation {
     await("equal replicas", invariants::compareReplicas);
   }
 
-  /** Returns whether the power failed before the operation had ended. */
+  /** Returns whether the power failed before the operation had ended. Step 0 never comes. */
+  @CanIgnoreReturnValue
   private boolean reshape(int step, int shards, Runnable request) {
     if (!world.findings().isEmpty()) {
       return false;
@@ -140,13 +152,18 @@ public final class ReshapeSimulation {
           && parent.end() != null
           && parent.follows()
           && parent.engine().stats().waitingMemtables() < 2) {
-        up.host()
-            .run(
-                () -> {
-                  var unused = parent.flush();
-                });
+        up.host().run(() -> flush(parent, cluster.node(up.host().name())));
       }
     }
+  }
+
+  private void flush(ShardReplica parent, SimulatedNode node) {
+    var unused = parent.flush().thenRun(() -> {
+      if (cutsAfterParentFlush) {
+        cutsAfterParentFlush = false;
+        world.after(Duration.ZERO, () -> node.stop(true, Duration.ZERO));
+      }
+    });
   }
 
   private void split() {

@@ -159,10 +159,15 @@ public final class Snapshots {
     var unused = flush.whenComplete((done, failure) -> dropping.remove(flush));
   }
 
+  /** Whether such a flush keeps the snapshot before a log index. */
+  boolean isHeldBefore(long index) {
+    return dropping.values().stream().anyMatch(drop -> drop <= index);
+  }
+
   /** Whether a roster could become the snapshot. Never waits. */
   boolean isFlushed(Roster roster) {
     if (roster.index() <= durable().index()
-        || dropping.values().stream().anyMatch(index -> index <= roster.index())) {
+        || isHeldBefore(roster.index())) {
       return false;
     }
     Waiver now = waiver;

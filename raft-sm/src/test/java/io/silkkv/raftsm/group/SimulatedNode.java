@@ -201,6 +201,9 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     preparations.values().forEach(Preparations::tick);
     for (GroupState group : groups.values()) {
       group.roster().entries().forEach(listed -> stores.find(listed.shardId()).flush().join());
+      while (group.snapshots().isHeldBefore(Long.MAX_VALUE)) {
+        LockSupport.parkNanos(100_000);
+      }
       group.snapshot();
     }
     for (long shardId : stores.unclaimed()) {

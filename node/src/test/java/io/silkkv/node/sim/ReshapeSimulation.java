@@ -158,12 +158,16 @@ public final class ReshapeSimulation {
   }
 
   private void flush(ShardReplica parent, SimulatedNode node) {
-    var unused = parent.flush().thenRun(() -> {
-      if (cutsAfterParentFlush) {
-        cutsAfterParentFlush = false;
-        world.after(Duration.ZERO, () -> node.stop(true, Duration.ZERO));
-      }
-    });
+    var unused =
+        parent
+            .flush()
+            .thenRun(
+                () -> {
+                  if (cutsAfterParentFlush) {
+                    cutsAfterParentFlush = false;
+                    world.after(Duration.ZERO, () -> node.stop(true, Duration.ZERO));
+                  }
+                });
   }
 
   private void split() {

@@ -129,13 +129,9 @@ class UpgradeIT {
         install(current);
         for (String node : cluster.local().spec().nodeIds()) {
           assertThat(map(cluster).featureLevel()).as("beside an old node").isEqualTo(6);
-          // The node stops in the middle of this split, and the next build goes on with it.
-          long parent = beginSplit(cluster, node + "-during");
           stop(cluster, node);
           cluster.restart(node);
-          awaitRest(cluster, parent, load);
           leadAndServeAShortLivedClient(cluster, node);
-          splitAndMerge(cluster, node + "-upgraded", load);
           load.assertGoesOn();
           sample.assertWhole();
         }
@@ -154,6 +150,32 @@ class UpgradeIT {
       cluster.killAll();
       cluster.restartAll();
       for (String node : cluster.local().spec().nodeIds()) {
+        assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
+      }
+    }
+  }
+
+  @Test
+  void splitsAndMergesGoOnThroughAnUpgradeAndFailNoCall() throws Exception {
+    Launcher current = TestCluster.launcher();
+    try (TestCluster cluster = oldCluster(Release.THIRD, 1, List.of());
+        SteadyLoad load = new SteadyLoad(cluster.local().spec().endpoints(), DEADLINE)) {
+      TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).allows(Feature.TRANSACTIONS));
+      install(current);
+      List<String> nodes = cluster.local().spec().nodeIds();
+      for (int i = 0; i < nodes.size(); i++) {
+        // An old leader begins this split, and stops at once.
+        cluster.lead(nodes.get(i), map(cluster).shards().get(0).shardId());
+        long parent = beginSplit(cluster, Character.toString('d' + 6 * i));
+        stop(cluster, nodes.get(i));
+        cluster.restart(nodes.get(i));
+        awaitRest(cluster, parent);
+        cluster.lead(nodes.get(i), parent);
+        splitAndMerge(cluster, Character.toString('g' + 6 * i));
+      }
+      Map<String, String> acknowledged = load.stop();
+      assertThat(load.failures()).isEmpty();
+      for (String node : nodes) {
         assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
       }
     }
@@ -253,17 +275,20 @@ class UpgradeIT {
     return parent;
   }
 
-  private static void splitAndMerge(TestCluster cluster, String key, ReleaseLoad load)
-      throws IOException {
+  private static void splitAndMerge(TestCluster cluster, String key) {
     long parent = beginSplit(cluster, key);
-    awaitRest(cluster, parent, load);
+    awaitRest(cluster, parent);
     cluster.admin().mergeShards(parent, map(cluster).find(ByteString.copyFromUtf8(key)).shardId());
-    awaitRest(cluster, parent, load);
+    awaitRest(cluster, parent);
+  }
+
+  private static void awaitRest(TestCluster cluster, long shard) {
+    TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).atRest(shard));
   }
 
   private static void awaitRest(TestCluster cluster, long shard, ReleaseLoad load)
       throws IOException {
-    TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).atRest(shard));
+    awaitRest(cluster, shard);
     load.assertGoesOn();
   }
 

@@ -166,8 +166,7 @@ public final class Snapshots {
 
   /** Whether a roster could become the snapshot. Never waits. */
   boolean isFlushed(Roster roster) {
-    if (roster.index() <= durable().index()
-        || isHeldBefore(roster.index())) {
+    if (roster.index() <= durable().index() || isHeldBefore(roster.index())) {
       return false;
     }
     Waiver now = waiver;

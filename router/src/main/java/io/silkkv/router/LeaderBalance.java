@@ -47,6 +47,9 @@ public final class LeaderBalance {
         continue;
       }
       boolean mustLeave = isDraining(map, from) || leaving.contains(from);
+      if (weight(map, shard) == 0 && !mustLeave) {
+        continue;
+      }
       // Raft refuses a transfer while a learner catches up; one that is down must not pin the lead.
       boolean catchesUp = group.learners().stream().anyMatch(r -> able.contains(r.nodeId()));
       if (group.changing() && (catchesUp || !mustLeave)) {
@@ -73,11 +76,9 @@ public final class LeaderBalance {
     return best;
   }
 
-  /**
-   * With few groups, the idle meta group must not be a node's whole share while another has two.
-   */
+  /** The meta group is nearly idle, so no election is held for the sake of its load. */
   private static int weight(ShardMap map, Shard shard) {
-    return shard.shardId() == ShardMap.META_SHARD_ID && map.allows(Feature.SHARED_GROUPS) ? 1 : 2;
+    return shard.shardId() == ShardMap.META_SHARD_ID && map.allows(Feature.SHARED_GROUPS) ? 0 : 1;
   }
 
   private static boolean isDraining(ShardMap map, String nodeId) {

@@ -124,6 +124,15 @@ class SharedGroupsTest {
   }
 
   @Test
+  void theMetaGroupCausesNoElectionUnlessItsLeaderMustLeave() {
+    Set<String> all = Set.of("n1", "n2", "n3");
+    ShardMap map = grouped(3, 1, 1);
+    assertThat(LeaderBalance.next(map, Map.of(1L, "n1", 2L, "n1"), all, Set.of())).isNull();
+    assertThat(LeaderBalance.next(map, Map.of(1L, "n1", 2L, "n2"), all, Set.of("n1")))
+        .isEqualTo(new LeaderBalance.Move(1, "n1", "n3"));
+  }
+
+  @Test
   void whatCannotBeDoneIsRefusedWithTheReason() {
     ShardMap apart = grouped(5, 2, 2);
     assertThatThrownBy(() -> Merging.plan(apart, 2, 3)).hasMessageContaining("same nodes first");

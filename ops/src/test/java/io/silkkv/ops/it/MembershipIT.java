@@ -121,7 +121,9 @@ class MembershipIT {
             () -> {
               Map<String, Integer> counts = new TreeMap<>();
               for (Group group : map().groups()) {
-                counts.merge(cluster.leader(group.number()), 1, Integer::sum);
+                if (group.number() != ShardMap.META_SHARD_ID) {
+                  counts.merge(cluster.leader(group.number()), 1, Integer::sum);
+                }
               }
               assertThat(counts.values()).as("%s", counts).allMatch(count -> count == 1);
             });

@@ -14,7 +14,6 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.Splitting;
 import io.silkkv.router.placement.SimulatedData.Heat;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -335,7 +334,9 @@ class PlacementTest {
         (group, leader) -> cluster.map.group(group).replicaOn("n1") == null ? leader : "n1");
 
     cluster.run(minutes(5));
-    assertThat(Collections.frequency(cluster.leaders.values(), "n1")).isLessThanOrEqualTo(2);
+    assertThat(cluster.leaders.entrySet())
+        .filteredOn(led -> led.getKey() != ShardMap.META_SHARD_ID && led.getValue().equals("n1"))
+        .hasSizeLessThanOrEqualTo(2);
 
     cluster.slow.add("n1");
     cluster.round();

@@ -94,6 +94,19 @@ abstract class ConsensusContract {
     assertThat(leader()).isEqualTo(next);
   }
 
+  @Test
+  void afterATransferToADeadPeerTheLeaderServesAgain() throws IOException {
+    String leader = found();
+    String dead = followers(leader).get(0);
+    stop(dead);
+
+    assertThat(refusal(group(leader).transferLeadership(dead)).reason())
+        .isEqualTo(Reason.NOT_READY);
+
+    await(() -> !put(leader, "a", 1).isCompletedExceptionally() && has(leader, "a"));
+    assertThat(end(group(leader).readBarrier())).isCompleted();
+  }
+
   /** A caller may ask for the next transfer in that answer, which needs the server's lock. */
   @Test
   void aTransferIsAnsweredUnderNoLock() throws IOException {

@@ -26,6 +26,9 @@ public final class FollowerAcks {
   @GuardedBy("this")
   private long newest;
 
+  @GuardedBy("this")
+  private long lastSent;
+
   public FollowerAcks(String peerId, long term) {
     this.peerId = peerId;
     this.term = term;
@@ -47,6 +50,12 @@ public final class FollowerAcks {
     int slot = (int) (callId % REMEMBERED);
     callIds[slot] = callId;
     createdAt[slot] = nanos;
+    lastSent = nanos;
+  }
+
+  /** Whether the follower has accepted the newest request. */
+  public synchronized boolean isLastAcknowledged() {
+    return acknowledged && newest == lastSent;
   }
 
   /** The follower accepted the request with this call id as coming from its leader. */

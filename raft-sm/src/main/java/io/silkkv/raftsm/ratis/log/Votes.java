@@ -11,8 +11,11 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -23,10 +26,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A second record of every vote, because Ratis' own ({@code raft-meta}) does not survive a full
- * disk, nor for certain a power cut. A vote is in it before anybody hears of the vote: before the
- * answer to a candidate leaves this node, and before this node asks others for theirs. So whatever
- * happened to {@code raft-meta}, at the next start the record knows all votes that anybody counts
- * on, and {@code raft-meta} is written again from it.
+ * disk, nor for certain a power cut. A vote is in it before anybody counts the vote: before the
+ * answer to a candidate leaves this node, and before this node as a candidate sees any answer. So
+ * whatever happened to {@code raft-meta}, at the next start the record knows all votes that anybody
+ * counts on, and {@code raft-meta} is written again from it.
  *
  * <p>It also decides which vote leaves, because the library may vote for itself and for another
  * candidate in one term: it begins an election without the lock under which it answers others. The
@@ -64,8 +67,10 @@ public final class Votes {
   /** The newest vote of each group that may leave; the first of its term. */
   private final ConcurrentMap<UUID, Vote> given = new ConcurrentHashMap<>();
 
-  /** The newest vote of each group that this process has made durable. */
-  private final ConcurrentMap<UUID, Vote> durable = new ConcurrentHashMap<>();
+  /** The newest vote of each group whose fsync this process has begun. */
+  private final ConcurrentMap<UUID, Sync> syncs = new ConcurrentHashMap<>();
+
+  private record Sync(Vote vote, CompletableFuture<Void> durable) {}
 
   /**
    * @param raftDirectory where Ratis keeps its groups
@@ -91,21 +96,48 @@ public final class Votes {
    */
   public void cast(RequestVoteRequestProto election) throws IOException {
     if (!election.getPreVote()) {
-      cast(
-          RaftGroupId.valueOf(election.getServerRequest().getRaftGroupId().getId()).getUuid(),
-          new Vote(
-              election.getCandidateTerm(),
-              election.getServerRequest().getRequestorId().toStringUtf8()));
+      cast(group(election), vote(election));
     }
   }
 
   private void cast(UUID group, Vote vote) throws IOException {
-    Vote newest = later(given, group, vote);
+    try {
+      write(group, vote, Runnable::run).join();
+    } catch (CompletionException failure) {
+      throw new IOException(String.valueOf(failure.getCause()), failure);
+    }
+    deleteBefore(directory(group), vote);
+  }
+
+  /**
+   * Binds this replica to a vote, and starts its fsync on an executor. Nobody may count the vote
+   * before {@link #cast} has returned.
+   */
+  public void begin(RequestVoteRequestProto election, Executor executor) throws IOException {
+    if (!election.getPreVote()) {
+      var unused = write(group(election), vote(election), executor);
+    }
+  }
+
+  private static UUID group(RequestVoteRequestProto election) {
+    return RaftGroupId.valueOf(election.getServerRequest().getRaftGroupId().getId()).getUuid();
+  }
+
+  private static Vote vote(RequestVoteRequestProto election) {
+    return new Vote(
+        election.getCandidateTerm(), election.getServerRequest().getRequestorId().toStringUtf8());
+  }
+
+  /** Completes when the vote is durable. All callers for one vote share its fsync. */
+  private CompletableFuture<Void> write(UUID group, Vote vote, Executor executor)
+      throws IOException {
+    Vote newest = later(group, vote);
     if (!newest.equals(vote)) {
       throw new IOException("the vote " + name(vote) + " comes after the vote " + name(newest));
     }
-    if (vote.equals(durable.get(group))) {
-      return;
+    Sync begun = syncs.get(group);
+    if (begun != null && begun.vote().equals(vote)) {
+      return begun.durable();
     }
     Path directory = directory(group);
     if (!files.exists(directory)) {
@@ -117,20 +149,32 @@ public final class Votes {
     } catch (FileAlreadyExistsException again) {
       LOG.debug("{} is there, and perhaps not durable yet", name, again);
     }
+    Sync own = new Sync(vote, new CompletableFuture<>());
+    Sync shared = syncs.merge(group, own, (old, next) -> old.vote().equals(vote) ? old : next);
+    if (shared.equals(own)) {
+      executor.execute(() -> sync(directory, own));
+    }
+    return shared.durable();
+  }
+
+  private void sync(Path directory, Sync sync) {
     try {
       files.syncDirectory(directory);
-    } catch (IOException failure) {
+      sync.durable().complete(null);
+    } catch (IOException | RuntimeException failure) {
       // To sync once more would prove nothing.
-      fatal.accept("the vote " + name + " may not be durable", failure);
-      throw failure;
+      try {
+        fatal.accept(
+            "the vote " + directory.resolve(name(sync.vote())) + " may not be durable", failure);
+      } finally {
+        sync.durable().completeExceptionally(failure);
+      }
     }
-    later(durable, group, vote);
-    deleteBefore(directory, vote);
   }
 
   /** Takes a vote when it is later than the one that is there. */
-  private static Vote later(ConcurrentMap<UUID, Vote> votes, UUID group, Vote vote) {
-    return votes.merge(group, vote, (old, other) -> other.isAfter(old) ? other : old);
+  private Vote later(UUID group, Vote vote) {
+    return given.merge(group, vote, (old, other) -> other.isAfter(old) ? other : old);
   }
 
   private void deleteBefore(Path directory, Vote vote) throws IOException {
@@ -163,7 +207,7 @@ public final class Votes {
     Path ratis = raftDirectory.resolve(group.toString());
     Vote recorded = recorded(group);
     if (recorded != null) {
-      later(given, group, recorded);
+      later(group, recorded);
     }
     Vote known;
     try {
@@ -237,7 +281,7 @@ public final class Votes {
   /** A group is taken off this node, with its files. */
   public void forget(UUID group) {
     given.remove(group);
-    durable.remove(group);
+    syncs.remove(group);
   }
 
   private Path directory(UUID group) {

@@ -3,7 +3,6 @@ package io.silkkv.raftsm.ratis.transport;
 import io.silkkv.raftsm.consensus.LeaderWatch;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,16 +27,13 @@ import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
 /**
- * The library's gRPC services, where a candidate's vote for itself is recorded before it asks
- * others for theirs. A replica that may not vote asks nobody. A leader gives up its lease before it
- * tells another to stand. All else is passed on. Thread-safe.
+ * The library's gRPC services, where a candidate's vote for itself is recorded before it counts
+ * those of others. A replica that may not vote asks nobody. An order to stand goes through {@link
+ * LeaderTransfer}. All else is passed on. Thread-safe.
  */
 final class CandidateServices implements GrpcServices {
   /** Voters' promises soon end by themselves. */
   private static final long LEADERS_VOTE_MILLIS = 500;
-
-  /** The target of a transfer may win its election some time after Ratis gave up waiting for it. */
-  private static final Duration LEASE_PAUSE = Duration.ofSeconds(15);
 
   private final GrpcServicesImpl grpc;
   private final RaftTransport transport;
@@ -64,11 +60,15 @@ final class CandidateServices implements GrpcServices {
     if (!request.getPreVote() && transport.votesForbidden(group)) {
       throw new IOException("this replica lost a part of its log and stands for no election");
     }
-    transport.votes().cast(request);
-    LeaderWatch.Heard last = transport.watch(group).last();
-    return request.getPreVote() || last == null || last.term() + 1 != request.getCandidateTerm()
-        ? ask(request)
-        : askAfter(last.leader(), group, request);
+    transport.votes().begin(request, transport.blocking());
+    try {
+      LeaderWatch.Heard last = transport.watch(group).last();
+      return request.getPreVote() || last == null || last.term() + 1 != request.getCandidateTerm()
+          ? ask(request)
+          : askAfter(last.leader(), group, request);
+    } finally {
+      transport.votes().cast(request);
+    }
   }
 
   /** A voter that keeps its promise to the last leader is asked again once that one has voted. */
@@ -121,13 +121,11 @@ final class CandidateServices implements GrpcServices {
   }
 
   @Override
-  public StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
-      throws IOException {
-    // The next leader need not wait until our lease has ended.
-    transport
-        .gate(RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()))
-        .suspendLease(request.getLeaderLastEntry().getTerm(), LEASE_PAUSE);
-    return grpc.startLeaderElection(request);
+  public StartLeaderElectionReplyProto startLeaderElection(
+      StartLeaderElectionRequestProto request) {
+    return transport
+        .transfer(RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId()))
+        .order(request, grpc);
   }
 
   @Override

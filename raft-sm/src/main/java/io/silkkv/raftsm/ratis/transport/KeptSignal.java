@@ -22,13 +22,21 @@ final class KeptSignal extends AwaitForSignal {
     signals.drainPermits();
   }
 
-  /** Whether a signal came since the last wait ended. */
+  /**
+   * Whether a signal came since the last wait ended. An interrupt only ends the wait: it is how
+   * Ratis stops an appender, and the exception would be logged as a warning.
+   */
   @Override
-  public boolean await(long time, TimeUnit unit) throws InterruptedException {
-    boolean signalled = signals.tryAcquire(time, unit);
-    // Who waited looks for work now, once for all of them.
-    signals.drainPermits();
-    return signalled;
+  public boolean await(long time, TimeUnit unit) {
+    try {
+      boolean signalled = signals.tryAcquire(time, unit);
+      // Who waited looks for work now, once for all of them.
+      signals.drainPermits();
+      return signalled;
+    } catch (InterruptedException stopped) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 
   @Override

@@ -41,6 +41,7 @@ public final class RaftTransport {
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter;
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
+  private final ConcurrentMap<RaftGroupId, LeaderTransfer> transfers = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
 
   /** They outlive their groups: a promise holds also for a group that is added again. */
@@ -55,8 +56,9 @@ public final class RaftTransport {
   private volatile @Nullable RaftServer server;
 
   /**
-   * Runs the callbacks of streams that may block, on at most one thread for each. It needs no
-   * shutdown: the last callback may come after the server has closed, and idle threads end.
+   * Runs the callbacks of streams that may block, on at most one thread for each, and the fsyncs
+   * that overlap Ratis' own, at most two for a group. It needs no shutdown: the last callback may
+   * come after the server has closed, and idle threads end.
    */
   private final Executor streams;
 
@@ -92,8 +94,13 @@ public final class RaftTransport {
             peerId,
             settings.electionTimeoutMin(),
             new VoteGuard.Groups(
-                this::refusesAll, this::votesForbidden, this::ledTerm, this::watch),
+                this::refusesAll,
+                this::votesForbidden,
+                this::ledTerm,
+                this::watch,
+                (group, vote) -> transfer(group).hasInvited(vote)),
             votes,
+            streams,
             nanoTime);
     QuickAppends quick = new QuickAppends(this::division, backlog::hasRoom, streams);
     GrpcConfigKeys.Server.setServicesCustomizer(
@@ -166,6 +173,15 @@ public final class RaftTransport {
     admitted.add(group);
   }
 
+  LeaderTransfer transfer(RaftGroupId group) {
+    return transfers.computeIfAbsent(group, id -> new LeaderTransfer(() -> gate(id), nanoTime));
+  }
+
+  /** Starts each task at once. */
+  public Executor blocking() {
+    return streams;
+  }
+
   public Probation probation(RaftGroupId group) {
     return probations.computeIfAbsent(group, id -> new Probation());
   }
@@ -215,6 +231,7 @@ public final class RaftTransport {
   public void forget(RaftGroupId group) {
     backlog.forget(group);
     gates.remove(group);
+    transfers.remove(group);
     probations.remove(group);
     forbidden.remove(group);
     admitted.remove(group);

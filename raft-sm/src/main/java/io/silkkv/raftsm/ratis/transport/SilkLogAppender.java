@@ -3,6 +3,8 @@ package io.silkkv.raftsm.ratis.transport;
 import io.silkkv.raftsm.consensus.FollowerAcks;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -19,6 +21,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +37,7 @@ final class SilkLogAppender extends GrpcLogAppender {
   private final ReplicationMeter meter;
   private final FollowerAcks acks;
   private final ReadGate gate;
+  private final LeaderTransfer transfer;
   private final SilentPeers silentPeers;
   private final LongSupplier nanoTime;
   private final AwaitForSignal signal = new KeptSignal(this);
@@ -48,6 +52,9 @@ final class SilkLogAppender extends GrpcLogAppender {
   /** The commit index of the last request; written by the appender's own thread only. */
   private volatile long toldCommit = RaftLog.INVALID_LOG_INDEX;
 
+  /** Nothing is sent before this time. Written by a transfer. */
+  private volatile long pausedUntil;
+
   private SilkLogAppender(
       RaftServer.Division server,
       LeaderState state,
@@ -60,6 +67,8 @@ final class SilkLogAppender extends GrpcLogAppender {
     this.silentPeers = transport.silentPeers();
     this.meter = transport.meter();
     this.nanoTime = transport.nanoTime();
+    this.transfer = transport.transfer(server.getMemberId().getGroupId());
+    this.pausedUntil = nanoTime.getAsLong();
   }
 
   /**
@@ -90,6 +99,7 @@ final class SilkLogAppender extends GrpcLogAppender {
           .adding(server, state, follower, appender::triggerHeartbeat);
     }
     gate.register(acks, appender::triggerHeartbeat, appender::tellCommitted);
+    appender.transfer.started(appender);
     return appender;
   }
 
@@ -127,7 +137,23 @@ final class SilkLogAppender extends GrpcLogAppender {
     return CandidateServices.grpc(getServer().getRaftServer());
   }
 
-  private void tellCommitted() {
+  @Override
+  public CompletableFuture<LifeCycle.State> stopAsync() {
+    transfer.stopped(this);
+    return super.stopAsync();
+  }
+
+  /** Sends nothing for this long, not even heartbeats. */
+  void pauseFor(Duration length) {
+    pausedUntil = nanoTime.getAsLong() + length.toNanos();
+  }
+
+  /** Whether the follower has accepted the last request. */
+  boolean isAnswered() {
+    return acks.isLastAcknowledged();
+  }
+
+  void tellCommitted() {
     long committed = getRaftLog().getLastCommittedIndex();
     if (isRunning() && getFollower().getCommitIndex() < committed) {
       owedCommit.accumulateAndGet(committed, Math::max);
@@ -151,7 +177,7 @@ final class SilkLogAppender extends GrpcLogAppender {
         && gate.isWatched();
   }
 
-  private long appliedIndex() {
+  long appliedIndex() {
     return getServer().getStateMachine().getLastAppliedTermIndex().getIndex();
   }
 
@@ -178,7 +204,8 @@ final class SilkLogAppender extends GrpcLogAppender {
       throws RaftLogIOException {
     // Taken before the request exists: an acknowledgement may prove too little, never too much.
     long createdAt = nanoTime.getAsLong();
-    AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+    AppendEntriesRequestProto request =
+        createdAt - pausedUntil < 0 ? null : super.newAppendEntriesRequest(callId, heartbeat);
     nothingToSend = request == null;
     if (request != null) {
       request = appliedOnly(request, createdAt);

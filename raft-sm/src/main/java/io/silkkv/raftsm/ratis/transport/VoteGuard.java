@@ -4,7 +4,9 @@ import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.ratis.log.Votes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -56,6 +58,7 @@ final class VoteGuard implements ServerInterceptor {
   private final Duration promise;
   private final Groups groups;
   private final Votes votes;
+  private final Executor syncs;
   private final LongSupplier nanoTime;
   private final long startedAt;
 
@@ -63,11 +66,19 @@ final class VoteGuard implements ServerInterceptor {
    * @param self this node's peer id
    * @param promise the shortest election timeout
    * @param votes where a vote is recorded before its candidate hears of it
+   * @param syncs makes that record durable while Ratis writes its own
    */
-  VoteGuard(String self, Duration promise, Groups groups, Votes votes, LongSupplier nanoTime) {
+  VoteGuard(
+      String self,
+      Duration promise,
+      Groups groups,
+      Votes votes,
+      Executor syncs,
+      LongSupplier nanoTime) {
     this.self = self;
     this.groups = groups;
     this.votes = votes;
+    this.syncs = syncs;
     this.promise = promise;
     this.nanoTime = nanoTime;
     this.startedAt = nanoTime.getAsLong();
@@ -82,12 +93,14 @@ final class VoteGuard implements ServerInterceptor {
    * @param watch has the leader's last request. The library's own time of last contact does not
    *     serve: it also moves when a trial vote is given, and a candidate that keeps trying would
    *     then be refused for ever
+   * @param invited whether this node has told the candidate to stand, and so will vote for it
    */
   record Groups(
       Predicate<RaftGroupId> absent,
       Predicate<RaftGroupId> forbidden,
       ToLongFunction<RaftGroupId> ledTerm,
-      Function<RaftGroupId, LeaderWatch> watch) {}
+      Function<RaftGroupId, LeaderWatch> watch,
+      BiPredicate<RaftGroupId, RequestVoteRequestProto> invited) {}
 
   /**
    * A request that says: the leader of the term before has voted for this candidate. The flag has
@@ -186,6 +199,8 @@ final class VoteGuard implements ServerInterceptor {
       if (reason == null) {
         if (message instanceof AppendEntriesRequestProto append) {
           appended = append.getServerRequest();
+        } else if (message instanceof RequestVoteRequestProto vote) {
+          recordIfInvited(vote);
         }
         super.onMessage(message);
       } else {
@@ -212,6 +227,17 @@ final class VoteGuard implements ServerInterceptor {
       if (appended != null) {
         groups.watch().apply(group(appended)).hungUp(appended.getRequestorId().toStringUtf8());
       }
+    }
+  }
+
+  /** The record only binds this voter. Ratis still decides whether the vote is given. */
+  private void recordIfInvited(RequestVoteRequestProto vote) {
+    try {
+      if (groups.invited().test(group(vote.getServerRequest()), vote)) {
+        votes.begin(vote, syncs);
+      }
+    } catch (IOException failure) {
+      LOG.debug("the vote is tried again with its answer", failure);
     }
   }
 

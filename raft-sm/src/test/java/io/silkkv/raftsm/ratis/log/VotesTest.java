@@ -15,13 +15,17 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -86,6 +90,29 @@ class VotesTest {
         .hasMessageContaining(META.toString())
         .hasMessageContaining(why)
         .hasMessageContaining("cluster.join=true");
+  }
+
+  @Test
+  void aBegunVoteBindsAtOnceAndIsCastOnlyAfterItsOneFsync() throws Exception {
+    Votes votes = votes(disk);
+    List<Runnable> syncs = new ArrayList<>();
+    votes.begin(election(5, "n2"), syncs::add);
+    votes.begin(election(5, "n2"), syncs::add);
+    assertThatThrownBy(() -> votes.cast(election(5, "n3"))).hasMessageContaining("5-n2");
+
+    var survivors =
+        new FutureTask<>(
+            () -> {
+              votes.cast(election(5, "n2"));
+              return disk.crashCloneLosingAll().list(RECORD);
+            });
+    Thread voter = new Thread(survivors);
+    voter.start();
+    Awaitility.await().until(() -> voter.getState() == Thread.State.WAITING);
+    assertThat(syncs).hasSize(1);
+    syncs.get(0).run();
+
+    assertThat(survivors.get()).containsExactly("5-n2");
   }
 
   @Test

@@ -59,6 +59,7 @@ class VoteGuardTest {
   private long term = 9;
   private volatile boolean forbidden;
   private volatile boolean absent;
+  private volatile boolean invited;
   private volatile long ledTerm = -1;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final LeaderWatch watch = new LeaderWatch(2, new Outsider(), PROMISE, clock::get, timer);
@@ -88,12 +89,17 @@ class VoteGuardTest {
             "n1",
             PROMISE,
             new VoteGuard.Groups(
-                group -> absent, group -> forbidden, group -> ledTerm, group -> watch),
+                group -> absent,
+                group -> forbidden,
+                group -> ledTerm,
+                group -> watch,
+                (group, vote) -> invited),
             new Votes(
                 disk,
                 DATA.resolve("raft"),
                 id -> DATA.resolve("shards/" + id),
                 (what, cause) -> fatals.add(what)),
+            Runnable::run,
             clock::get);
     server =
         NettyServerBuilder.forPort(0)
@@ -294,6 +300,14 @@ class VoteGuardTest {
     assertThat(fatals).isEmpty();
     disk.heal();
     assertThat(vote("c", false).getTerm()).isEqualTo(9);
+    assertThat(disk.list(VOTES)).containsExactly("9-c");
+  }
+
+  @Test
+  void theVoteForAnInvitedCandidateIsRecordedAheadButStillUpToRatis() throws Exception {
+    invited = true;
+    grants = false;
+    assertThat(vote("c", false).getServerReply().getSuccess()).isFalse();
     assertThat(disk.list(VOTES)).containsExactly("9-c");
   }
 

@@ -283,7 +283,7 @@ public final class ControlPlane implements AutoCloseable {
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     storage.resources().freeFlushes();
     try {
-      new GracefulShutdown(settings.self().nodeId(), replicas, maps, loop.nanoTime())
+      new GracefulShutdown(settings.self().nodeId(), replicas, maps, services::warm, loop.nanoTime())
           .run(limitMillis, services::beginShutdown);
     } catch (RuntimeException e) {
       // After a fault, groups close by themselves meanwhile.

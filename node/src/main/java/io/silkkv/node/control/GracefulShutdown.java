@@ -6,6 +6,7 @@ import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.ReplicaRef;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,13 +36,24 @@ final class GracefulShutdown {
   private final String nodeId;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
+  private final Warmer warmer;
   private final LongSupplier nanoTime;
 
+  /** Fills the cache of a group's next leader. */
+  interface Warmer {
+    CompletableFuture<Void> warm(long group, String peerId, Duration limit);
+  }
+
   GracefulShutdown(
-      String nodeId, ReplicaDirectory replicas, ShardMapHolder maps, LongSupplier nanoTime) {
+      String nodeId,
+      ReplicaDirectory replicas,
+      ShardMapHolder maps,
+      Warmer warmer,
+      LongSupplier nanoTime) {
     this.nodeId = nodeId;
     this.replicas = replicas;
     this.maps = maps;
+    this.warmer = warmer;
     this.nanoTime = nanoTime;
   }
 
@@ -80,23 +92,29 @@ final class GracefulShutdown {
     for (Group group : led) {
       var planned = maps.map().group(group.number());
       if (group.leads() && planned != null) {
-        CompletableFuture<Void> transfer =
-            group.successors().isEmpty() ? toAny(planned.replicas(), group) : toBest(group);
-        transfers.add(transfer);
         long turn = Math.min(TURN_NANOS, limitNanos / 2 / led.size());
-        transfer
-            .exceptionally(failure -> null)
-            .completeOnTimeout(null, turn, TimeUnit.NANOSECONDS)
-            .join();
+        List<String> successors = group.successors();
+        if (!successors.isEmpty()) {
+          awaitTurn(
+              warmer.warm(group.number(), successors.get(0), Duration.ofNanos(turn / 2)), turn / 2);
+        }
+        CompletableFuture<Void> transfer =
+            successors.isEmpty() ? toAny(planned.replicas(), group) : toBest(group, successors);
+        transfers.add(transfer);
+        awaitTurn(transfer, turn);
       }
     }
     await("moving leaders away", transfers, end - nanoTime.getAsLong());
   }
 
+  private static void awaitTurn(CompletableFuture<Void> step, long nanos) {
+    step.exceptionally(failure -> null).completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS).join();
+  }
+
   /** To one that answers and has most of the log; to the next when that one fails. */
-  private static CompletableFuture<Void> toBest(Group group) {
+  private static CompletableFuture<Void> toBest(Group group, List<String> successors) {
     CompletableFuture<Void> done = CompletableFuture.failedFuture(new IllegalStateException());
-    for (String successor : group.successors()) {
+    for (String successor : successors) {
       done =
           done.exceptionallyCompose(
               failure ->

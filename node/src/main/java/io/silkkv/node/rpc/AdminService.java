@@ -7,7 +7,6 @@ import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.FixedOptionException;
-import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ProposalException;
@@ -60,13 +59,11 @@ import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.SplitShardResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
 import io.silkkv.v1.TransferLeadershipResponse;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -79,12 +76,7 @@ import org.slf4j.LoggerFactory;
 final class AdminService extends AdminGrpc.AdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
 
-  /** A second in all: a new leader may not have heard from the target of a transfer yet. */
-  private static final int TARGET_LOOKS = 10;
-
-  private static final Duration LOOK_PAUSE = Duration.ofMillis(100);
-
-  private final Executor nextLook;
+  private final LeaderTransfers transfers;
   private final String nodeId;
   private final String peerId;
   private final ReplicaDirectory replicas;
@@ -102,8 +94,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
       StatusReport status,
       MembershipCalls membership,
       Runnable refreshMap,
-      ControlLoop loop) {
-    this.nextLook = task -> loop.after(LOOK_PAUSE, task);
+      LeaderTransfers transfers) {
+    this.transfers = transfers;
     this.nodeId = identity.nodeId();
     this.peerId = identity.peerId();
     this.events = identity.events();
@@ -337,7 +329,8 @@ final class AdminService extends AdminGrpc.AdminImplBase {
     answerWhenDone(
         target.nodeId().equals(nodeId)
             ? replica.group().readBarrier()
-            : transfer(replica, target, TARGET_LOOKS)
+            : transfers
+                .transfer(replica, target)
                 .exceptionallyCompose(
                     failure -> CompletableFuture.failedFuture(laterIfBusy(shard, failure))),
         out,
@@ -357,25 +350,6 @@ final class AdminService extends AdminGrpc.AdminImplBase {
             Reason.UNAVAILABLE,
             MembershipCalls.BUSY_RETRY_MILLIS,
             "the replicas of shard " + asked.shardId() + " are changing"));
-  }
-
-  /** Only to a voter that answers: Raft refuses writes for as long as it waits for the target. */
-  private CompletableFuture<Void> transfer(Replica replica, ReplicaRef target, int looks) {
-    if (replica.group().successors().contains(target.peerId())) {
-      return replica.group().transferLeadership(target.peerId());
-    }
-    if (looks > 0) {
-      return CompletableFuture.completedFuture(looks - 1)
-          .thenComposeAsync(left -> transfer(replica, target, left), nextLook);
-    }
-    String why =
-        "node "
-            + target.nodeId()
-            + " cannot lead shard "
-            + replica.shardId()
-            + ": it does not answer or has no vote yet";
-    return CompletableFuture.failedFuture(
-        KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, why)));
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.BatchGetResponse;
 import io.silkkv.v1.ErrorDetail;
@@ -40,8 +41,10 @@ final class GetPath {
   private final ReadSites reads;
   private final RequestOptions options;
   private final ReadWork work;
+  private final RecentReads recent;
 
-  GetPath(Limits limits, ShardLocator locator, ReadSites reads, ReadWork work) {
+  GetPath(Limits limits, ShardLocator locator, ReadSites reads, ReadWork work, RecentReads recent) {
+    this.recent = recent;
     this.limits = limits;
     this.locator = locator;
     this.reads = reads;
@@ -121,6 +124,16 @@ final class GetPath {
       tookLong(call, site.replica().shardId());
     } else {
       call.answer(StreamReply.newBuilder().setGet(response));
+      if (site.replica().shardId() != ShardMap.META_SHARD_ID) {
+        remember(key, response, call.arrivalNanos());
+      }
+    }
+  }
+
+  /** Not large values: {@link CacheWarmer} would fetch them over the network. */
+  private void remember(ByteString key, @Nullable GetResponse response, long chance) {
+    if (response == null || response.getValue().size() < options.longBytes()) {
+      recent.add(key, chance);
     }
   }
 
@@ -219,6 +232,9 @@ final class GetPath {
     } else if (site.tooOld()) {
       tookLong(call, site.replica().shardId());
     } else {
+      for (int i = 0; i < values.length; i++) {
+        remember(call.call().getBatchGet().getKeys(i), values[i], call.arrivalNanos() + i);
+      }
       answer(call, values);
     }
   }

@@ -80,6 +80,7 @@ public final class NodeServices implements AutoCloseable {
   private final ReplicaDirectory replicas;
   private final Retries retries;
   private final Forwarder forwarder;
+  private final CacheWarmer warmer;
   private final RequestPath path;
   private final BackgroundCalls background;
   private final MapBootstrap bootstrap;
@@ -171,6 +172,7 @@ public final class NodeServices implements AutoCloseable {
     maps.onUpdate(loads::retain);
     maps.onUpdate(map -> retries.wake());
     this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
+    this.warmer = new CacheWarmer(new RecentReads(), maps, forwarder, nanoTime);
     InnerCalls inner = new InnerCalls(this::dispatch, channels.threads(), nanoTime);
     this.transactions = new Transactions(nodeId, inner, locator::map, replicas, loop);
     this.lockQueue = new LockQueue(channels.threads(), nanoTime, transactions.report());
@@ -197,7 +199,7 @@ public final class NodeServices implements AutoCloseable {
                 status,
                 new MembershipCalls(mapWriter, replicas, maps, peers),
                 bootstrap::refreshSoon,
-                loop),
+ new LeaderTransfers(warmer, loop)),
             healthService.getHealthService(),
             ProtoReflectionServiceV1.newInstance());
     tellHealth();
@@ -212,7 +214,7 @@ public final class NodeServices implements AutoCloseable {
     Limits limits = options.limits();
     WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, locks);
     return new RequestPath.Branches(
-        new GetPath(limits, locator, reads, work),
+        new GetPath(limits, locator, reads, work, warmer.recent()),
         writes,
         new ScanPath(
             limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),
@@ -278,6 +280,11 @@ public final class NodeServices implements AutoCloseable {
   /** Reads the shard map again soon. */
   public void refreshMap() {
     bootstrap.refreshSoon();
+  }
+
+  /** Fills the cache of a peer that is about to lead a group. Ends by the limit; never fails. */
+  public CompletableFuture<Void> warm(long group, String peerId, Duration limit) {
+    return warmer.warm(group, peerId, limit);
   }
 
   /** A leader or a roster has changed: calls that wait for one go on. Returns at once. */

@@ -23,7 +23,12 @@ class GracefulShutdownTest {
     ShardMap map =
         ShardMap.initial(
             UUID.randomUUID(), List.of(new NodeInfo("n1", "h:1", "h:2", "h:3")), List.of());
-    return new GracefulShutdown("n1", replicas, new ShardMapHolder(map, false), System::nanoTime);
+    return new GracefulShutdown(
+        "n1",
+        replicas,
+        new ShardMapHolder(map, false),
+        (group, peer, limit) -> CompletableFuture.completedFuture(null),
+        System::nanoTime);
   }
 
   @Test

@@ -1,0 +1,68 @@
+package io.silkkv.node.rpc;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.BatchGetRequest;
+import io.silkkv.v1.ReadMode;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/**
+ * Prepares the target of a leader transfer, while the old leader still serves: the target reads the
+ * keys that were read here lately. That fills its block cache. These are ordinary follower reads,
+ * so they also wait until it has applied the log, and every release answers them. Thread-safe.
+ */
+record CacheWarmer(
+    RecentReads recent, ShardMapHolder maps, Forwarder forwarder, LongSupplier nanoTime) {
+  private static final int MOST_KEYS = 1_024;
+
+  /** One small call at a time does not hold up the target's other work. */
+  private static final int KEYS_PER_CALL = 32;
+
+  /** Never fails: it gives up at the limit, or at the first error. */
+  CompletableFuture<Void> warm(long group, String peerId, Duration limit) {
+    ShardMap map = maps.map();
+    long deadline = nanoTime.getAsLong() + limit.toNanos();
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    map.nodes().stream()
+        .filter(node -> node.peerId().equals(peerId))
+        .findAny()
+        .ifPresentOrElse(
+            node -> read(recent.of(map, group, MOST_KEYS), node.nodeId(), deadline, done),
+            () -> done.complete(null));
+    return done;
+  }
+
+  private void read(
+      List<ByteString> keys, String nodeId, long deadline, CompletableFuture<Void> done) {
+    if (keys.isEmpty()) {
+      done.complete(null);
+      return;
+    }
+    int count = Math.min(KEYS_PER_CALL, keys.size());
+    var request =
+        BatchGetRequest.newBuilder()
+            .setHeader(
+                RequestHeader.newBuilder().setRead(ReadMode.READ_ANY_REPLICA).setBackground(true))
+            .addAllKeys(keys.subList(0, count));
+    StreamCall call = StreamCall.newBuilder().setBatchGet(request).build();
+    forwarder.forwardTo(
+        new PendingCall(call, nanoTime.getAsLong(), deadline) {
+          @Override
+          void deliver(StreamReply.Builder reply) {
+            read(
+                reply.hasError() ? List.of() : keys.subList(count, keys.size()),
+                nodeId,
+                deadline,
+                done);
+          }
+        },
+        nodeId);
+  }
+}

@@ -1,0 +1,49 @@
+package io.silkkv.node.rpc;
+
+import com.google.protobuf.ByteString;
+import io.silkkv.router.ShardMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
+
+/** A sample of the keys that this node has read lately, 2 MiB at most. Thread-safe. */
+final class RecentReads {
+  private static final int KEYS = 8_192;
+  private static final int LONGEST_KEY = 256;
+
+  /** One read in this many is kept. A prime does not fall in step with a coarse clock. */
+  private static final int STRIDE = 17;
+
+  private final AtomicReferenceArray<@Nullable ByteString> ring = new AtomicReferenceArray<>(KEYS);
+
+  /** The slot that was written last. A race loses a sample. */
+  private volatile int last;
+
+  /**
+   * @param chance any number that differs between reads, such as their time. A shared counter would
+   *     make all gets contend
+   */
+  void add(ByteString key, long chance) {
+    if (chance % STRIDE == 0 && key.size() <= LONGEST_KEY) {
+      int slot = (last + 1) % KEYS;
+      last = slot;
+      // A copy, because the key may share its array with a whole request.
+      ring.set(slot, ByteString.copyFrom(key.asReadOnlyByteBuffer()));
+    }
+  }
+
+  /** Distinct keys of a group, the newest first. */
+  List<ByteString> of(ShardMap map, long group, int limit) {
+    Set<ByteString> keys = new LinkedHashSet<>();
+    int newest = last;
+    for (int age = 0; age < KEYS && keys.size() < limit; age++) {
+      ByteString key = ring.get(Math.floorMod(newest - age, KEYS));
+      if (key != null && map.find(key).groupNumber() == group) {
+        keys.add(key);
+      }
+    }
+    return List.copyOf(keys);
+  }
+}

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells {@link Foreground} how busy the nodes are that share a group with this one. It asks them
+ * Tells {@link Foreground} the pressure at the nodes that share a group with this one. It asks them
  * only while background calls come. A node that does not answer counts as idle. Thread-safe.
  */
 public final class ForegroundPolls {
@@ -26,7 +26,7 @@ public final class ForegroundPolls {
   private final Foreground foreground;
 
   /** The last answer of each neighbour, so that a silent one does not hold up the others'. */
-  private final Map<String, Integer> rates = new ConcurrentHashMap<>();
+  private final Map<String, Double> pressures = new ConcurrentHashMap<>();
 
   public ForegroundPolls(
       String nodeId, ShardMapHolder maps, StatusSource peers, Foreground foreground) {
@@ -40,7 +40,7 @@ public final class ForegroundPolls {
   public void tick() {
     ShardMap map = maps.map();
     List<String> neighbours = foreground.isWanted() ? neighbours(map) : List.of();
-    rates.keySet().retainAll(neighbours);
+    pressures.keySet().retainAll(neighbours);
     tell();
     for (String neighbour : neighbours) {
       var unused = peers.status(map.node(neighbour)).thenAccept(status -> note(neighbour, status));
@@ -59,11 +59,11 @@ public final class ForegroundPolls {
   }
 
   private void note(String neighbour, Optional<NodeStatus> status) {
-    rates.put(neighbour, status.map(NodeStatus::getForegroundCallsPerSecond).orElse(0));
+    pressures.put(neighbour, status.map(Foreground::pressureAt).orElse(0.0));
     tell();
   }
 
   private void tell() {
-    foreground.heard(rates.values().stream().max(Integer::compare).orElse(0));
+    foreground.heard(pressures.values().stream().max(Double::compare).orElse(0.0));
   }
 }

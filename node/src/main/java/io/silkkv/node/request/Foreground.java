@@ -1,19 +1,18 @@
 package io.silkkv.node.request;
 
+import io.silkkv.v1.NodeStatus;
+import java.time.InstantSource;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * How busy the clients are that background calls give way to. Nodes that share a group share its
- * log, and each write takes processors and disks on all of them, so the busiest of them counts.
+ * The clients that background work gives way to. Nodes that share a group share its log, and each
+ * write takes processors and disks on all of them, so the highest pressure among them counts.
  * Thread-safe.
  */
 public final class Foreground {
   /** Fewer calls a second are probes and operators, not a load. */
   private static final double IDLE_RATE = 5;
-
-  /** From this rate on, background calls get their least. */
-  private static final double BUSY_RATE = 200;
 
   /** The time constant of the rate's average. */
   private static final double MEMORY_NANOS = 0.5e9;
@@ -21,6 +20,7 @@ public final class Foreground {
   /** For so long after a background call, another is likely. */
   private static final long INTEREST_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+  private final DelayController delays;
   private final LongAdder calls = new LongAdder();
   private final LongAdder backgroundCalls = new LongAdder();
 
@@ -34,9 +34,10 @@ public final class Foreground {
   private volatile double rateHere;
   private volatile boolean wanted;
 
-  private volatile double rateElsewhere;
+  private volatile double pressureElsewhere;
 
-  public Foreground(long nowNanos) {
+  public Foreground(long nowNanos, InstantSource wall) {
+    this.delays = new DelayController(wall);
     this.tickNanos = nowNanos;
   }
 
@@ -45,7 +46,12 @@ public final class Foreground {
     (background ? backgroundCalls : calls).increment();
   }
 
-  /** Brings the rate up to date. For one thread, several times a second. */
+  /** A foreground call has been answered after this long. */
+  public void answered(boolean write, long nanos) {
+    delays.record(write, nanos);
+  }
+
+  /** Brings rate and pressure up to date. For one thread, several times a second. */
   public void tick(long nowNanos) {
     long elapsed = nowNanos - tickNanos;
     if (elapsed <= 0) {
@@ -54,6 +60,9 @@ public final class Foreground {
     long all = calls.sum();
     double latest = (all - callsSeen) * 1e9 / elapsed;
     rateHere = latest + (rateHere - latest) * Math.exp(-elapsed / MEMORY_NANOS);
+    if (rateHere >= IDLE_RATE) {
+      delays.tick(elapsed);
+    }
     long background = backgroundCalls.sum();
     interestNanos =
         background > backgroundCallsSeen ? INTEREST_NANOS : Math.max(0, interestNanos - elapsed);
@@ -68,20 +77,32 @@ public final class Foreground {
     return rateHere;
   }
 
-  /** Whether background calls came lately, so that the other nodes' rates matter. */
+  /** Whether background calls came lately, so that the other nodes' pressure matters. */
   public boolean isWanted() {
     return wanted;
   }
 
-  /** The highest rate among the nodes that share a group with this one. */
-  public void heard(double callsPerSecond) {
-    rateElsewhere = callsPerSecond;
+  /** The highest pressure among the nodes that share a group with this one. */
+  public void heard(double pressure) {
+    pressureElsewhere = pressure;
   }
 
-  /** How far background calls give way: from 0, not at all, to 1. */
+  /** How far background work gives way to this node's clients: from 0, not at all, to 1. */
+  public double pressureHere() {
+    return rateHere < IDLE_RATE ? 0 : delays.pressure();
+  }
+
+  /** The same for the clients of all nodes that share a group with this one. */
   public double pressure() {
-    double rate = Math.max(rateHere, rateElsewhere);
-    return rate < IDLE_RATE ? 0 : Math.min(1, rate / BUSY_RATE);
+    return Math.max(pressureHere(), pressureElsewhere);
+  }
+
+  /** The pressure at another node. An older release measures no delay, and tells only its rate. */
+  public static double pressureAt(NodeStatus node) {
+    if (node.getForegroundPressure() > 0) {
+      return Math.min(1, node.getForegroundPressure());
+    }
+    return node.getForegroundCallsPerSecond() < IDLE_RATE ? 0 : 1;
   }
 
   /** Foreground calls so far. */

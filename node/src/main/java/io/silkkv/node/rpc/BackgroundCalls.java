@@ -25,9 +25,10 @@ import java.util.function.LongSupplier;
 
 /**
  * Gives background calls what foreground calls leave. Without foreground they pass at once.
- * Otherwise they start in small rounds, and each round is followed by a rest that is many times as
- * long as the round took. Time measures processors, disk and log alike, on any hardware and for any
- * kind of call. The busier the {@link Foreground}, the smaller the rounds and the longer the rests.
+ * Otherwise they start in small rounds, and each round is followed by a rest in proportion to the
+ * time that it took. Time measures processors, disk and log alike, on any hardware and for any kind
+ * of call. The higher the pressure of the {@link Foreground}, the smaller the rounds and the longer
+ * the rests.
  *
  * <p>Connections take turns in a round. One with many calls gets as many more as it takes to start
  * each in time for its deadline. {@link InFlight} bounds the calls that are held.
@@ -49,6 +50,9 @@ public final class BackgroundCalls {
 
   /** Rests under full pressure, in lengths of the round before. */
   private static final double REST = 19;
+
+  /** Under low pressure. It leaves time for the compactions that the round has caused. */
+  private static final double LEAST_REST = 0.5;
 
   /** The part of a round that this node does not see: its replies, and the next requests. */
   private static final long UNSEEN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
@@ -183,6 +187,14 @@ public final class BackgroundCalls {
     return CALL_BYTES + call.getSerializedSize() + entries * ENTRY_BYTES;
   }
 
+  /**
+   * A foreground call waits for one round at most, so small rounds shorten its delay, while rests
+   * only make it rarer. Rests therefore grow mostly once the rounds are small.
+   */
+  private static double rest(double pressure) {
+    return pressure == 0 ? 0 : Math.max(LEAST_REST, REST * pressure * pressure);
+  }
+
   private void release(PendingCall call, long now) {
     heldNanos.add(now - call.arrivalNanos());
     call.arrivesAgain(now);
@@ -247,7 +259,7 @@ public final class BackgroundCalls {
     private void answered(PendingCall call) {
       if (open.remove(call) && open.isEmpty()) {
         long took = nanoTime.getAsLong() - beganNanos + UNSEEN_NANOS;
-        after((long) (took * REST * foreground.pressure()), this::end);
+        after((long) (took * rest(foreground.pressure())), this::end);
       }
     }
 

@@ -1,6 +1,8 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.request.Foreground;
 import io.silkkv.v1.Reason;
+import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamReply;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -13,11 +15,13 @@ import org.jspecify.annotations.Nullable;
 public final class CallCounters {
   private final LongSupplier nanoTime;
   private final CallWaits waits;
+  private final Foreground foreground;
   private final LongAdder served = new LongAdder();
   private final Map<Reason, LongAdder> failed = new EnumMap<>(Reason.class);
   private final Map<CallKind, LatencyHistogram> latencies = new EnumMap<>(CallKind.class);
 
-  CallCounters(CallWaits waits, LongSupplier nanoTime) {
+  CallCounters(CallWaits waits, Foreground foreground, LongSupplier nanoTime) {
+    this.foreground = foreground;
     this.waits = waits;
     this.nanoTime = nanoTime;
     for (CallKind kind : CallKind.values()) {
@@ -61,6 +65,10 @@ public final class CallCounters {
         latency.record(now - call.arrivalNanos());
       }
       waits.answered(call, reason != null, now);
+      RequestHeader header = call.header();
+      if (!header.getBackground() && BackgroundCalls.isWork(call.call(), header)) {
+        foreground.answered(call.isWrite(), now - call.arrivalNanos());
+      }
     }
     if (reason == null) {
       served.increment();

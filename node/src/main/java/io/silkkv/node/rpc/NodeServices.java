@@ -16,7 +16,6 @@ import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestQueues;
 import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.shard.MapWriter;
@@ -155,7 +154,8 @@ public final class NodeServices implements AutoCloseable {
     this.nanoTime = loop.nanoTime();
     Platform platform = loop.platform();
     this.timer = platform.timer("silkkv-call-timer");
-    this.counters = counters(options, platform);
+    Foreground foreground = new Foreground(nanoTime.getAsLong(), platform.wallClock());
+    this.counters = counters(options, foreground, platform);
     this.meta = new MetaStore(replicas, this::readMeta);
     PeerClient peers = new PeerClient(channels);
     this.bootstrap = bootstrap(identity, replicas, peers, options);
@@ -182,12 +182,13 @@ public final class NodeServices implements AutoCloseable {
     this.readTotals = new ReadTotals(replicas);
     this.views =
         new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
-    this.background = background(channels.threads());
+    this.background =
+        new BackgroundCalls(
+            foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
     RequestPath.Branches branches = branches(options, locator, work, locks, inner);
     this.path = new RequestPath(nodeId, maps, nanoTime, counters.waits(), branches, background);
     this.status =
-        new StatusReport(
-            identity, replicas, maps, health, this::requests, background.foreground(), nanoTime);
+        new StatusReport(identity, replicas, maps, health, this::requests, foreground, nanoTime);
     this.mapWriter = new MapWriter(meta, maps, loop.lane());
     this.services =
         List.of(
@@ -199,7 +200,7 @@ public final class NodeServices implements AutoCloseable {
                 status,
                 new MembershipCalls(mapWriter, replicas, maps, peers),
                 bootstrap::refreshSoon,
- new LeaderTransfers(warmer, loop)),
+                new LeaderTransfers(warmer, loop)),
             healthService.getHealthService(),
             ProtoReflectionServiceV1.newInstance());
     tellHealth();
@@ -221,11 +222,6 @@ public final class NodeServices implements AutoCloseable {
         new TransactionPath(limits, locator, writes, work, transactions, inner));
   }
 
-  private BackgroundCalls background(EventLoops threads) {
-    Foreground foreground = new Foreground(nanoTime.getAsLong());
-    return new BackgroundCalls(foreground, inFlight, threads.loops(), nanoTime, this::begin);
-  }
-
   private void tellHealth() {
     maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
     healthService.setStatus(
@@ -243,10 +239,11 @@ public final class NodeServices implements AutoCloseable {
         loop);
   }
 
-  private static CallCounters counters(RequestPathOptions options, Platform platform) {
+  private static CallCounters counters(
+      RequestPathOptions options, Foreground foreground, Platform platform) {
     SlowLog slowLog = new SlowLog(options.slowCall(), platform.wallClock());
     GcPauses pauses = GcPauses.ofThisProcess(platform.nanoTime().getAsLong());
-    return new CallCounters(new CallWaits(pauses, slowLog), platform.nanoTime());
+    return new CallCounters(new CallWaits(pauses, slowLog), foreground, platform.nanoTime());
   }
 
   private void dispatch(PendingCall call) {

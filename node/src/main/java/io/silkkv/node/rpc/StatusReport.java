@@ -93,6 +93,7 @@ final class StatusReport {
             .setFault(health.fault())
             .setTurn(identity.turn().get())
             .setForegroundCallsPerSecond((int) foreground.rateHere())
+            .setForegroundPressure(foreground.pressureHere())
             .setDisk(diskStatus(health.disk()));
     replicas.groups().forEach(group -> status.addGroups(groupStatus(map, group)));
     return status.build();

@@ -8,6 +8,8 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
 import io.silkkv.v1.NodeStatus;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.Test;
 class ForegroundPollsTest {
   private static final long SECOND = 1_000_000_000;
 
-  private final Foreground foreground = new Foreground(0);
+  private final Foreground foreground = new Foreground(0, InstantSource.fixed(Instant.EPOCH));
 
   /** A node without a rate never answers. */
   private final Map<String, Integer> rates = new HashMap<>(Map.of("n2", 0, "n3", 0, "n4", 1_000));
@@ -62,6 +64,12 @@ class ForegroundPollsTest {
     foreground.tick(60 * SECOND);
     polls.tick();
     assertThat(asked).hasSize(2);
+  }
+
+  @Test
+  void aMeasuredPressureCountsInsteadOfTheRate() {
+    var busy = NodeStatus.newBuilder().setForegroundCallsPerSecond(50_000);
+    assertThat(Foreground.pressureAt(busy.setForegroundPressure(0.25).build())).isEqualTo(0.25);
   }
 
   @Test

@@ -19,6 +19,8 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +38,7 @@ class BackgroundCallsTest {
   private static final StreamCall PUT = put(BACKGROUND);
 
   private final World world = new World(1, line -> {});
-  private final Foreground foreground = new Foreground(0);
+  private final Foreground foreground = new Foreground(0, InstantSource.fixed(Instant.EPOCH));
   private final InFlight inFlight = new InFlight(16_384, 64 << 20);
   private final MemoryPool memory = new MemoryPool("memory", 1L << 30);
   private final BackgroundCalls background =
@@ -139,10 +141,10 @@ class BackgroundCallsTest {
   }
 
   @Test
-  void getsMoreBesideLessForeground() {
+  void getsMoreUnderLessPressure() {
     Client bulk = new Client(PUT, 64, LONG);
     List<Integer> rates = new ArrayList<>();
-    for (int elsewhere : List.of(2_000, 100, 20, 2)) {
+    for (double elsewhere : List.of(1.0, 0.5, 0.1, 0.0)) {
       foreground.heard(elsewhere);
       rates.add(bulk.rate());
     }
@@ -162,7 +164,7 @@ class BackgroundCallsTest {
 
   @Test
   void aForwardedCallIsNeitherHeldAgainNorForeground() {
-    foreground.heard(1_000);
+    foreground.heard(1);
     Client forwarded = new Client(put(BACKGROUND.toBuilder().setHops(1).build()), 64, LONG);
     world.run(Duration.ofSeconds(1));
     assertThat(forwarded.slowestNanos).isEqualTo(WORK.toNanos());
@@ -171,7 +173,7 @@ class BackgroundCallsTest {
 
   @Test
   void aPageOfAScanFillsARound() {
-    foreground.heard(1_000);
+    foreground.heard(1);
     ScanRequest.Builder all = ScanRequest.newBuilder().setHeader(BACKGROUND);
     Client scans = new Client(StreamCall.newBuilder().setScan(all).build(), 8, LONG);
     assertThat(scans.rate()).isBetween(5, 10);
@@ -181,7 +183,7 @@ class BackgroundCallsTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 20, 3_600})
   void manyCallsInFlightNeitherTimeOutNorStartAtOnce(int seconds) {
-    foreground.heard(1_000);
+    foreground.heard(1);
     Client bulk = new Client(PUT, 4_000, Duration.ofSeconds(seconds));
     world.run(Duration.ofSeconds(40));
     assertThat(bulk.errors).isEmpty();
@@ -191,7 +193,7 @@ class BackgroundCallsTest {
 
   @Test
   void connectionsTakeTurns() {
-    foreground.heard(1_000);
+    foreground.heard(1);
     new Client(PUT, 4_000, LONG);
     Client light = new Client(PUT, 1, LONG);
     assertThat(light.rate()).isGreaterThan(5);
@@ -199,14 +201,14 @@ class BackgroundCallsTest {
 
   @Test
   void callsThatHangDoNotStopOthers() {
-    foreground.heard(1_000);
+    foreground.heard(1);
     hanging = new Client(PUT, 1_000, LONG).account;
     assertThat(new Client(PUT, 1, LONG).rate()).isGreaterThanOrEqualTo(3);
   }
 
   @Test
   void isRefusedWhileThereIsRoomForForeground() {
-    foreground.heard(1_000);
+    foreground.heard(1);
     Client bulk = new Client(PUT, 10_000, LONG);
     assertThat(background.heldCalls()).isEqualTo(8_192);
     assertThat(bulk.errors)
@@ -227,7 +229,7 @@ class BackgroundCallsTest {
 
   @Test
   void nothingStaysBehind() {
-    foreground.heard(1_000);
+    foreground.heard(1);
     Client bulk = new Client(PUT, 1_000, LONG);
     world.run(Duration.ofSeconds(1));
     bulk.stopped = true;
@@ -242,7 +244,7 @@ class BackgroundCallsTest {
   void theFlagTravelsWithEachPartOfACall() throws IOException {
     try (TestCluster cluster = TestCluster.of(2)) {
       BackgroundCalls first = cluster.node(1).services.background();
-      first.foreground().heard(1_000);
+      first.foreground().heard(1);
       BatchGetRequest both =
           BatchGetRequest.newBuilder()
               .setHeader(BACKGROUND)
@@ -262,7 +264,7 @@ class BackgroundCallsTest {
       cluster.shard(2).engine.stalled = true;
       assertThat(node.kv().write(PUT.getWrite()).getApplied()).isTrue();
 
-      node.services.background().foreground().heard(1_000);
+      node.services.background().foreground().heard(1);
       assertThat(Requests.errorOf(() -> node.kv().write(PUT.getWrite())).getReason())
           .isEqualTo(Reason.OVERLOADED);
       assertThat(node.kv().write(Requests.write("k", "v")).getApplied()).isTrue();

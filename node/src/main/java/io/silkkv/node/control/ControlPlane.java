@@ -212,6 +212,7 @@ public final class ControlPlane implements AutoCloseable {
               services.wakeCalls();
               tasks.wake();
             });
+    storage.listener().tellRosters(tasks::rosterChanged);
     // For what has changed since their first steps.
     tasks.wake();
     readiness.start(loop);
@@ -283,7 +284,8 @@ public final class ControlPlane implements AutoCloseable {
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     storage.resources().freeFlushes();
     try {
-      new GracefulShutdown(settings.self().nodeId(), replicas, maps, services::warm, loop.nanoTime())
+      new GracefulShutdown(
+              settings.self().nodeId(), replicas, maps, services::warm, loop.nanoTime())
           .run(limitMillis, services::beginShutdown);
     } catch (RuntimeException e) {
       // After a fault, groups close by themselves meanwhile.

@@ -9,6 +9,7 @@ import io.silkkv.node.member.SoloSplitter;
 import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.runtime.Reconciler;
+import io.silkkv.raftsm.runtime.PeriodicTask;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class MemberTasks implements AutoCloseable {
   private static final Duration LAST_STEP = Duration.ofSeconds(5);
 
   private final ControlLoop loop;
+  private final RosterChanger rosters;
   private final Reconciler replicas;
   private final Reconciler turns;
   private final Reconciler room;
@@ -56,36 +58,42 @@ final class MemberTasks implements AutoCloseable {
   MemberTasks(Parts parts, ControlLoop loop) {
     this.loop = loop;
     this.replicas = loop.blocking("replicas", PERIOD, parts.keeper()::follow);
+    Hurry rosterSteps = new Hurry();
+    Hurry operations = new Hurry();
+    this.rosters = parts.rosters().apply(rosterSteps::soon);
     this.followers =
         List.of(
-            hurried("rosters", soon -> parts.rosters().apply(soon)::tick),
+            rosterSteps.start("rosters", rosters::tick),
             replicas,
             loop.every("join", PERIOD, () -> join(parts)),
             loop.every("voters", PERIOD, parts.changer()::tick),
             loop.blocking("solo splits", PERIOD, parts.splitter()::tick),
             loop.every("coordinator", PERIOD, () -> asMember(parts, parts.coordinator()::tick)),
-            hurried("operations", soon -> () -> finishOperations(parts, soon)));
+            operations.start("operations", () -> finishOperations(parts, operations::soon)));
     this.turns = loop.every("turns", PERIOD, () -> asMember(parts, parts.turns()::tick));
     this.room = loop.every("disk room", ROOM_PERIOD, parts.room()::tick);
   }
 
   /** A reconciler whose step may ask for another a few milliseconds later. */
-  private Reconciler hurried(String name, Function<Runnable, Runnable> step) {
-    CompletableFuture<Reconciler> self = new CompletableFuture<>();
-    AtomicBoolean asked = new AtomicBoolean();
-    Runnable again =
-        () -> {
-          asked.set(false);
-          var unused = self.thenAccept(Reconciler::wake);
-        };
-    Runnable soon =
-        () -> {
-          if (asked.compareAndSet(false, true)) {
-            loop.after(HURRY, again);
-          }
-        };
-    self.complete(loop.every(name, PERIOD, step.apply(soon)));
-    return self.join();
+  private final class Hurry {
+    private final CompletableFuture<Reconciler> self = new CompletableFuture<>();
+    private final AtomicBoolean asked = new AtomicBoolean();
+
+    Reconciler start(String name, Runnable step) {
+      self.complete(loop.every(name, PERIOD, step));
+      return self.join();
+    }
+
+    void soon() {
+      if (asked.compareAndSet(false, true)) {
+        loop.after(HURRY, this::wake);
+      }
+    }
+
+    private void wake() {
+      asked.set(false);
+      var unused = self.thenAccept(Reconciler::wake);
+    }
   }
 
   private static void join(Parts parts) {
@@ -112,6 +120,11 @@ final class MemberTasks implements AutoCloseable {
   /** The shard map, a roster or a leader has changed. Returns at once. */
   void wake() {
     followers.forEach(Reconciler::wake);
+  }
+
+  /** On the thread that has applied the change, where an exception would stop the node. */
+  void rosterChanged() {
+    new PeriodicTask("adopting released shards", rosters::adoptReleased).run();
   }
 
   /** A disk of this node has become full, or has room again. Returns at once. */

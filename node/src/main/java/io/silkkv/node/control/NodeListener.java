@@ -17,6 +17,7 @@ public final class NodeListener implements ReplicaListener {
   private volatile LongPredicate expected = group -> false;
   private volatile LongPredicate isShard = id -> true;
   private volatile Runnable whenChanged = () -> {};
+  private volatile Runnable whenRosterChanged = () -> {};
 
   /**
    * @param logSyncs told the nanoseconds of each sync of a log; must not block
@@ -40,6 +41,11 @@ public final class NodeListener implements ReplicaListener {
   /** From now on this is told of splits, new rosters and new leaders; must return fast. */
   void tellChanges(Runnable listener) {
     whenChanged = listener;
+  }
+
+  /** From now on this hears of a new roster before anybody else, under no lock of Raft. */
+  void tellRosters(Runnable listener) {
+    whenRosterChanged = listener;
   }
 
   @Override
@@ -74,6 +80,9 @@ public final class NodeListener implements ReplicaListener {
 
   @Override
   public void event(ReplicaEvent event) {
+    if (event.kind() == ReplicaEvent.Kind.ROSTER_CHANGED) {
+      whenRosterChanged.run();
+    }
     // The files of a shard that was merged go too, but this node loses no replica by that.
     if (event.kind() != ReplicaEvent.Kind.REMOVED || isShard.test(event.shardId())) {
       events.add(event);

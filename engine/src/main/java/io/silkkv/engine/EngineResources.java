@@ -25,6 +25,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -251,6 +252,15 @@ public final class EngineResources implements AutoCloseable {
    */
   public void countCalls(LongSupplier calls) {
     io.countCalls(calls);
+  }
+
+  /**
+   * Makes the CPU time of background work follow the delay of clients.
+   *
+   * @param pressure how far that work must give way, up to 1; 0 while no delay is measured
+   */
+  public void watchPressure(DoubleSupplier pressure) {
+    io.watchPressure(pressure);
   }
 
   /**

@@ -169,6 +169,7 @@ public final class KvNode implements AutoCloseable {
             "control plane",
             new ControlPlane(settings, storage, maps, channels, faults, events, loop));
     resources.countCalls(plane.services().background().foreground()::calls);
+    resources.watchPressure(plane.services().background().foreground()::pressureHere);
     access = closers.add("access control", accessControl(channels));
     NodeMetrics metrics = metrics(io, tlsWatch);
     List<BindableService> services = new ArrayList<>(plane.grpcServices());

@@ -9,8 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * SILK's rule for the CPU: compactions, transfers and scrubs get what everything else leaves. While
- * clients call, they get half of that, so that a request which wakes up mostly finds an idle CPU.
- * What other processes use counts then too: several nodes on one machine settle on equal parts.
+ * clients call, they get only a part of that, so that a request which wakes up mostly finds an idle
+ * CPU. That part shrinks as the measured delay of clients grows, and is a half where none is
+ * measured. What other processes use counts then too: several nodes on one machine settle on equal
+ * parts.
  *
  * <p>{@link #charge} is called by any thread, {@link #look} by one.
  */
@@ -45,6 +47,9 @@ final class CpuShare {
   /** Calls per second above which clients count; the cluster makes fewer by itself. */
   private static final double SERVING = 20;
 
+  /** Of what clients leave, the part that is given while they are not delayed. */
+  private static final double HARMLESS_PART = 2.0 / 3;
+
   /** Totals at one moment. */
   private record Totals(long time, long busy, long background, long calls) {}
 
@@ -77,8 +82,9 @@ final class CpuShare {
    * The CPUs that such work may keep busy from now on.
    *
    * @param calls any total that grows with each call of a client
+   * @param pressure how far to give way because clients are delayed, up to 1; 0 if not measured
    */
-  double look(long time, long calls) {
+  double look(long time, long calls, double pressure) {
     Totals before = last;
     if (before != null && time - before.time() < SAMPLE_NANOS) {
       return share;
@@ -91,12 +97,12 @@ final class CpuShare {
     Totals now = new Totals(time, process - charged, charged, calls);
     last = now;
     if (before != null) {
-      share = Math.max(left(before, now), processors * FLOOR);
+      share = Math.max(left(before, now, pressure), processors * FLOOR);
     }
     return share;
   }
 
-  private double left(Totals before, Totals now) {
+  private double left(Totals before, Totals now, double pressure) {
     double elapsed = (double) (now.time() - before.time());
     double weight = elapsed / MACHINE_NANOS;
     double left = processors * (1 - RESERVE) - Math.max(0, now.busy() - before.busy()) / elapsed;
@@ -109,7 +115,8 @@ final class CpuShare {
       freeCores = follow(freeCores, Math.min(free, processors), weight);
     }
     idle = idleNow;
-    return serving ? Math.min(left, freeCores) / 2 : left;
+    double part = pressure > 0 ? HARMLESS_PART * (1 - pressure) : 0.5;
+    return serving ? Math.min(left, freeCores) * part : left;
   }
 
   private static double follow(double average, double figure, double weight) {

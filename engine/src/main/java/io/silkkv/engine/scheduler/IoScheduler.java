@@ -12,6 +12,7 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -155,6 +156,13 @@ public final class IoScheduler implements AutoCloseable {
   public void countTraffic(LongSupplier logged, LongSupplier replicated) {
     if (control != null) {
       control.countTraffic(logged, replicated);
+    }
+  }
+
+  /** Tells where the delay of clients is measured, as a pressure from 0 to 1. */
+  public void watchPressure(DoubleSupplier pressure) {
+    if (control != null) {
+      control.watchPressure(pressure);
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +79,7 @@ final class SilkControl implements AutoCloseable {
   private volatile LongSupplier replicated = () -> 0;
 
   private volatile LongSupplier calls = () -> 0;
+  private volatile DoubleSupplier pressure = () -> 0;
 
   /** What all memtables together may still take. */
   private volatile LongSupplier memoryRoom = () -> Long.MAX_VALUE;
@@ -200,6 +202,10 @@ final class SilkControl implements AutoCloseable {
     calls = total;
   }
 
+  void watchPressure(DoubleSupplier measured) {
+    pressure = measured;
+  }
+
   void watchMemory(LongSupplier room) {
     memoryRoom = room;
   }
@@ -276,7 +282,7 @@ final class SilkControl implements AutoCloseable {
     needs = first == null ? demand.look(now, memoryRoom.getAsLong()) : first.needs;
     double cores =
         first == null
-            ? cpuShare.look(now, waits.total() + calls.getAsLong())
+            ? cpuShare.look(now, waits.total() + calls.getAsLong(), pressure.getAsDouble())
             : first.latest.cores();
     return new BandwidthController.Sample(
         now,

@@ -20,6 +20,7 @@ class CpuShareTest {
         new CpuShare(new CpuClock(() -> (long) this.used, () -> 0, () -> 0, () -> (long) idle), 2);
     double clientCores;
     boolean called;
+    double pressure;
     double used;
     long calls;
     double cores;
@@ -42,7 +43,7 @@ class CpuShareTest {
         busy += node.clientCores + node.cores;
       }
       idle += Math.max(0, 2 - busy) * TICK;
-      nodes.forEach(node -> node.cores = node.share.look(now, node.calls));
+      nodes.forEach(node -> node.cores = node.share.look(now, node.calls, node.pressure));
     }
   }
 
@@ -63,6 +64,17 @@ class CpuShareTest {
     node.called = false;
     run(3, 1);
     assertThat(node.cores).isCloseTo(1.4, within(0.01));
+  }
+
+  @Test
+  void thePartFollowsTheDelayOfClients() {
+    Node node = new Node(0.3, true);
+    node.pressure = 0.1;
+    run(5, 0);
+    assertThat(node.cores).isCloseTo(0.9, within(0.01));
+    node.pressure = 1;
+    run(1, 0);
+    assertThat(node.cores).isEqualTo(0.1);
   }
 
   @Test
@@ -91,7 +103,7 @@ class CpuShareTest {
     CpuShare share = new CpuShare(new CpuClock(() -> now / 2 / TICK * TICK, () -> 0), 2);
     List<Double> shares = new ArrayList<>();
     for (; now < 100 * TICK; now += TICK) {
-      shares.add(share.look(now, 0));
+      shares.add(share.look(now, 0, 0));
     }
     assertThat(shares.subList(10, 100)).containsOnly(1.3);
   }

@@ -140,8 +140,8 @@ public final class GroupReplica implements Group {
   }
 
   @Override
-  public boolean prepare(RosterChange change) {
-    return hosted().preparations().prepare(change);
+  public boolean prepare(RosterChange change, Runnable askAgain) {
+    return hosted().preparations().prepare(change, askAgain);
   }
 
   /**

@@ -182,11 +182,8 @@ public final class RosterChanger {
   }
 
   private void prepareAndPropose(ShardMap map, Group group, RosterChange change) {
-    if (group.prepare(change)) {
+    if (group.prepare(change, tickSoon)) {
       propose(map, group, change);
-    } else if (group.leads()) {
-      // No event tells when the followers are prepared.
-      tickSoon.run();
     }
   }
 

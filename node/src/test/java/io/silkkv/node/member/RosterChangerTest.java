@@ -78,11 +78,10 @@ class RosterChangerTest {
     source.prepared = false;
     assertThat(proposedTo(source)).isEmpty();
     assertThat(source.preparing).containsExactly(divide);
-    assertThat(retries).as("a follower does not poll").isZero();
 
     source.leader = "n1";
     assertThat(proposedTo(source)).isEmpty();
-    assertThat(retries).isOne();
+    assertThat(retries).as("the preparation says when to ask again").isZero();
     source.prepared = true;
     assertThat(proposedTo(source)).containsExactly(divide);
     source.carried.add(6L);

@@ -252,7 +252,7 @@ public final class FakeShard {
     }
 
     @Override
-    public boolean prepare(RosterChange change) {
+    public boolean prepare(RosterChange change, Runnable askAgain) {
       preparing.add(change);
       return prepared;
     }

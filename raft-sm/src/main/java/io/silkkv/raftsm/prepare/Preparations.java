@@ -62,12 +62,12 @@ public final class Preparations implements AutoCloseable {
   }
 
   /** See {@link io.silkkv.raftsm.replica.Group#prepare}. */
-  public boolean prepare(RosterChange change) {
+  public boolean prepare(RosterChange change, Runnable askAgain) {
     Preparation work = workFor(change);
     if (work == null || !work.isAhead()) {
       return true;
     }
-    Pending fresh = new Pending(work);
+    Pending fresh = new Pending(work, askAgain);
     Pending known = pending.putIfAbsent(work.newShardId(), fresh);
     if (known == null) {
       fresh.start();
@@ -112,6 +112,7 @@ public final class Preparations implements AutoCloseable {
 
   private final class Pending {
     private final Preparation work;
+    private final Runnable askAgain;
 
     /** When the wait for followers ends. Completes once this replica's own work has ended. */
     private final CompletableFuture<Long> deadline = new CompletableFuture<>();
@@ -123,8 +124,9 @@ public final class Preparations implements AutoCloseable {
     @GuardedBy("this")
     private @Nullable CompletableFuture<?> finishing;
 
-    Pending(Preparation work) {
+    Pending(Preparation work, Runnable askAgain) {
       this.work = work;
+      this.askAgain = askAgain;
     }
 
     void start() {
@@ -141,12 +143,14 @@ public final class Preparations implements AutoCloseable {
                     }
                     long now = nanoTime.getAsLong();
                     deadline.complete(now + 2 * (now - began) + GRACE.toNanos());
+                    askAgain.run();
                   });
     }
 
     synchronized boolean isReady() {
       if (finishing == null && deadline.isDone() && !waitsForFollowers()) {
         finishing = work.finish();
+        askAgainAfter(finishing);
       }
       return finishing != null && finishing.isDone();
     }
@@ -155,8 +159,13 @@ public final class Preparations implements AutoCloseable {
     private boolean waitsForFollowers() {
       if (followersReady.isDone() && !followersReady.join()) {
         followersReady = poll(work.newShardId());
+        askAgainAfter(followersReady);
       }
       return !followersReady.getNow(false) && nanoTime.getAsLong() - deadline.join() < 0;
+    }
+
+    private void askAgainAfter(CompletableFuture<?> step) {
+      var unused = step.whenComplete((done, failure) -> askAgain.run());
     }
   }
 

@@ -77,12 +77,14 @@ public interface Group {
 
   /**
    * Starts the disk work of a split or merge, so that calls need not wait for it. Call it at every
-   * replica, and at the leader again and again. Never waits. The id of a new shard must never be
-   * used for another change.
+   * replica, every second or so. Never waits. The id of a new shard must never be used for another
+   * change.
    *
+   * @param askAgain runs when the answer may have changed; it should repeat the call some
+   *     milliseconds later
    * @return at the leader, whether to propose the change now
    */
-  boolean prepare(RosterChange change);
+  boolean prepare(RosterChange change, Runnable askAgain);
 
   /**
    * Changes the roster, at the leader. Completes with false for a repeat or a refusal; fails with

@@ -202,7 +202,7 @@ class PreparedChangesTest {
       RosterChange.Divide divide = history.splitAt(10);
       history.prepareSplit(10, () -> {});
       Preparations preparations = leader.preparations(2);
-      assertThat(preparations.prepare(divide)).isFalse();
+      assertThat(preparations.prepare(divide, () -> {})).isFalse();
 
       switch (what) {
         case "prepared" -> follower.prepare(2, divide, 5, () -> {});
@@ -214,7 +214,7 @@ class PreparedChangesTest {
           }
         }
       }
-      assertThat(preparations.prepare(divide)).isTrue();
+      assertThat(preparations.prepare(divide, () -> {})).isTrue();
     }
   }
 

@@ -138,7 +138,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   void prepare(long group, RosterChange change, long newShardId, Meanwhile meanwhile)
       throws IOException {
     Preparations own = preparations(group);
-    while (!own.prepare(change) && !own.prepared().contains(newShardId)) {
+    while (!own.prepare(change, () -> {}) && !own.prepared().contains(newShardId)) {
       if (steps.isEmpty()) {
         LockSupport.parkNanos(100_000);
       } else {

@@ -15,6 +15,8 @@ final class Attempt {
   /** The transfer time of its connection at {@link #sinceNanos}. */
   private long transferNanos;
 
+  private long timeoutNanos;
+  private boolean forLeader;
   private boolean sent;
   private boolean abandoned;
 
@@ -53,6 +55,24 @@ final class Attempt {
 
   StreamCall call() {
     return call;
+  }
+
+  /**
+   * Before it is sent.
+   *
+   * @param leader whether its node was chosen because it leads
+   */
+  void expect(long timeout, boolean leader) {
+    timeoutNanos = timeout;
+    forLeader = leader;
+  }
+
+  long timeoutNanos() {
+    return timeoutNanos;
+  }
+
+  boolean isForLeader() {
+    return forLeader;
   }
 
   /** When the call was sent; until then, when it was first to be. */

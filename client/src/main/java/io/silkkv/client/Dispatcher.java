@@ -42,6 +42,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   private final NodeStreams streams;
   private final RouteCache routes;
   private final NodeChoice nodes;
+  private final Probes probes;
+  private final LateAttempts late;
   private final Hedges hedges;
   private final WatchStreams watches;
   private final WriteOrder order;
@@ -68,6 +70,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
             this::dispatch,
             sessions::retain);
     this.nodes = new NodeChoice(routes, streams, sources.nanoTime());
+    this.probes = new Probes(streams, routes, loop);
+    this.late = new LateAttempts(options, streams, routes);
     this.watches = new WatchStreams(loop, routes, streams, retryPolicy, options.endpoints());
     this.order = new WriteOrder(this, loop);
     this.hedges =
@@ -179,12 +183,14 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
       // There is a leader again. A node of an older release forwards to it without a word.
       routes.refresh();
     }
+    streams.markReachable(attempt.stream().address());
     finish(operation, operation.completion(reply));
   }
 
   @Override
   public void failed(Attempt attempt, ErrorDetail failure) {
     if (!attempt.isAbandoned()) {
+      streams.failed(attempt.stream());
       attemptFailed(attempt, failure);
     }
   }
@@ -214,7 +220,12 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
       case FAIL -> refuse(operation, failure);
       case NEW_ROUTE -> reroute(operation, attempt, map, failure);
       case OTHER_NODE -> {
-        routes.suspect(attempt.nodeId());
+        if (attempt.isAbandoned()) {
+          // A late leader still leads. Other nodes would only forward its calls to it.
+          routes.refresh();
+        } else {
+          routes.suspect(attempt.nodeId());
+        }
         operation.avoid(attempt.nodeId());
         retry(operation, failure);
       }
@@ -292,14 +303,18 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   }
 
   private Attempt attempt(Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode) {
+    long now = now();
+    long timeout = late.timeoutNanos(operation, now);
+    long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(operation.deadlineNanos() - now, timeout));
+    boolean leads = node.nodeId().equals(routes.leaderOf(shard));
     RequestHeader.Builder header =
         RequestHeader.newBuilder()
-            .setTimeoutMillis(timeoutMillis(operation))
+            .setTimeoutMillis((int) Math.max(1, millis))
             .setBackground(options.background() && !operation.isUrgent());
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
       // Only once: the leader may be out of this client's reach.
-      header.setRedirect(operation.attempts() == 0 && node.nodeId().equals(routes.leaderOf(shard)));
+      header.setRedirect(operation.attempts() == 0 && leads);
     }
     mode.writeTo(header);
     StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);
@@ -307,7 +322,9 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     StreamCall request = call.build();
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
     NodeStream stream = streams.at(routes.address(node), link);
-    return new Attempt(operation, shard, node.nodeId(), stream, request, now());
+    Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, now);
+    attempt.expect(timeout, leads && operation.wantedNode() == null);
+    return attempt;
   }
 
   private boolean startParts(@Nullable List<? extends Operation<?>> parts) {
@@ -378,64 +395,47 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   }
 
   private void tick() {
-    List<Operation<?>> due = new ArrayList<>();
+    List<Runnable> due = new ArrayList<>();
     long now = now();
     for (Operation<?> operation : active) {
       Attempt attempt = operation.attempt();
-      if (operation.isObsolete()
-          || now - operation.deadlineNanos() >= 0
-          || (attempt != null && isLate(attempt, now))) {
-        due.add(operation);
+      if (operation.isObsolete()) {
+        due.add(() -> finish(operation, () -> {}));
+      } else if (now - operation.deadlineNanos() >= 0) {
+        due.add(() -> expire(operation));
+      }
+      if (attempt != null) {
+        LateAttempts.Verdict verdict = late.judge(attempt, now);
+        if (verdict != LateAttempts.Verdict.WAIT) {
+          due.add(() -> giveUp(attempt, verdict));
+        }
       }
     }
-    due.forEach(this::overdue);
+    due.forEach(Runnable::run);
+    probes.tick();
     ticking = !active.isEmpty();
     if (ticking) {
       loop.schedule(this::tick, TICK_NANOS);
     }
   }
 
-  private void overdue(Operation<?> operation) {
-    if (!active.contains(operation)) {
-      return;
-    }
-    Attempt attempt = operation.attempt();
-    if (operation.isObsolete()) {
-      finish(operation, () -> {});
-    } else if (remainingNanos(operation) <= 0) {
-      expire(operation);
-    } else if (attempt != null && isLate(attempt, now())) {
-      giveUp(attempt);
-    }
-  }
-
-  /**
-   * Whether an attempt had its time. A call that waits here for its turn, while the node answers
-   * others, would have to wait at another node too.
-   */
-  private boolean isLate(Attempt attempt, long now) {
-    long timeout = attempt.operation().attemptNanos(options);
-    return attempt.waitedNanos(now) >= timeout
-        && (attempt.isSent() || !streams.heardSince(attempt.stream(), now - timeout));
-  }
-
-  /**
-   * Repeats a call elsewhere; when the node was silent all the time, its connection is given up.
-   */
-  private void giveUp(Attempt attempt) {
+  /** Repeats a call elsewhere, unless it has ended. A silent node is avoided from now on. */
+  private void giveUp(Attempt attempt, LateAttempts.Verdict verdict) {
     NodeStream stream = attempt.stream();
-    long timeout = attempt.operation().attemptNanos(options);
-    boolean silent = !streams.heardSince(stream, now() - timeout);
+    long millis = TimeUnit.NANOSECONDS.toMillis(attempt.operation().attemptNanos(options));
     String why =
         "node "
             + attempt.nodeId()
-            + " did not answer within "
-            + TimeUnit.NANOSECONDS.toMillis(timeout)
-            + " ms";
-    Applied applied = attempt.isSent() ? Applied.MAYBE : Applied.NEVER;
-    stream.abandon(attempt);
-    attemptFailed(attempt, KvErrors.detail(Reason.UNAVAILABLE, applied, why));
-    if (silent) {
+            + (verdict == LateAttempts.Verdict.DEPOSED
+                ? " lost the lead before it answered"
+                : " did not answer within " + millis + " ms");
+    if (!attempt.hasEnded()) {
+      Applied applied = attempt.isSent() ? Applied.MAYBE : Applied.NEVER;
+      stream.abandon(attempt);
+      attemptFailed(attempt, KvErrors.detail(Reason.UNAVAILABLE, applied, why));
+    }
+    if (verdict == LateAttempts.Verdict.SILENT) {
+      streams.markUnreachable(stream.address());
       stream.reset(why);
     }
   }
@@ -524,11 +524,6 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
         retryPolicy,
         options.bulk().windowBytes(),
         this);
-  }
-
-  private int timeoutMillis(Operation<?> operation) {
-    long nanos = Math.min(remainingNanos(operation), operation.attemptNanos(options));
-    return (int) Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 
   private long remainingNanos(Operation<?> operation) {

@@ -116,6 +116,11 @@ final class NodeStream {
     return connection != null || nanoTime.getAsLong() - retryAtNanos >= 0;
   }
 
+  /** Whether the last connection ended before the node had answered on it. */
+  boolean failedToConnect() {
+    return connection == null && failures > 0;
+  }
+
   /** Whether the node has answered on the present connection. */
   boolean isEstablished() {
     return connection != null && connection.heard;

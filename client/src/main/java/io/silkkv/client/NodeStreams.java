@@ -1,5 +1,7 @@
 package io.silkkv.client;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.silkkv.router.Link;
 import java.util.HashMap;
 import java.util.List;
@@ -13,6 +15,9 @@ final class NodeStreams {
   private final Map<String, NodeStream> bulk = new HashMap<>();
   private final List<Map<String, NodeStream>> all = List.of(small, bulk);
   private final Function<String, NodeStream> opener;
+
+  /** Addresses that get a call only if no other can take it, until {@link Probes} reach them. */
+  private final Set<String> unreachable = new HashSet<>();
 
   NodeStreams(Function<String, NodeStream> opener) {
     this.opener = opener;
@@ -36,8 +41,30 @@ final class NodeStreams {
     return null;
   }
 
+  /** A call has failed on this stream. */
+  void failed(NodeStream stream) {
+    if (stream.failedToConnect() && established(stream.address()) == null) {
+      markUnreachable(stream.address());
+    }
+  }
+
+  void markUnreachable(String address) {
+    unreachable.add(address);
+  }
+
+  void markReachable(String address) {
+    unreachable.remove(address);
+  }
+
+  List<String> unreachable() {
+    return List.copyOf(unreachable);
+  }
+
   /** Whether a call has a chance there now. */
   boolean isUsable(String address) {
+    if (unreachable.contains(address)) {
+      return false;
+    }
     for (Map<String, NodeStream> streams : all) {
       NodeStream stream = streams.get(address);
       if (stream != null && !stream.isUsable()) {

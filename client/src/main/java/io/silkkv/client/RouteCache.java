@@ -133,18 +133,45 @@ final class RouteCache {
 
   /** Reads the map again when that was long ago; leaders move without an error at this client. */
   void refreshIfOld() {
-    if (nanoTime.getAsLong() - refreshedAtNanos >= PERIOD_NANOS) {
+    refreshIfOlderThan(PERIOD_NANOS);
+  }
+
+  void refreshIfOlderThan(long nanos) {
+    if (nanoTime.getAsLong() - refreshedAtNanos >= nanos) {
       refresh();
     }
+  }
+
+  /** Tells whether the node at an address serves a map in time, unless the client closes first. */
+  void probe(String address, Consumer<Boolean> answered) {
+    requestMap(
+        address,
+        fetched,
+        new StreamObserver<GetShardMapResponse>() {
+          @Override
+          public void onNext(GetShardMapResponse response) {
+            // Its map may be as old as the fault.
+          }
+
+          @Override
+          public void onError(Throwable failure) {
+            if (!closed) {
+              answered.accept(false);
+            }
+          }
+
+          @Override
+          public void onCompleted() {
+            answered.accept(true);
+          }
+        });
   }
 
   private void refreshWhileIdle() {
     if (closed) {
       return;
     }
-    if (nanoTime.getAsLong() - refreshedAtNanos >= IDLE_PERIOD_NANOS) {
-      refresh();
-    }
+    refreshIfOlderThan(IDLE_PERIOD_NANOS);
     loop.schedule(this::refreshWhileIdle, PERIOD_NANOS);
   }
 
@@ -222,8 +249,11 @@ final class RouteCache {
     List<String> order = new ArrayList<>(known);
     Collections.rotate(order, -turn % order.size());
     turn = (turn + 1) & Integer.MAX_VALUE;
-    // Unreachable ones last: they cost a second each when packets vanish.
-    order.sort(Comparator.comparing(address -> !streams.isUsable(address)));
+    // Silent and unreachable ones last: they cost a second each when packets vanish.
+    long lately = nanoTime.getAsLong() - LEAST_INTERVAL_NANOS;
+    order.sort(
+        Comparator.comparing((String address) -> !streams.isUsable(address))
+            .thenComparing(address -> streams.isSilentSince(address, lately)));
     return new ArrayDeque<>(order);
   }
 

@@ -1,5 +1,9 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.router.ShardMap;
+import java.util.concurrent.TimeUnit;
+import java.util.Comparator;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.LeaderHints;
@@ -19,11 +23,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends calls that this node cannot serve to the node that leads their shard, over one stream per
  * node and link in which calls are packed. A call travels at most {@link #MAX_HOPS} times, so that
- * nodes which disagree about a leader cannot pass it around for ever. Thread-safe.
+ * nodes which disagree about a leader cannot pass it around for ever. While the leader is silent or unknown, calls go through one of the {@link Relays}. Thread-safe.
  */
 final class Forwarder implements AutoCloseable {
   /** From the node that the client chose to the leader, and once more when it just moved. */
   static final int MAX_HOPS = 2;
+
+  /** A probe and a leader transfer both take less than this. */
+  private static final long BRIEF_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final String nodeId;
   private final ShardLocator locator;
@@ -31,6 +38,7 @@ final class Forwarder implements AutoCloseable {
   private final InFlight inFlight;
   private final NodeChannels channels;
   private final LongSupplier nanoTime;
+  private final Relays relays;
   private final LongAdder forwarded = new LongAdder();
   private final AtomicInteger turn = new AtomicInteger();
 
@@ -54,6 +62,7 @@ final class Forwarder implements AutoCloseable {
     this.inFlight = inFlight;
     this.channels = channels;
     this.nanoTime = nanoTime;
+    this.relays = new Relays(this::sendProbe, nanoTime);
   }
 
   /** Sends the call to the shard's leader, or answers why not. */
@@ -62,6 +71,9 @@ final class Forwarder implements AutoCloseable {
     if (nodeId.equals(leader)) {
       // The shard, or the lead of its group, is just coming or going.
       locator.moved(call, shard.shardId());
+      return;
+    }
+    if ((leader == null || isSilent(leader)) && goesRound(call, shard, leader)) {
       return;
     }
     if (leader == null) {
@@ -74,8 +86,7 @@ final class Forwarder implements AutoCloseable {
       locator.notServed(call, shard.shardId(), Failures.tooManyHops(shard.shardId(), nodeId, hops));
       return;
     }
-    NodeInfo node = locator.map().findNode(leader);
-    if (node == null) {
+    if (locator.map().findNode(leader) == null) {
       locator.refreshSoon();
       locator.awaitLeader(call, Failures.noLeader(shard.shardId()));
       return;
@@ -88,11 +99,73 @@ final class Forwarder implements AutoCloseable {
               .setLeaderNodeId(leader));
       return;
     }
+    send(call, leader, shard);
+  }
+
+  /**
+   * Sends the call through a relay, or lets it wait for the probes; false if it did neither.
+   *
+   * @param leader a silent one, or null
+   */
+  private boolean goesRound(PendingCall call, Shard shard, @Nullable String leader) {
+    RequestHeader header = call.header();
+    // A replica that is cut off could not apply up to a read index. The map has its own way round.
+    if (header.getHops() != 0
+        || (leader != null && header.getRedirect())
+        || call.call().hasReadIndex()
+        || shard.shardId() == ShardMap.META_SHARD_ID) {
+      return false;
+    }
+    String relay = relayOf(shard);
+    boolean mayWait = !call.isOwn() && nanoTime.getAsLong() - call.arrivalNanos() < BRIEF_NANOS;
+    if (relay != null || !mayWait) {
+      relays.probe(shard);
+    }
+    if (relay != null) {
+      send(call, relay, shard);
+      return true;
+    }
+    if (leader != null && mayWait) {
+      locator.awaitLeader(call, Failures.peerNotReached(shard.shardId(), leader, "it is silent"));
+      return true;
+    }
+    return false;
+  }
+
+  private @Nullable String relayOf(Shard shard) {
+    String relay = relays.of(shard);
+    return relay == null || isSilent(relay) ? null : relay;
+  }
+
+  private void sendProbe(PendingCall probe, String peer) {
+    if (!isHere(peer)) {
+      PeerStream stream = stream(peer, Link.SHORT);
+      if (!stream.isBackedUp() && inFlight.admit(probe)) {
+        stream.send(probe, null);
+      }
+    }
+  }
+
+  /** Ends the calls that wait for an unreachable node, once a retry has a relay. Call it often. */
+  void tick() {
+    streams.entrySet().stream()
+        .filter(entry -> entry.getValue().isSilent())
+        .sorted(
+            Map.Entry.comparingByKey(Comparator.comparing(Route::nodeId).thenComparing(Route::link)))
+        .forEach(entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
+  }
+
+  private boolean isBypassed(String peer, Shard shard) {
+    relays.probe(shard);
+    return stream(peer, Link.SHORT).isUnreachable() && relayOf(shard) != null;
+  }
+
+  private void send(PendingCall call, String peer, @Nullable Shard shard) {
     call.became(CallKind.FORWARDED);
     if (inFlight.admit(call)) {
       forwarded.increment();
       call.timeline().enter(Stage.FORWARD, nanoTime.getAsLong());
-      stream(node, call).send(call, shard);
+      stream(peer, Link.of(call.call())).send(call, shard);
     }
   }
 
@@ -102,15 +175,17 @@ final class Forwarder implements AutoCloseable {
    */
   private @Nullable String leaderOf(Shard shard, PendingCall call) {
     String leader = leaders.leaderOf(shard);
-    if (leader == null || call.header().getHops() != 0 || !isSilent(leader, call)) {
+    if (leader == null || call.header().getHops() != 0 || !isSilent(leader)) {
       return leader;
     }
+    relays.probe(shard);
     leaders.disappointed(shard, leader);
     return leaders.leaderOf(shard);
   }
 
-  private boolean isSilent(String peer, PendingCall call) {
-    PeerStream stream = streams.get(new Route(peer, Link.of(call.call())));
+  /** By small calls and probes: a large call may take long on a sound link. */
+  private boolean isSilent(String peer) {
+    PeerStream stream = streams.get(new Route(peer, Link.SHORT));
     return stream != null && stream.isSilent();
   }
 
@@ -132,12 +207,7 @@ final class Forwarder implements AutoCloseable {
       call.fail(Failures.badField("view", "there is no node " + target + " that keeps it"));
       return;
     }
-    call.became(CallKind.FORWARDED);
-    if (inFlight.admit(call)) {
-      forwarded.increment();
-      call.timeline().enter(Stage.FORWARD, nanoTime.getAsLong());
-      stream(node, call).send(call, null);
-    }
+    send(call, target, null);
   }
 
   /** Sends the call to another node, to the next one each time; or answers that there is none. */
@@ -155,9 +225,9 @@ final class Forwarder implements AutoCloseable {
     return forwarded.sum();
   }
 
-  private PeerStream stream(NodeInfo node, PendingCall call) {
+  private PeerStream stream(String peer, Link link) {
     return streams.computeIfAbsent(
-        new Route(node.nodeId(), Link.of(call.call())),
+        new Route(peer, link),
         route ->
             new PeerStream(
                 route.nodeId(),

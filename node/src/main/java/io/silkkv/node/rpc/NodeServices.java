@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.raftsm.replica.Replica;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -284,6 +285,11 @@ public final class NodeServices implements AutoCloseable {
     return warmer.warm(group, peerId, limit);
   }
 
+  /** Whether a replica applies what its leader has applied, as far as is known. Returns at once. */
+  public boolean keepsUp(Replica replica) {
+    return reads.keepsUp(replica);
+  }
+
   /** A leader or a roster has changed: calls that wait for one go on. Returns at once. */
   public void wakeCalls() {
     retries.wake();
@@ -297,6 +303,7 @@ public final class NodeServices implements AutoCloseable {
     Runnable sweep =
         () -> {
           inFlight.expire(nanoTime.getAsLong());
+          forwarder.tick();
           views.tick();
           background.foreground().tick(nanoTime.getAsLong());
         };

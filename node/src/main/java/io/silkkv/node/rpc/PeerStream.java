@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import java.util.function.Predicate;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -48,6 +49,12 @@ final class PeerStream implements AutoCloseable {
   /** Written under the monitor. */
   private volatile @Nullable Connection current;
 
+  /**
+   * When the first call since the last reply came; null without one. It outlasts a connection,
+   * since a new one proves nothing. A race only costs a probe.
+   */
+  private volatile @Nullable Long owesSinceNanos;
+
   @GuardedBy("this")
   private boolean closed;
 
@@ -90,9 +97,37 @@ final class PeerStream implements AutoCloseable {
 
   /** Whether the node owes an answer, and has sent none at all for a while. */
   boolean isSilent() {
+    return isSilentFor(SILENT_AFTER_NANOS);
+  }
+
+  /** Whether it has also had the time to answer a probe that its silence caused. */
+  boolean isUnreachable() {
+    return isSilentFor(2 * SILENT_AFTER_NANOS);
+  }
+
+  private boolean isSilentFor(long nanos) {
+    Long since = owesSinceNanos;
+    return since != null && nanoTime.getAsLong() - since > nanos;
+  }
+
+  /** Whether calls wait here because the connection takes none. */
+  boolean isBackedUp() {
     Connection open = current;
-    Long since = open == null ? null : open.owesSinceNanos;
-    return since != null && nanoTime.getAsLong() - since > SILENT_AFTER_NANOS;
+    return open != null && !open.ready() && open.outbox.queuedBytes() > 0;
+  }
+
+  /** Fails the calls in flight whose shards pass a test, so that their callers can retry. */
+  void abandon(Predicate<Shard> hopeless) {
+    Connection open = current;
+    if (open == null) {
+      return;
+    }
+    for (Forwarded each : List.copyOf(open.pending.values())) {
+      if (each.shard != null && hopeless.test(each.shard)) {
+        // Even one that is still queued may leave at this moment.
+        each.call.fail(Failures.peerGone(peerNode, each.call.unknownOutcome(), "it does not answer"));
+      }
+    }
   }
 
   private synchronized @Nullable Connection connection() {
@@ -205,9 +240,6 @@ final class PeerStream implements AutoCloseable {
     private volatile @Nullable ClientCallStreamObserver<StreamRequest> requests;
     private volatile boolean broken;
 
-    /** The first call since the last reply; null without one. A race only costs a hint. */
-    private volatile @Nullable Long owesSinceNanos;
-
     void start() {
       try {
         // Not in the context of the call that happens to open it, whose end would cancel it.
@@ -259,7 +291,6 @@ final class PeerStream implements AutoCloseable {
         }
       }
       if (stream == null || message.getCallsCount() == 0) {
-        owesSinceNanos = null;
         return;
       }
       try {

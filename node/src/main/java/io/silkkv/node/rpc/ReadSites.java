@@ -35,6 +35,9 @@ final class ReadSites {
   /** A follower with transactions asks its leader for a new proof after half of this. */
   private static final Duration PROOF_AGE = Duration.ofSeconds(10);
 
+  /** Watches read another replica than one that is this far behind its leader. */
+  private static final Duration WATCH_LAG = Duration.ofSeconds(1);
+
   private final ReplicaDirectory replicas;
   private final ShardLocator locator;
   private final Forwarder forwarder;
@@ -83,6 +86,14 @@ final class ReadSites {
     if (shard != null) {
       var unused = replica.reads().freshWithin(PROOF_AGE, () -> leadersIndex(replica, shard));
     }
+  }
+
+  /** Heartbeats need no disk, so only the leader can tell a follower that it is behind. */
+  boolean keepsUp(Replica replica) {
+    Shard shard = locator.map().byId(replica.shardId());
+    return shard == null
+        || replica.leads()
+        || replica.reads().keepsUp(WATCH_LAG, () -> leadersIndex(replica, shard));
   }
 
   private void whenFresh(PendingCall call, Shard shard, Consumer<ReadSite> read) {

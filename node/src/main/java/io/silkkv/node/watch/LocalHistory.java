@@ -82,6 +82,12 @@ final class LocalHistory {
       read.page().complete(HistoryPage.newBuilder().addAllRecords(recent).build());
       return;
     }
+    long reached = history.reached(read.shardId());
+    if (reached != NodeHistory.ABSENT && reached < read.after()) {
+      // Without the disk, which may be why the replica is behind.
+      read.page().complete(HistoryPage.newBuilder().setStatus(HistoryPage.Status.BEHIND).build());
+      return;
+    }
     var unused =
         CompletableFuture.completedFuture(read)
             .thenApplyAsync(asked -> stored(asked.shardId(), asked.after()), fileReads)

@@ -1,5 +1,6 @@
 package io.silkkv.node.watch;
 
+import java.util.function.Predicate;
 import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -63,6 +64,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
    * What it needs of its node.
    *
    * @param refreshMap reads the shard map again soon
+   * @param keepsUp whether a replica applies what its leader has applied
    */
   public record Node(
       String id,
@@ -70,7 +72,8 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       ShardMapHolder maps,
       NodeChannels channels,
       LockQueue locks,
-      Runnable refreshMap) {}
+      Runnable refreshMap,
+ Predicate<ShardReplica> keepsUp) {}
 
   private WatchService(Node node, int maxWatches, Platform platform) {
     LongSupplier nanoTime = platform.nanoTime();
@@ -83,7 +86,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
     LongPredicate follows =
         shardId -> {
           ShardReplica replica = node.server().replica(shardId);
-          return replica != null && replica.follows();
+          return replica != null && replica.follows() && node.keepsUp().test(replica);
         };
     this.local = new LocalHistory(history, follows, readers, this::onThread, nanoTime);
     // The whole age is left when the last watcher goes, even after a renewal has failed.

@@ -105,6 +105,14 @@ public final class FollowerReads {
   @GuardedBy("this")
   private int waitingReads;
 
+  /** When the newest round began. */
+  @GuardedBy("this")
+  private long lastAskedAt;
+
+  /** Since when {@link #applying} has had rounds, and none of them was applied. */
+  @GuardedBy("this")
+  private long behindSince;
+
   /**
    * @param appliedIndex how far readers see the log; only grows, or comes back to where it was
    *     before anybody can read
@@ -114,6 +122,7 @@ public final class FollowerReads {
     this.appliedIndex = appliedIndex;
     this.limitNanos = limit.toNanos();
     this.nanoTime = nanoTime;
+    this.lastAskedAt = nanoTime.getAsLong();
   }
 
   /**
@@ -144,6 +153,25 @@ public final class FollowerReads {
       renew(leader);
     }
     return CompletableFuture.completedFuture(Outcome.CONFIRMED);
+  }
+
+  /**
+   * False while this replica has failed for longer than {@code lag} to apply what the leader had
+   * applied. Asks the leader once per {@code lag} in the background, however often it is called. A
+   * hint: it proves no read.
+   */
+  public boolean keepsUp(Duration lag, Supplier<CompletableFuture<Long>> leader) {
+    synchronized (this) {
+      long now = nanoTime.getAsLong();
+      if (!applying.isEmpty()) {
+        return now - behindSince <= lag.toNanos();
+      }
+      if (now - lastAskedAt < lag.toNanos()) {
+        return true;
+      }
+    }
+    renew(leader);
+    return true;
   }
 
   /** Age of the applied state at most, in nanoseconds; {@link Long#MAX_VALUE} when not known. */
@@ -195,6 +223,7 @@ public final class FollowerReads {
   private Round begin(List<Waiting> reads, long now) {
     Round round = new Round(now, reads);
     asking = round;
+    lastAskedAt = now;
     rounds.increment();
     return round;
   }
@@ -226,6 +255,7 @@ public final class FollowerReads {
         waitingReads -= lost.size();
       } else {
         round.index = index;
+        behindSince = applying.isEmpty() ? nanoTime.getAsLong() : behindSince;
         applying.add(round);
         awaited = Math.min(awaited, index);
       }
@@ -256,6 +286,7 @@ public final class FollowerReads {
           continue;
         }
         each.remove();
+        behindSince = nanoTime.getAsLong();
         ready.addAll(round.waiting);
         Proof known = proof;
         if (known == null || round.askedAt - known.asOf > 0) {

@@ -319,4 +319,30 @@ class FollowerReadsTest {
       }
     }
   }
+
+  @Test
+  void aReplicaThatStopsApplyingDoesNotKeepUpUntilItHasCaughtUp() {
+    pass(1000);
+    assertThat(reads.keepsUp(SECOND, this::ask)).isTrue();
+    answer(10);
+    pass(999);
+    assertThat(reads.keepsUp(SECOND, this::ask)).isTrue();
+    assertThat(questions).isEmpty();
+
+    pass(1);
+    assertThat(reads.keepsUp(SECOND, this::ask)).isTrue();
+    answer(11);
+    pass(1000);
+    assertThat(reads.keepsUp(SECOND, this::ask)).isTrue();
+
+    // A read's newer round replaces the first one, and must not hide its age.
+    assertThat(confirm()).isNotDone();
+    answer(12);
+    pass(1);
+    reads.tick();
+    assertThat(reads.keepsUp(SECOND, this::ask)).isFalse();
+
+    apply(12);
+    assertThat(reads.keepsUp(SECOND, this::ask)).isTrue();
+  }
 }

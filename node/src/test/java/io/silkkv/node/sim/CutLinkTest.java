@@ -1,0 +1,60 @@
+package io.silkkv.node.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.v1.ReadMode;
+import io.silkkv.v1.StreamCall;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Only the link between two of three nodes is cut. Keys from m on are in a second group. */
+class CutLinkTest extends TransactionFixture {
+  @Override
+  Layout layout() {
+    return twoGroupsOn(3);
+  }
+
+  @AfterEach
+  void mend() {
+    world.mendLinks();
+    world.run(Duration.ofSeconds(10));
+  }
+
+  private SimulatedNode leaderOf(String key) {
+    return cluster.leaderOf(cluster.map().find(bytes(key)).groupNumber()).orElseThrow();
+  }
+
+  /** The calls go to the leader of the first group, which cannot reach that of the second. */
+  private void cutBetweenTheLeaders() {
+    assertThat(world.runUntil(() -> cluster.leaderOf(2).isPresent()
+        && cluster.leaderOf(cluster.map().find(bytes("z")).groupNumber()).filter(node -> !node.equals(leaderOf("a"))).isPresent(), Duration.ofMinutes(2))).isTrue();
+    world.run(Duration.ofSeconds(1));
+    contacts = List.of(leaderOf("a"));
+    assertServed(get("z", ReadMode.READ_LEADER));
+    world.cut(leaderOf("a").name, leaderOf("z").name);
+    world.cut(leaderOf("z").name, leaderOf("a").name);
+  }
+
+  private void assertServed(StreamCall.Builder request) {
+    long began = world.now();
+    assertThat(call(request).getError().getMessage()).isEmpty();
+    assertThat(world.since(began)).isLessThan(Duration.ofSeconds(1));
+  }
+
+  @Test
+  void callsAndTransactionsGoThroughTheThirdNode() {
+    cutBetweenTheLeaders();
+    long cut = world.now();
+    call(get("z", ReadMode.READ_LEADER));
+    assertThat(world.since(cut)).as("the call in flight").isLessThan(Duration.ofSeconds(2));
+
+    for (int i = 0; i < 10; i++) {
+      assertServed(StreamCall.newBuilder().setWrite(write(put("y", "v"))));
+      assertServed(commit(write(put("a", "v" + i), put("z", "v" + i))));
+      assertThat(snapshot("a", "z")).containsExactly("v" + i, "v" + i);
+      world.run(world.between(0, 4000));
+    }
+  }
+}

@@ -59,6 +59,12 @@ public final class RamDisk {
   @GuardedBy("this")
   private boolean removed;
 
+  @GuardedBy("this")
+  private @Nullable HeldFault frozen;
+
+  @GuardedBy("this")
+  private @Nullable ControlGroup throttled;
+
   private RamDisk(Path root, Path directory, boolean journal) {
     this.root = root;
     this.directory = directory;
@@ -162,6 +168,34 @@ public final class RamDisk {
             + " /proc/*/mountinfo'");
   }
 
+  /** Every write waits until {@link #restoreSpeed}, and its process cannot even be killed. */
+  public synchronized void stall() throws IOException {
+    frozen = HeldFault.freeze(directory);
+  }
+
+  /** Limits the reads and the writes of one process, until {@link #restoreSpeed}. */
+  public synchronized void throttle(long pid, int requestsPerSecond) throws IOException {
+    BlockDevice device = BlockDevice.of(directory);
+    throttled =
+        ControlGroup.create(
+            Files.readAllLines(Path.of("/proc/mounts")),
+            "silkkv-bench-" + ProcessHandle.current().pid() + "-" + device.number(),
+            device);
+    throttled.add(pid);
+    throttled.limitRequests(requestsPerSecond);
+  }
+
+  /** Ends a stall and a limit, if there is one. */
+  public synchronized void restoreSpeed() throws IOException {
+    if (frozen != null) {
+      frozen.close();
+      frozen = null;
+    }
+    if (throttled != null) {
+      throttled.limitRequests(0);
+    }
+  }
+
   private boolean takesFiles() {
     try {
       Files.delete(Files.createTempFile(directory, "power", ""));
@@ -225,7 +259,7 @@ public final class RamDisk {
     if (((Number) Files.getAttribute(own, "unix:uid")).intValue() != 0) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          "a device in memory (--device ram, --device-limit, --disks, --containers) is made and mounted, which needs"
+          "a device in memory (--device ram, --device-limit, --disks, --containers, disk faults in --events) is made and mounted, which needs"
               + " root. Run as root, or leave out --disks, or name a directory with --device and"
               + " leave out --device-limit");
     }
@@ -239,10 +273,15 @@ public final class RamDisk {
   /** Takes away what was made; does nothing the second time. */
   public synchronized void remove() throws IOException, InterruptedException {
     removed = true;
+    restoreSpeed();
     while (!undo.isEmpty()) {
       List<String> step = undo.peek();
       runWhenFree(step);
       undo.pop();
+    }
+    if (throttled != null) {
+      throttled.close();
+      throttled = null;
     }
     Files.deleteIfExists(directory);
     Files.deleteIfExists(root.resolve("ram"));

@@ -1,4 +1,4 @@
-package io.silkkv.ops.chaos.cluster;
+package io.silkkv.ops.network;
 
 import java.time.Duration;
 

@@ -1,4 +1,4 @@
-package io.silkkv.ops.chaos.cluster;
+package io.silkkv.ops.network;
 
 /**
  * What happens to bytes on the way from one place to another.

@@ -1,5 +1,8 @@
-package io.silkkv.ops.chaos.cluster;
+package io.silkkv.ops.network;
 
+import java.util.function.Supplier;
+import java.nio.file.Path;
+import java.net.InetAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
@@ -38,7 +41,10 @@ import org.slf4j.LoggerFactory;
  * many open files, and must not stall the links. Rules may be changed from any thread. A rule holds
  * for every byte that is sent after the call that made it, also on connections that are open.
  */
-final class TcpProxy implements Network, Delays, AutoCloseable {
+public final class TcpProxy implements Network, Delays, AutoCloseable {
+  /** Where nodes listen behind {@link #before}. Only Linux has a second loopback address. */
+  public static final String LISTEN_HOST = "127.0.0.2";
+
   private static final Logger LOG = LoggerFactory.getLogger(TcpProxy.class);
   private static final long IDLE_MILLIS = 50;
   private static final int BACKLOG = 128;
@@ -81,6 +87,33 @@ final class TcpProxy implements Network, Delays, AutoCloseable {
   private final Set<Pipe> pipes = Collections.newSetFromMap(new IdentityHashMap<>());
 
   private volatile boolean closed;
+
+  /**
+   * Listens at 127.0.0.1, and forwards to the same ports of {@link #LISTEN_HOST}.
+   *
+   * @param addresses the {@code host:port} that each node advertises
+   * @param pids of the nodes that run; called on a thread of the proxy
+   */
+  public static TcpProxy before(
+      Map<String, List<String>> addresses,
+      Supplier<Map<String, Long>> pids,
+      LongSupplier nanoClock,
+      Random random)
+      throws IOException {
+    InetAddress behind = InetAddress.getAllByName(LISTEN_HOST)[0];
+    List<Door> doors = new ArrayList<>();
+    for (var node : addresses.entrySet()) {
+      for (String address : node.getValue()) {
+        int port = Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+        doors.add(
+            new Door(
+                node.getKey(),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
+                new InetSocketAddress(behind, port)));
+      }
+    }
+    return new TcpProxy(doors, new Origins(Path.of("/proc"), pids), nanoClock, random);
+  }
 
   TcpProxy(List<Door> doors, Origins origins, LongSupplier nanoClock, Random random)
       throws IOException {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Every event under a small load; its latencies decide nothing. */
+/** Every default event under a small load; its latencies decide nothing. */
 @Tag("long")
 class BenchEventfulIT {
   @TempDir private Path dir;
@@ -47,7 +47,7 @@ class BenchEventfulIT {
         JsonParser.parseString(Files.readString(json)).getAsJsonObject().getAsJsonArray("samples");
     assertThat(samples.asList())
         .extracting(sample -> sample.getAsJsonObject().get("event").getAsString())
-        .containsExactlyElementsOf(Stream.of(Event.values()).map(Event::optionName).toList());
+        .containsExactlyElementsOf(Event.chosen(List.of()).stream().map(Event::optionName).toList());
     assertThat(dir.resolve("out.html")).content().contains("range-delete");
   }
 }

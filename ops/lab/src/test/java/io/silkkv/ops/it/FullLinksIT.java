@@ -7,7 +7,7 @@ import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvClient;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.admin.AdminClient;
-import io.silkkv.ops.chaos.cluster.Delays;
+import io.silkkv.ops.network.Delays;
 import io.silkkv.ops.chaos.cluster.ProcessCluster;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.v1.ReplicaStatus;

@@ -33,6 +33,13 @@ record Events(List<Sample> samples) {
       case NEIGHBOUR -> "a greedy neighbour";
       case BACKGROUND -> "a greedy background client";
       case KILL -> "kill -9 of the leader";
+      case STALLED_DISK -> "the leader's disk stalls";
+      case SLOW_DISK -> "the leader's disk is slow";
+      case SLOW_DISK_FOLLOWER -> "a follower's disk is slow";
+      case SLOW_CPU -> "the leader lacks CPU";
+      case SLOW_CPU_FOLLOWER -> "a follower lacks CPU";
+      case CUT_CLIENT -> "the client cannot reach the leader";
+      case CUT_LINK -> "a follower cannot reach the leader";
       case SPLIT, MERGE, HANDOVER, DRAIN, BACKUP, INGEST -> event.optionName();
     };
   }

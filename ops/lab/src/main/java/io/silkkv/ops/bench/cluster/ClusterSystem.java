@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import java.util.function.Supplier;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.frame.Site;
@@ -87,6 +88,19 @@ public interface ClusterSystem extends AutoCloseable {
    * would.
    */
   default void fitInto(long memoryBytes) {}
+
+  /**
+   * What a proxy needs to know of the members, beside their end points.
+   *
+   * @param peerAddresses host:port at which each is reached by the others
+   * @param pids of those that have started, by end point; for any thread
+   */
+  record Proxied(List<String> peerAddresses, Supplier<Map<String, Long>> pids) {}
+
+  /** Before the start: the members listen at another host, and leave their addresses to a proxy. */
+  default Proxied listenAt(String host) {
+    throw new UnsupportedOperationException(name() + " cannot run behind a proxy");
+  }
 
   /** Starts all members and waits until they serve. */
   void start() throws IOException, InterruptedException;

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import java.util.stream.Collectors;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.Site;
@@ -29,6 +30,7 @@ import java.util.stream.IntStream;
  * key, and would refuse writes in the middle of a long run.
  */
 public final class EtcdSystem implements ClusterSystem {
+  private static final String HOST = "127.0.0.1";
   private static final int PORTS_PER_MEMBER = 10;
   private static final long QUOTA_BYTES = 8L << 30;
 
@@ -43,6 +45,8 @@ public final class EtcdSystem implements ClusterSystem {
 
   /** Of each member; 0 for no limit. */
   private long memoryBytes;
+
+  private String listenHost = HOST;
 
   EtcdSystem(Site site, int basePort) {
     this.binary = PeerProgram.ETCD.find(site.bench().console().environment());
@@ -60,6 +64,14 @@ public final class EtcdSystem implements ClusterSystem {
   @Override
   public void fitInto(long bytes) {
     memoryBytes = bytes;
+  }
+
+  @Override
+  public Proxied listenAt(String host) {
+    listenHost = host;
+    return new Proxied(
+        IntStream.range(0, MEMBERS).mapToObj(this::peer).toList(),
+        () -> members.keySet().stream().collect(Collectors.toMap(this::client, this::pid)));
   }
 
   /** By default, up to 100,000 log entries stay in the heap, which grows to twice its live size. */
@@ -107,9 +119,9 @@ public final class EtcdSystem implements ClusterSystem {
         binary.toString(),
         "--name=e" + index,
         "--data-dir=" + dataDirectory(index),
-        "--listen-client-urls=http://" + client(index),
+        "--listen-client-urls=http://" + client(index).replace(HOST, listenHost),
         "--advertise-client-urls=http://" + client(index),
-        "--listen-peer-urls=" + peerUrl(index),
+        "--listen-peer-urls=" + peerUrl(index).replace(HOST, listenHost),
         "--initial-advertise-peer-urls=" + peerUrl(index),
         "--initial-cluster=" + String.join(",", all),
         // Ignored by a member that has its data already.
@@ -192,11 +204,15 @@ public final class EtcdSystem implements ClusterSystem {
 
   /** host:port. */
   public String client(int index) {
-    return "127.0.0.1:" + (basePort + PORTS_PER_MEMBER * index);
+    return HOST + ":" + (basePort + PORTS_PER_MEMBER * index);
   }
 
   public String peerUrl(int index) {
-    return "http://127.0.0.1:" + (basePort + PORTS_PER_MEMBER * index + 1);
+    return "http://" + peer(index);
+  }
+
+  private String peer(int index) {
+    return HOST + ":" + (basePort + PORTS_PER_MEMBER * index + 1);
   }
 
   @Override

@@ -77,6 +77,17 @@ public final class SilkSystem implements ClusterSystem {
   }
 
   @Override
+  public Proxied listenAt(String host) {
+    settings = Stream.concat(settings.stream(), Stream.of("node.listen-host=" + host)).toList();
+    return new Proxied(
+        nodeIds.stream().map(cluster.spec()::raftAddress).toList(),
+        () ->
+            cluster.nodes().stream()
+                .filter(NodeProcess::isAlive)
+                .collect(Collectors.toMap(node -> cluster.spec().address(node.id()), NodeProcess::pid)));
+  }
+
+  @Override
   public void start() throws IOException, InterruptedException {
     cluster.shareDisk(settings);
     cluster.start(settings, START_LIMIT);

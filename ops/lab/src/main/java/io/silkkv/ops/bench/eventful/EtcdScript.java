@@ -68,8 +68,8 @@ final class EtcdScript implements Script {
       case RANGE_DELETE -> () -> call(leader, "kv/deleterange", prefix(Cast.BULK));
       case NEIGHBOUR -> cast.neighbour(etcd.name());
       case KILL -> cast.kill();
-      case SPLIT, MERGE, HANDOVER, INGEST, BACKGROUND ->
-          throw new IllegalArgumentException("etcd has no " + event.optionName());
+      default ->
+          throw new IllegalArgumentException("no script for " + event.optionName());
     };
   }
 

@@ -40,7 +40,41 @@ public enum Event {
   /** The same with a client that has asked to stay in the background. */
   BACKGROUND,
   /** SIGKILL to the leader. */
-  KILL;
+  KILL,
+  /** The leader's disk takes no writes. This event and those below are the faults. */
+  STALLED_DISK(Rig.STALLED_DISK),
+  /** The leader's disk takes ten requests a second. */
+  SLOW_DISK(Rig.SLOW_DISK),
+  SLOW_DISK_FOLLOWER(Rig.SLOW_DISK),
+  /** The leader runs for a fifth of the time. */
+  SLOW_CPU(Rig.SLOW_CPU),
+  SLOW_CPU_FOLLOWER(Rig.SLOW_CPU),
+  /** Only the link between the client and the leader is cut. */
+  CUT_CLIENT(Rig.CUT_LINKS),
+  /** Only the link between the leader and one follower is cut. */
+  CUT_LINK(Rig.CUT_LINKS);
+
+  /** Names all faults on the command line. */
+  private static final String FAULTS = "faults";
+
+  private final Rig rig;
+
+  Event() {
+    this(Rig.PLAIN);
+  }
+
+  Event(Rig rig) {
+    this.rig = rig;
+  }
+
+  Rig rig() {
+    return rig;
+  }
+
+  /** Whether it is a slow node or a cut link. */
+  boolean isFault() {
+    return rig != Rig.PLAIN;
+  }
 
   /** The name on the command line. */
   public String optionName() {
@@ -63,13 +97,18 @@ public enum Event {
   }
 
   /**
-   * Those named, those that they build on, and {@link #CALM}; all when none is named.
+   * Those named, those that they build on, and {@link #CALM} unless all are faults. When none is named, all but the faults, some of which need root.
    *
    * @throws OpsException for an unknown name
    */
   public static Set<Event> chosen(List<String> names) {
-    Set<Event> chosen = names.isEmpty() ? EnumSet.allOf(Event.class) : EnumSet.of(CALM);
-    names.forEach(name -> chosen.add(named(name)));
+    Set<Event> chosen = names.isEmpty() ? EnumSet.range(CALM, KILL) : EnumSet.noneOf(Event.class);
+    for (String name : names) {
+      chosen.addAll(name.equals(FAULTS) ? EnumSet.range(STALLED_DISK, CUT_LINK) : Set.of(named(name)));
+    }
+    if (!chosen.stream().allMatch(Event::isFault)) {
+      chosen.add(CALM);
+    }
     List.copyOf(chosen).forEach(event -> event.prerequisite().ifPresent(chosen::add));
     return chosen;
   }
@@ -77,7 +116,7 @@ public enum Event {
   private static Event named(String name) {
     List<String> known = Stream.of(values()).map(Event::optionName).toList();
     if (!known.contains(name)) {
-      throw Flags.bad("--events has '" + name + "': choose from " + String.join(", ", known));
+      throw Flags.bad("--events has '" + name + "': choose from " + String.join(", ", known) + ", " + FAULTS);
     }
     return values()[known.indexOf(name)];
   }

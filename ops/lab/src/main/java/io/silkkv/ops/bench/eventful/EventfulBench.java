@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.eventful;
 
+import java.util.Locale;
 import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
 import io.silkkv.ops.bench.cluster.SilkVariants;
@@ -56,11 +57,14 @@ public record EventfulBench(
             bench.command(), MachineFacts.read(null), new LinkedHashSet<>(), new ArrayList<>());
     for (int round = 1; round <= times.rounds(); round++) {
       for (List<String> together : groups()) {
-        int number = round;
-        bench.attempt(
-            String.join(",", together) + " " + round, () -> play(bench, together, number, result));
-        bench.writeJson(result);
-        bench.writePage(result::page);
+        for (Rig rig : events.stream().map(Event::rig).distinct().toList()) {
+          int number = round;
+          bench.attempt(
+              String.join(",", together) + " " + round,
+              () -> play(bench, together, rig, number, result));
+          bench.writeJson(result);
+          bench.writePage(result::page);
+        }
       }
     }
     return new Verdict(result.text(), result.isFlawless());
@@ -80,33 +84,34 @@ public record EventfulBench(
   }
 
   /** The events of a round. The cheap ones are repeated before any other changes the data. */
-  private List<Event> schedule() {
+  private List<Event> schedule(Rig rig) {
     List<Event> schedule = new ArrayList<>();
     for (int repeat = 1; repeat < repeats; repeat++) {
       events.stream().filter(Event::isCheap).forEach(schedule::add);
     }
     schedule.addAll(events);
-    return schedule;
+    return schedule.stream().filter(event -> event.rig() == rig).toList();
   }
 
-  private void play(Bench bench, List<String> together, int round, EventfulResult result)
+  private void play(Bench bench, List<String> together, Rig rig, int round, EventfulResult result)
       throws IOException, InterruptedException {
+    String directory = "round" + round + (rig == Rig.PLAIN ? "" : "-" + rig.name().toLowerCase(Locale.ROOT));
     List<Site> sites = new ArrayList<>();
     List<Referee> referees = new ArrayList<>();
     for (String name : together) {
       Referee.Starter starter =
           () -> {
             Site site =
-                bench.siteNamed("round" + round + (sites.isEmpty() ? "" : "-" + sites.size()));
+                bench.siteNamed(directory + (sites.isEmpty() ? "" : "-" + sites.size()));
             sites.add(site);
-            LiveCluster cluster = new LiveCluster(this, site, name, round);
+            LiveCluster cluster = new LiveCluster(this, rig, site, name, round);
             result.systems().add(cluster.facts());
             return cluster;
           };
       referees.add(new Referee(starter, reruns, result.samples()::add));
     }
     try {
-      for (Event event : schedule()) {
+      for (Event event : schedule(rig)) {
         if (SilkVariants.isSilkKv(together.get(0)) || !EtcdScript.LACKS.contains(event)) {
           for (Referee referee : referees) {
             referee.play(event);

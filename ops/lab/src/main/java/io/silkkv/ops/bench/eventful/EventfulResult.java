@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.eventful;
 
+import java.util.stream.Stream;
 import io.silkkv.ops.base.Table;
 import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.report.HtmlTables;
@@ -46,15 +47,23 @@ record EventfulResult(
   }
 
   String text() {
-    Table table = new Table(TITLES.toArray(String[]::new));
-    rows().forEach(row -> table.row(row.toArray()));
-    return table + versions();
+    return Stream.of(table(TITLES, rows(false)), table(FaultRows.TITLES, rows(true)))
+            .filter(table -> !table.isEmpty())
+            .collect(Collectors.joining("\n"))
+        + versions();
+  }
+
+  private static String table(List<String> titles, List<List<String>> rows) {
+    Table table = new Table(titles.toArray(String[]::new));
+    rows.forEach(row -> table.row(row.toArray()));
+    return rows.isEmpty() ? "" : table.toString();
   }
 
   private String versions() {
     return systems.stream()
         .map(facts -> facts.options().get("version"))
         .filter(Objects::nonNull)
+        .distinct()
         .map(version -> version + "\n")
         .collect(Collectors.joining());
   }
@@ -71,8 +80,8 @@ record EventfulResult(
     return new Samples(samples).of(system, event);
   }
 
-  private List<List<String>> rows() {
-    return events().stream()
+  private List<List<String>> rows(boolean faults) {
+    return events().stream().filter(event -> event.isFault() == faults)
         .flatMap(
             event ->
                 names().stream()
@@ -83,6 +92,9 @@ record EventfulResult(
 
   private List<String> row(String system, Event event) {
     Samples own = of(system, event);
+    if (event.isFault()) {
+      return FaultRows.row(system, event, own);
+    }
     String stage =
         own.valid().stream()
             .sorted(Comparator.comparingDouble(Sample::slowestMillis))
@@ -131,9 +143,14 @@ record EventfulResult(
             .figure(
                 "p99 of each second",
                 "Of puts or gets, whichever is higher: the median round, and the range. Each event has the time of its longest round."));
-    page.raw(new Timeline(end, lanes).figure("Events", "Each begins one second into its bar."));
-    page.element("h3", "Medians of the valid samples; failed calls of all")
-        .table(2, TITLES, rows());
+    page.raw(new Timeline(end, lanes).figure("Events", "Each begins one second into its bar, and a fault three."));
+    page.element("h3", "Medians of the valid samples; failed calls of all");
+    if (!rows(false).isEmpty()) {
+      page.table(2, TITLES, rows(false));
+    }
+    if (!rows(true).isEmpty()) {
+      page.table(2, FaultRows.TITLES, rows(true));
+    }
     page.element("h2", "Command")
         .element("pre", command + "\n" + versions())
         .element("h2", "Machine")

@@ -33,9 +33,10 @@ final class LiveCluster implements Referee.Cluster {
   private final Contestant live;
   private final Cast cast;
   private final Script script;
+  private final Faults faults;
 
   /** Starts, fills and warms up the servers, and owns the site from then on. */
-  LiveCluster(EventfulBench plan, Site site, String name, int round)
+  LiveCluster(EventfulBench plan, Rig rig, Site site, String name, int round)
       throws IOException, InterruptedException {
     this.plan = plan;
     this.site = site;
@@ -43,8 +44,11 @@ final class LiveCluster implements Referee.Cluster {
     List<String> settings =
         Stream.concat(SilkScript.SETTINGS.stream(), plan.variants().settings(name).stream())
             .toList();
+    // With a second group, the follower of a fault might lead that one.
+    List<String> splitAt = rig == Rig.PLAIN ? List.of(SilkScript.MIDDLE) : List.of();
     ClusterSystem system =
-        ClusterSystem.of(site, name, plan.variants(), settings, List.of(SilkScript.MIDDLE));
+        ClusterSystem.of(site, name, plan.variants(), settings, splitAt);
+    this.faults = new Faults(plan, rig, site, system);
     this.live = new Contestant(site, system, plan.load());
     this.cast = new Cast(plan, site, live);
     this.script =
@@ -69,7 +73,8 @@ final class LiveCluster implements Referee.Cluster {
 
   @Override
   public Sample play(Event event, int earlier) throws IOException, InterruptedException {
-    Sample sample = watch(event, earlier, script.prepare(event));
+    Bench.Action action = event.isFault() ? faults.prepare(event, cast.leader()) : script.prepare(event);
+    Sample sample = watch(event, earlier, action);
     if (event == Event.RESTART) {
       cast.warmUp(plan.times().warmUpSeconds() / 2);
     }
@@ -90,7 +95,7 @@ final class LiveCluster implements Referee.Cluster {
             round,
             steady(plan.seconds()),
             () -> {
-              Settling.pause(EventfulBench.LEAD_SECONDS);
+              Settling.pause(event.isFault() ? Faults.LEAD_SECONDS : EventfulBench.LEAD_SECONDS);
               long began = bench.nanos();
               action.run();
               took[0] = bench.secondsSince(began);

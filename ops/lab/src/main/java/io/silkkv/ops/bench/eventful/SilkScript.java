@@ -106,6 +106,7 @@ final class SilkScript implements Script {
       case NEIGHBOUR -> cast.neighbour(silk.name());
       case BACKGROUND -> cast.neighbour(SilkVariants.BACKGROUND);
       case KILL -> cast.kill();
+      default -> throw new IllegalArgumentException("no script for " + event.optionName());
     };
   }
 

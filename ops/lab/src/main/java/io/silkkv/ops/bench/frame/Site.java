@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.frame;
 
+import java.util.function.BiFunction;
 import io.silkkv.ops.device.BlockDevice;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.Leftovers;
@@ -59,13 +60,23 @@ public final class Site implements AutoCloseable {
 
   /** Makes a device in memory, whose own files lie beside its mount point. */
   public Path ramDisk(Path mountPoint, long bytes) throws IOException, InterruptedException {
+    return disk(RamDisk::measured, mountPoint, bytes).directory();
+  }
+
+  /** The same with a journal, for faults. */
+  public RamDisk journaledDisk(Path mountPoint, long bytes) throws IOException, InterruptedException {
+    return disk(RamDisk::journaled, mountPoint, bytes);
+  }
+
+  private RamDisk disk(BiFunction<Path, Path, RamDisk> kind, Path mountPoint, long bytes)
+      throws IOException, InterruptedException {
     Path root = Files.createDirectories(Objects.requireNonNull(mountPoint.getParent()));
-    RamDisk disk = RamDisk.measured(root, mountPoint);
+    RamDisk disk = kind.apply(root, mountPoint);
     atEnd(
         "the RAM disk in " + root + " ('umount' its mounts and 'losetup --detach' its device)",
         disk::remove);
     disk.create(bytes);
-    return mountPoint;
+    return disk;
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.silkkv.ops.chaos.cluster;
 
+import io.silkkv.ops.network.Delays;
+import io.silkkv.ops.network.Network;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -12,4 +12,12 @@ public interface Disks {
 
   /** The disk works again, with what had been synced. The node's process has ended before. */
   void mend(String node) throws IOException, InterruptedException;
+
+  /** Every write waits until {@link #restoreSpeed}. */
+  void stall(String node) throws IOException;
+
+  /** Limits the node's process, which must not be in a container, until {@link #restoreSpeed}. */
+  void throttle(String node, long pid, int requestsPerSecond) throws IOException;
+
+  void restoreSpeed(String node) throws IOException;
 }

@@ -1,5 +1,7 @@
 package io.silkkv.ops.chaos.cluster;
 
+import io.silkkv.ops.network.Delays;
+import io.silkkv.ops.network.Network;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.device.RamDisk;
@@ -391,6 +393,11 @@ public final class DockerCluster implements ChaosCluster {
   @Override
   public synchronized void close() throws IOException {
     List<Exception> failures = new ArrayList<>();
+    try {
+      new RamDisks(disks).restoreAllSpeeds();
+    } catch (IOException e) {
+      failures.add(e);
+    }
     while (!undo.isEmpty()) {
       attempt(failures, undo.pop());
     }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.cluster;
 
+import io.silkkv.ops.network.Network;
 import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,5 +1,8 @@
 package io.silkkv.ops.chaos.cluster;
 
+import io.silkkv.ops.network.Delays;
+import io.silkkv.ops.network.Network;
+import io.silkkv.ops.network.TcpProxy;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ClusterSpec;
@@ -32,9 +35,6 @@ import java.util.stream.Stream;
  * address, and no way to see who opened a connection.
  */
 public final class ProcessCluster implements ChaosCluster {
-  private static final String LISTEN_HOST = "127.0.0.2";
-  private static final byte[] LISTEN_ADDRESS = {127, 0, 0, 2};
-
   /** For machines that are busy with other work: nothing is judged yet. */
   private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
@@ -91,7 +91,7 @@ public final class ProcessCluster implements ChaosCluster {
     this.cluster = cluster;
     this.diskBytes = options.diskBytes();
     this.settings = new ArrayList<>(options.settings());
-    this.settings.add("node.listen-host=" + LISTEN_HOST);
+    this.settings.add("node.listen-host=" + TcpProxy.LISTEN_HOST);
     ClusterSpec spec = cluster.spec();
     for (String node : diskBytes > 0 ? spec.nodeIds() : List.<String>of()) {
       disks.put(
@@ -104,31 +104,15 @@ public final class ProcessCluster implements ChaosCluster {
     for (NodeProcess node : clocks.isPresent() ? cluster.nodes() : List.<NodeProcess>of()) {
       node.setEnvironment(clocks.get().environment(node.id()));
     }
-    List<TcpProxy.Door> doors = new ArrayList<>();
+    Map<String, List<String>> addresses = new LinkedHashMap<>();
     for (String node : spec.nodeIds()) {
-      for (String address : List.of(spec.address(node), spec.raftAddress(node))) {
-        int port = port(address);
-        doors.add(
-            new TcpProxy.Door(
-                node,
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-                new InetSocketAddress(InetAddress.getByAddress(LISTEN_ADDRESS), port)));
-      }
+      addresses.put(node, List.of(spec.address(node), spec.raftAddress(node)));
     }
-    this.proxy =
-        new TcpProxy(
-            doors,
-            new Origins(Path.of("/proc"), this::pids),
-            nanoClock,
-            new Random(options.seed()));
-  }
-
-  private static int port(String address) {
-    return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    this.proxy = TcpProxy.before(addresses, this::pids, nanoClock, new Random(options.seed()));
   }
 
   private static String direct(String address) {
-    return LISTEN_HOST + ":" + port(address);
+    return TcpProxy.LISTEN_HOST + address.substring(address.lastIndexOf(':'));
   }
 
   private Map<String, Long> pids() {
@@ -293,8 +277,8 @@ public final class ProcessCluster implements ChaosCluster {
 
   @Override
   public void close() throws IOException {
-    try {
-      cluster.close();
+    try (cluster) {
+      new RamDisks(disks).restoreAllSpeeds();
     } finally {
       proxy.close();
       for (RamDisk disk : disks.values()) {

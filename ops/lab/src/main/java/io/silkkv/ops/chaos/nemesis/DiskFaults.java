@@ -52,6 +52,42 @@ final class DiskFaults {
         });
   }
 
+  /** Writes wait, while the node goes on answering over the network. */
+  static void stalled(Scene scene) throws IOException, InterruptedException {
+    String victim = scene.victim();
+    slowed(scene, victim, "stands still", () -> disks(scene).stall(victim));
+  }
+
+  static void slow(Scene scene) throws IOException, InterruptedException {
+    if (scene.cluster().limits().isPresent()) {
+      // A container has a control group already.
+      LimitFaults.disk(scene);
+      return;
+    }
+    String victim = scene.victim();
+    int requests = 10 << scene.random().nextInt(3);
+    slowed(
+        scene,
+        victim,
+        "takes " + requests + " requests a second",
+        () -> disks(scene).throttle(victim, scene.cluster().pid(victim), requests));
+  }
+
+  private static void slowed(Scene scene, String victim, String how, Scene.Harm harm)
+      throws IOException, InterruptedException {
+    scene.with(
+        List.of(victim),
+        () -> {
+          scene.note("the disk of " + victim + " " + how);
+          try {
+            harm.run();
+            scene.hold(2_000, 12_000);
+          } finally {
+            disks(scene).restoreSpeed(victim);
+          }
+        });
+  }
+
   /** Writes and syncs fail, so the node can promise nothing any more: it must end itself. */
   static void dead(Scene scene) throws IOException, InterruptedException {
     String victim = scene.victim();

@@ -61,6 +61,8 @@ public final class Nemeses {
         "two halves meet in one node only",
         NetworkFaults::bridge,
         Nemeses::hasNetwork);
+    add("partition-link", "a leader and one node do not reach each other", NetworkFaults::link, Nemeses::hasNetwork);
+    add("partition-client", "clients do not reach a leader", NetworkFaults::client, Nemeses::hasNetwork);
     add("isolate", "a node reaches nobody", NetworkFaults::isolate, Nemeses::hasNetwork);
     add("delay", "what nodes send is late", NetworkFaults::delay, Nemeses::hasDelays);
     add("loss", "packets between nodes are lost", NetworkFaults::loss, Nemeses::hasDelays);
@@ -134,7 +136,8 @@ public final class Nemeses {
         FillingClient::strike,
         Nemeses::hasDisks);
     add("slow-cpu", "a node has little processor time", LimitFaults::cpu, Nemeses::hasLimits);
-    add("slow-disk", "a node's disk is slow", LimitFaults::disk, Nemeses::hasLimits);
+    add("slow-disk", "a node's disk is slow", DiskFaults::slow, Nemeses::hasDisks);
+    add("stalled-disk", "a node's disk stands still", DiskFaults::stalled, Nemeses::hasDisks);
     add(
         "little-memory",
         "a node starts again with little memory",

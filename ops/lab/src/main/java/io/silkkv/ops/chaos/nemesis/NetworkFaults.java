@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.nemesis;
 
-import io.silkkv.ops.chaos.cluster.Delays;
-import io.silkkv.ops.chaos.cluster.Network;
+import io.silkkv.ops.network.Delays;
+import io.silkkv.ops.network.Network;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -117,6 +117,27 @@ final class NetworkFaults {
         () -> {
           scene.note(left + " and " + right + " meet in " + order.get(side) + " only");
           cutBoth(scene, left, right);
+        });
+  }
+
+  /** A leader and one other node do not reach each other. */
+  static void link(Scene scene) throws IOException, InterruptedException {
+    List<String> leader = List.of(scene.leader());
+    apart(scene, leader, without(scene.shuffled(), leader).stream().limit(1).toList());
+  }
+
+  /** Clients reach a leader only through other nodes. */
+  static void client(Scene scene) throws IOException, InterruptedException {
+    apart(scene, List.of(scene.leader()), List.of(Network.CLIENTS));
+  }
+
+  private static void apart(Scene scene, List<String> some, List<String> others)
+      throws IOException, InterruptedException {
+    hold(
+        scene,
+        () -> {
+          scene.note("only the link between " + some + " and " + others + " is cut");
+          cutBoth(scene, some, others);
         });
   }
 

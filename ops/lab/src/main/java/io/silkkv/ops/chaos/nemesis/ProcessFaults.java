@@ -116,16 +116,17 @@ final class ProcessFaults {
     scene.with(
         List.of(victim),
         () -> {
-          scene.note(victim + " runs a fifth of the time");
-          long end = scene.until(3_000, 8_000);
+          long millis = scene.random().nextBoolean() ? 20 : 100;
+          scene.note(victim + " runs for " + millis + " ms of every " + 5 * millis);
+          long end = scene.until(3_000, 12_000);
           while (scene.now() - end < 0) {
             scene.cluster().pause(victim);
             try {
-              Scene.sleep(TimeUnit.MILLISECONDS.toNanos(80));
+              Scene.sleep(TimeUnit.MILLISECONDS.toNanos(4 * millis));
             } finally {
               scene.cluster().resume(victim);
             }
-            Scene.sleep(TimeUnit.MILLISECONDS.toNanos(20));
+            Scene.sleep(TimeUnit.MILLISECONDS.toNanos(millis));
           }
         });
   }

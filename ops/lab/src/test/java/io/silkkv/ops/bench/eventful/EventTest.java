@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.eventful;
 
+import java.util.EnumSet;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +14,7 @@ class EventTest {
     assertThat(Event.chosen(List.of("kill", "range-delete", "merge")))
         .containsExactly(
             Event.CALM, Event.SPLIT, Event.MERGE, Event.BACKLOG, Event.RANGE_DELETE, Event.KILL);
-    assertThat(Event.chosen(List.of())).containsExactly(Event.values());
+    assertThat(Event.chosen(List.of())).isEqualTo(EnumSet.range(Event.CALM, Event.KILL));
   }
 
   @Test
@@ -22,5 +23,12 @@ class EventTest {
         .isInstanceOf(OpsException.class)
         .hasMessageContaining("'spilt'")
         .hasMessageContaining("split, merge");
+  }
+
+  @Test
+  void faultsAloneNeedNoCalmCluster() {
+    assertThat(Event.chosen(List.of("faults"))).hasSize(7).allMatch(Event::isFault);
+    assertThat(Event.chosen(List.of("cut-link", "kill")))
+        .containsExactly(Event.CALM, Event.KILL, Event.CUT_LINK);
   }
 }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.eventful;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.ops.bench.report.MachineFacts;
@@ -63,5 +64,18 @@ class EventfulResultTest {
     add("silkkv", "calm", 2, 4, "", 0);
     assertThat(result.text().replaceAll(" +", " "))
         .contains("- 4.00ms 4.00ms-4.00ms 1.00 40.0ms - 2 1");
+  }
+
+  @Test
+  void aFaultIsShownBeforeItAndWhileItLasts() {
+    List<Double> p99 =
+        Stream.of(4, 5, 6, 900, 800, 700, 30, 20, 7, 8, 9, 10, 50, 600, 600)
+            .map(millis -> millis * 1e3)
+            .toList();
+    samples.add(new Sample("silkkv", "slow-disk", 1, 0, 10.1, 800, 950, "", 0, List.of(), p99));
+    assertThat(result.text().lines().map(line -> line.replaceAll(" +", " ")))
+        .contains("slow-disk silkkv 5.00ms 950ms 30.0ms 9.00ms 50.0ms 0 0")
+        .hasSize(2);
+    assertThat(result.page()).contains("<td>9.00ms</td>");
   }
 }

@@ -1,0 +1,59 @@
+package io.silkkv.ops.bench.eventful;
+
+import io.silkkv.ops.page.Figure;
+import io.silkkv.ops.page.Unit;
+import java.util.List;
+import java.util.function.Function;
+
+/** Shows how soon and how far latency recovers while a fault lasts, from each second's p99. */
+final class FaultRows {
+  static final List<String> TITLES =
+      List.of(
+          "FAULT",
+          "SYSTEM",
+          "P99 BEFORE",
+          "SLOWEST",
+          "P99 AT 3-5 S",
+          "P99 FROM 5 S",
+          "WORST FROM 5 S",
+          "FAILED",
+          "INVALID");
+
+  /** By then the clients' first attempts have timed out. */
+  private static final int EARLY = 3;
+
+  private static final int SETTLED = 5;
+
+  private FaultRows() {}
+
+  static List<String> row(String system, Event fault, Samples own) {
+    return List.of(
+        fault.optionName(),
+        system,
+        cell(own, one -> p99(one, -Faults.LEAD_SECONDS, 0).value()),
+        cell(own, Sample::slowestMillis),
+        cell(own, one -> p99(one, EARLY, SETTLED).max()),
+        cell(own, one -> settled(one).value()),
+        cell(own, one -> settled(one).max()),
+        Long.toString(own.failed()),
+        Integer.toString(own.all().size() - own.valid().size()));
+  }
+
+  private static String cell(Samples own, Function<Sample, Double> millis) {
+    return Unit.MILLIS.text(own.median(millis).value());
+  }
+
+  private static Figure settled(Sample sample) {
+    return p99(sample, SETTLED, (int) sample.seconds());
+  }
+
+  /** In milliseconds, of the calls that were due between two seconds after the fault's start. */
+  private static Figure p99(Sample sample, int from, int to) {
+    return Figure.median(
+        sample.p99Micros().stream()
+            .limit((long) Faults.LEAD_SECONDS + to)
+            .skip((long) Faults.LEAD_SECONDS + from)
+            .map(micros -> micros / 1e3)
+            .toList());
+  }
+}

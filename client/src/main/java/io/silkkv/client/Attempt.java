@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import org.jspecify.annotations.Nullable;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.StreamCall;
 
@@ -16,7 +17,7 @@ final class Attempt {
   private long transferNanos;
 
   private long timeoutNanos;
-  private boolean forLeader;
+  private @Nullable String awaitedLeader;
   private boolean sent;
   private boolean abandoned;
 
@@ -60,19 +61,19 @@ final class Attempt {
   /**
    * Before it is sent.
    *
-   * @param leader whether its node was chosen because it leads
+   * @param leader the node that is to serve it as the leader; null if unknown or not needed
    */
-  void expect(long timeout, boolean leader) {
+  void expect(long timeout, @Nullable String leader) {
     timeoutNanos = timeout;
-    forLeader = leader;
+    awaitedLeader = leader;
   }
 
   long timeoutNanos() {
     return timeoutNanos;
   }
 
-  boolean isForLeader() {
-    return forLeader;
+  @Nullable String awaitedLeader() {
+    return awaitedLeader;
   }
 
   /** When the call was sent; until then, when it was first to be. */

@@ -70,7 +70,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
             this::dispatch,
             sessions::retain);
     this.nodes = new NodeChoice(routes, streams, sources.nanoTime());
-    this.probes = new Probes(streams, routes, loop);
+    this.probes = new Probes(streams, routes, loop, sources.nanoTime());
     this.late = new LateAttempts(options, streams, routes);
     this.watches = new WatchStreams(loop, routes, streams, retryPolicy, options.endpoints());
     this.order = new WriteOrder(this, loop);
@@ -306,7 +306,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     long now = now();
     long timeout = late.timeoutNanos(operation, now);
     long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(operation.deadlineNanos() - now, timeout));
-    boolean leads = node.nodeId().equals(routes.leaderOf(shard));
+    String leader = routes.leaderOf(shard);
     RequestHeader.Builder header =
         RequestHeader.newBuilder()
             .setTimeoutMillis((int) Math.max(1, millis))
@@ -314,7 +314,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
       // Only once: the leader may be out of this client's reach.
-      header.setRedirect(operation.attempts() == 0 && leads);
+      header.setRedirect(operation.attempts() == 0 && node.nodeId().equals(leader));
     }
     mode.writeTo(header);
     StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);
@@ -323,7 +323,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
     NodeStream stream = streams.at(routes.address(node), link);
     Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, now);
-    attempt.expect(timeout, leads && operation.wantedNode() == null);
+    attempt.expect(timeout, mode.spreads() || operation.wantedNode() != null ? null : leader);
     return attempt;
   }
 
@@ -427,12 +427,16 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
         "node "
             + attempt.nodeId()
             + (verdict == LateAttempts.Verdict.DEPOSED
-                ? " lost the lead before it answered"
+                ? " had not answered when the leader changed"
                 : " did not answer within " + millis + " ms");
     if (!attempt.hasEnded()) {
       Applied applied = attempt.isSent() ? Applied.MAYBE : Applied.NEVER;
       stream.abandon(attempt);
       attemptFailed(attempt, KvErrors.detail(Reason.UNAVAILABLE, applied, why));
+      if (verdict == LateAttempts.Verdict.DEPOSED) {
+        // The node that forwarded the call may be the new leader.
+        attempt.operation().avoid(null);
+      }
     }
     if (verdict == LateAttempts.Verdict.SILENT) {
       streams.markUnreachable(stream.address());

@@ -2,7 +2,7 @@ package io.silkkv.client;
 
 /** Decides how long an attempt is waited for. Confined to the I/O thread. */
 final class LateAttempts {
-  /** After this part of its timeout, the client asks whether an attempt's node still leads. */
+  /** After this part of its timeout, the client asks whether an attempt's leader still leads. */
   private static final int DOUBT_PART = 8;
 
   /** What to do about an attempt that has no reply yet. */
@@ -52,9 +52,9 @@ final class LateAttempts {
         return Verdict.TIMED_OUT;
       }
     }
-    if (inDoubt && attempt.isForLeader()) {
+    if (inDoubt && attempt.awaitedLeader() != null) {
       String leader = routes.leaderOf(attempt.shard());
-      if (leader != null && !leader.equals(attempt.nodeId())) {
+      if (leader != null && !leader.equals(attempt.awaitedLeader())) {
         return Verdict.DEPOSED;
       }
       routes.refreshIfOlderThan(usual / DOUBT_PART);

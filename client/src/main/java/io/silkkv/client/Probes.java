@@ -1,5 +1,8 @@
 package io.silkkv.client;
 
+import java.util.function.LongSupplier;
+import java.util.HashMap;
+import java.util.Map;
 import io.silkkv.router.ShardMap;
 import java.util.HashSet;
 import java.util.Set;
@@ -11,20 +14,27 @@ import java.util.concurrent.TimeUnit;
  * I/O thread.
  */
 final class Probes {
-  /** After a failed probe. */
+  /** Between probes. It doubles with each failure in a row, up to two seconds. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+  private static final int MOST_DOUBLINGS = 3;
 
   private final NodeStreams streams;
   private final RouteCache routes;
   private final ClientLoop loop;
+  private final LongSupplier nanoTime;
 
   /** The addresses whose probe, or the pause after it, has not ended. */
   private final Set<String> probing = new HashSet<>();
 
-  Probes(NodeStreams streams, RouteCache routes, ClientLoop loop) {
+  /** By address; bounded by the nodes of the map. */
+  private final Map<String, Probation> probations = new HashMap<>();
+
+  Probes(NodeStreams streams, RouteCache routes, ClientLoop loop, LongSupplier nanoTime) {
     this.streams = streams;
     this.routes = routes;
     this.loop = loop;
+    this.nanoTime = nanoTime;
   }
 
   /** Sends the probes that are due. An idle client does not call this, and so sends none. */
@@ -44,11 +54,13 @@ final class Probes {
   }
 
   private void ended(String address, boolean answered) {
-    if (answered) {
+    probations.keySet().removeIf(known -> !isOfMember(known));
+    Probation probation = probations.computeIfAbsent(address, first -> new Probation());
+    if (probation.passes(answered, nanoTime.getAsLong())) {
       streams.markReachable(address);
       probing.remove(address);
     } else {
-      loop.schedule(() -> probing.remove(address), PAUSE_NANOS);
+      loop.schedule(() -> probing.remove(address), PAUSE_NANOS << Math.min(probation.failures(), MOST_DOUBLINGS));
     }
   }
 }

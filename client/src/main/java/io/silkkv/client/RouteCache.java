@@ -162,7 +162,9 @@ final class RouteCache {
 
           @Override
           public void onCompleted() {
-            answered.accept(true);
+            if (!closed) {
+ answered.accept(true);
+}
           }
         });
   }

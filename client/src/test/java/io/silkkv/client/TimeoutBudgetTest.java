@@ -20,7 +20,7 @@ class TimeoutBudgetTest {
 
   @Test
   void rareTimeoutsExtendNothing() {
-    for (long now = 0; now < 4000; now += 40) {
+    for (long now = 0; now < 4000; now += 10) {
       budget.overrun(now);
       assertThat(budget.factor(now)).isOne();
     }

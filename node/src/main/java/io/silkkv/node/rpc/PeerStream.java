@@ -116,14 +116,15 @@ final class PeerStream implements AutoCloseable {
     return open != null && !open.ready() && open.outbox.queuedBytes() > 0;
   }
 
-  /** Fails the calls in flight whose shards pass a test, so that their callers can retry. */
+  /** Fails the calls that have long been in flight and whose shards pass a test, so that their callers can retry. */
   void abandon(Predicate<Shard> hopeless) {
     Connection open = current;
     if (open == null) {
       return;
     }
+    long now = nanoTime.getAsLong();
     for (Forwarded each : List.copyOf(open.pending.values())) {
-      if (each.shard != null && hopeless.test(each.shard)) {
+      if (each.shard != null && now - each.sinceNanos > SILENT_AFTER_NANOS && hopeless.test(each.shard)) {
         // Even one that is still queued may leave at this moment.
         each.call.fail(Failures.peerGone(peerNode, each.call.unknownOutcome(), "it does not answer"));
       }
@@ -178,6 +179,7 @@ final class PeerStream implements AutoCloseable {
     private final PendingCall call;
     private final @Nullable Shard shard;
     private final StreamCall message;
+    private final long sinceNanos = nanoTime.getAsLong();
 
     /** Set by the sender before the bytes leave, read when the stream breaks. */
     private volatile boolean sent;

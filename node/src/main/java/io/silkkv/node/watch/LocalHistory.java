@@ -1,5 +1,7 @@
 package io.silkkv.node.watch;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.v1.HistoryPage;
 import io.silkkv.v1.HistoryRecord;
@@ -18,6 +20,9 @@ final class LocalHistory {
 
   private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  private static final HistoryPage BEHIND =
+      HistoryPage.newBuilder().setStatus(HistoryPage.Status.BEHIND).build();
+
   private final NodeHistory history;
   private final LongPredicate follows;
   private final Executor fileReads;
@@ -26,6 +31,9 @@ final class LocalHistory {
 
   /** One for each feed of a node, for a second at most. */
   private List<Read> waiting = new ArrayList<>();
+
+  /** Reads of a file that can hold at most a merge, oldest first. The disk may never answer. */
+  private final Queue<Read> atEnd = new ArrayDeque<>();
 
   private record Read(
       long shardId, long after, long untilNanos, CompletableFuture<HistoryPage> page) {}
@@ -58,11 +66,14 @@ final class LocalHistory {
   }
 
   boolean isIdle() {
-    return waiting.isEmpty();
+    return waiting.isEmpty() && atEnd.isEmpty();
   }
 
   void tick() {
     long now = nanoTime.getAsLong();
+    while (!atEnd.isEmpty() && now - atEnd.element().untilNanos() >= 0) {
+      atEnd.remove().page().complete(BEHIND);
+    }
     List<Read> reads = waiting;
     waiting = new ArrayList<>(reads.size());
     for (Read read : reads) {
@@ -85,8 +96,11 @@ final class LocalHistory {
     long reached = history.reached(read.shardId());
     if (reached != NodeHistory.ABSENT && reached < read.after()) {
       // Without the disk, which may be why the replica is behind.
-      read.page().complete(HistoryPage.newBuilder().setStatus(HistoryPage.Status.BEHIND).build());
+      read.page().complete(BEHIND);
       return;
+    }
+    if (reached == read.after()) {
+      atEnd.add(read);
     }
     var unused =
         CompletableFuture.completedFuture(read)

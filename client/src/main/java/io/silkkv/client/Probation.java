@@ -1,0 +1,43 @@
+package io.silkkv.client;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Counts the probes of one node. One answer is enough at first. A path that fails in fits would
+ * then cost a timeout in each fit, so every relapse asks for more answers in a row. Confined to the
+ * I/O thread.
+ */
+final class Probation {
+  static final long RELAPSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private static final int ANSWERS_AFTER_RELAPSE = 8;
+  private static final int MOST_ANSWERS = 64;
+
+  /** 0 until a probe has failed. */
+  private int required;
+
+  private int missing;
+  private int failures;
+  private long lastProbeNanos;
+
+  /** Takes the outcome of a probe; true when the node may get calls again. */
+  boolean passes(boolean answered, long nowNanos) {
+    if (nowNanos - lastProbeNanos >= RELAPSE_NANOS) {
+      required = 0;
+      missing = 0;
+    }
+    lastProbeNanos = nowNanos;
+    if (!answered && missing == 0) {
+      required =
+          required == 0 ? 1 : Math.min(MOST_ANSWERS, Math.max(ANSWERS_AFTER_RELAPSE, 2 * required));
+    }
+    failures = answered ? 0 : failures + 1;
+    missing = answered ? Math.max(0, missing - 1) : required;
+    return missing == 0;
+  }
+
+  /** Failed probes since the last answer. */
+  int failures() {
+    return failures;
+  }
+}

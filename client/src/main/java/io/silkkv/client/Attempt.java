@@ -1,8 +1,8 @@
 package io.silkkv.client;
 
-import org.jspecify.annotations.Nullable;
 import io.silkkv.router.Shard;
 import io.silkkv.v1.StreamCall;
+import org.jspecify.annotations.Nullable;
 
 /** One sending of a call to one node. Confined to the I/O thread. */
 final class Attempt {

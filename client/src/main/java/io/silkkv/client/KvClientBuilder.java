@@ -109,7 +109,9 @@ public final class KvClientBuilder {
 
   /**
    * How long one attempt waits for its answer before the call is repeated at another node, a write
-   * under the same session number; default 2 s. Bounded by the deadline. While many attempts time out at nodes that still answer, new ones wait four times as long, because retries would add to the overload.
+   * under the same session number; default 2 s. Bounded by the deadline. While many attempts time
+   * out at nodes that still answer, new ones wait four times as long, because retries would add to
+   * the overload.
    */
   public KvClientBuilder attemptTimeout(Duration limit) {
     attemptTimeout = checked("attempt timeout", limit);

@@ -1,11 +1,11 @@
 package io.silkkv.client;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.silkkv.router.Link;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

@@ -1,12 +1,12 @@
 package io.silkkv.client;
 
-import java.util.function.LongSupplier;
-import java.util.HashMap;
-import java.util.Map;
 import io.silkkv.router.ShardMap;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * Finds out when an unreachable node answers again, so that no call of the application has to wait
@@ -60,7 +60,9 @@ final class Probes {
       streams.markReachable(address);
       probing.remove(address);
     } else {
-      loop.schedule(() -> probing.remove(address), PAUSE_NANOS << Math.min(probation.failures(), MOST_DOUBLINGS));
+      loop.schedule(
+          () -> probing.remove(address),
+          PAUSE_NANOS << Math.min(probation.failures(), MOST_DOUBLINGS));
     }
   }
 }

@@ -163,8 +163,8 @@ final class RouteCache {
           @Override
           public void onCompleted() {
             if (!closed) {
- answered.accept(true);
-}
+              answered.accept(true);
+            }
           }
         });
   }

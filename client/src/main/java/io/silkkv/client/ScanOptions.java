@@ -97,7 +97,10 @@ public final class ScanOptions {
     return new ScanOptions(start, end, reverse, limit, true, pageBytes, snapshot);
   }
 
-  /** Soft size of a page in bytes, from 1 KiB to 4 MiB; default 256 KiB. Nodes cap a page at 1 MiB, so a larger size has the same effect as that. */
+  /**
+   * Soft size of a page in bytes, from 1 KiB to 4 MiB; default 256 KiB. Nodes cap a page at 1 MiB,
+   * so a larger size has the same effect as that.
+   */
   public ScanOptions pageBytes(int bytes) {
     if (bytes < 1 << 10 || bytes > MAX_PAGE_BYTES) {
       throw new IllegalArgumentException(

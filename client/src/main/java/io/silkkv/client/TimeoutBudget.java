@@ -3,8 +3,9 @@ package io.silkkv.client;
 /**
  * Keeps timeouts from turning a backlog into a collapse. Once a node's queue is longer than the
  * attempt timeout, every attempt is executed but given up, and its retries lengthen the queue. So
- * only a few attempts within a short time may time out at nodes that still answer. After that, new attempts
- * get a longer timeout, until none has needed it for that long. Confined to the I/O thread.
+ * only a few attempts within a short time may time out at nodes that still answer. After that, new
+ * attempts get a longer timeout, until none has needed it for that long. Confined to the I/O
+ * thread.
  */
 final class TimeoutBudget {
   static final int BURST = 8;

@@ -88,7 +88,9 @@ final class WatchStreams {
     loop.schedule(task, retryPolicy.jitterNanos(earlier));
   }
 
-  /** The stream to the node that has not failed for longest; between equals, to a reachable replica. */
+  /**
+   * The stream to the node that has not failed for longest; between equals, to a reachable replica.
+   */
   WatchStream choose(ByteString key) {
     routes.refreshIfOld();
     Set<String> candidates = new LinkedHashSet<>();
@@ -104,7 +106,10 @@ final class WatchStreams {
     }
     failedAt.keySet().retainAll(candidates);
     String address =
-        Collections.min(candidates, Comparator.comparing((String each) -> failedAt.getOrDefault(each, 0L)).thenComparing(each -> !nodes.isUsable(each)));
+        Collections.min(
+            candidates,
+            Comparator.comparing((String each) -> failedAt.getOrDefault(each, 0L))
+                .thenComparing(each -> !nodes.isUsable(each)));
     if (!looking) {
       looking = true;
       loop.schedule(this::look, LOOK_NANOS);

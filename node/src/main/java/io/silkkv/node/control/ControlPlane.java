@@ -160,7 +160,13 @@ public final class ControlPlane implements AutoCloseable {
             identity(events), replicas, maps, channels, settings.requests(), state, loop);
     var node =
         new WatchService.Node(
-            nodeId, storage.server(), maps, channels, services.lockQueue(), this::refreshMap, services::keepsUp);
+            nodeId,
+            storage.server(),
+            maps,
+            channels,
+            services.lockQueue(),
+            this::refreshMap,
+            services::keepsUp);
     watches = WatchService.start(node, settings.maxWatches(), loop.platform());
   }
 

@@ -1,9 +1,5 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.v1.RequestHeader;
-import io.silkkv.router.ShardMap;
-import java.util.concurrent.TimeUnit;
-import java.util.Comparator;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.shard.LeaderHints;
@@ -11,10 +7,14 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamReply;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends calls that this node cannot serve to the node that leads their shard, over one stream per
  * node and link in which calls are packed. A call travels at most {@link #MAX_HOPS} times, so that
- * nodes which disagree about a leader cannot pass it around for ever. While the leader is silent or unknown, calls go through one of the {@link Relays}. Thread-safe.
+ * nodes which disagree about a leader cannot pass it around for ever. While the leader is silent or
+ * unknown, calls go through one of the {@link Relays}. Thread-safe.
  */
 final class Forwarder implements AutoCloseable {
   /** From the node that the client chose to the leader, and once more when it just moved. */
@@ -151,8 +152,10 @@ final class Forwarder implements AutoCloseable {
     streams.entrySet().stream()
         .filter(entry -> entry.getValue().isSilent())
         .sorted(
-            Map.Entry.comparingByKey(Comparator.comparing(Route::nodeId).thenComparing(Route::link)))
-        .forEach(entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
+            Map.Entry.comparingByKey(
+                Comparator.comparing(Route::nodeId).thenComparing(Route::link)))
+        .forEach(
+            entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
   }
 
   private boolean isBypassed(String peer, Shard shard) {

@@ -1,6 +1,5 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.raftsm.replica.Replica;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -30,6 +29,7 @@ import io.silkkv.node.view.ViewFigures;
 import io.silkkv.raftsm.WriteLanes;
 import io.silkkv.raftsm.read.ReadFigures;
 import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;

@@ -1,6 +1,5 @@
 package io.silkkv.node.rpc;
 
-import java.util.function.Predicate;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.Context;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -116,7 +116,10 @@ final class PeerStream implements AutoCloseable {
     return open != null && !open.ready() && open.outbox.queuedBytes() > 0;
   }
 
-  /** Fails the calls that have long been in flight and whose shards pass a test, so that their callers can retry. */
+  /**
+   * Fails the calls that have long been in flight and whose shards pass a test, so that their
+   * callers can retry.
+   */
   void abandon(Predicate<Shard> hopeless) {
     Connection open = current;
     if (open == null) {
@@ -124,9 +127,12 @@ final class PeerStream implements AutoCloseable {
     }
     long now = nanoTime.getAsLong();
     for (Forwarded each : List.copyOf(open.pending.values())) {
-      if (each.shard != null && now - each.sinceNanos > SILENT_AFTER_NANOS && hopeless.test(each.shard)) {
+      if (each.shard != null
+          && now - each.sinceNanos > SILENT_AFTER_NANOS
+          && hopeless.test(each.shard)) {
         // Even one that is still queued may leave at this moment.
-        each.call.fail(Failures.peerGone(peerNode, each.call.unknownOutcome(), "it does not answer"));
+        each.call.fail(
+            Failures.peerGone(peerNode, each.call.unknownOutcome(), "it does not answer"));
       }
     }
   }

@@ -1,12 +1,12 @@
 package io.silkkv.node.watch;
 
-import java.util.ArrayDeque;
-import java.util.Queue;
 import io.silkkv.raftsm.history.NodeHistory;
 import io.silkkv.v1.HistoryPage;
 import io.silkkv.v1.HistoryRecord;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;

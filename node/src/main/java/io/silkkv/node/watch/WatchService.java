@@ -1,6 +1,5 @@
 package io.silkkv.node.watch;
 
-import java.util.function.Predicate;
 import io.grpc.BindableService;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -28,6 +27,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,7 +73,7 @@ public final class WatchService extends WatchGrpc.WatchImplBase
       NodeChannels channels,
       LockQueue locks,
       Runnable refreshMap,
- Predicate<ShardReplica> keepsUp) {}
+      Predicate<ShardReplica> keepsUp) {}
 
   private WatchService(Node node, int maxWatches, Platform platform) {
     LongSupplier nanoTime = platform.nanoTime();

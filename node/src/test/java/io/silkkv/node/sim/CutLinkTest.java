@@ -28,8 +28,16 @@ class CutLinkTest extends TransactionFixture {
 
   /** The calls go to the leader of the first group, which cannot reach that of the second. */
   private void cutBetweenTheLeaders() {
-    assertThat(world.runUntil(() -> cluster.leaderOf(2).isPresent()
-        && cluster.leaderOf(cluster.map().find(bytes("z")).groupNumber()).filter(node -> !node.equals(leaderOf("a"))).isPresent(), Duration.ofMinutes(2))).isTrue();
+    assertThat(
+            world.runUntil(
+                () ->
+                    cluster.leaderOf(2).isPresent()
+                        && cluster
+                            .leaderOf(cluster.map().find(bytes("z")).groupNumber())
+                            .filter(node -> !node.equals(leaderOf("a")))
+                            .isPresent(),
+                Duration.ofMinutes(2)))
+        .isTrue();
     world.run(Duration.ofSeconds(1));
     contacts = List.of(leaderOf("a"));
     assertServed(get("z", ReadMode.READ_LEADER));

@@ -22,8 +22,8 @@ final class EventOptions {
       description =
           "Of --workload eventful: transfer, split, merge, handover, join, drain, restart, checkpoint,"
               + " backup, ingest, backlog, expiry, range-delete, neighbour, background, kill (default: all these)."
- + " 'faults' stands for stalled-disk, slow-disk, slow-disk-follower (these need root), slow-cpu,"
- + " slow-cpu-follower, cut-client and cut-link.")
+              + " 'faults' stands for stalled-disk, slow-disk, slow-disk-follower (these need root), slow-cpu,"
+              + " slow-cpu-follower, cut-client and cut-link.")
   private List<String> events = List.of();
 
   @Option(

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +46,8 @@ class BenchEventfulIT {
         JsonParser.parseString(Files.readString(json)).getAsJsonObject().getAsJsonArray("samples");
     assertThat(samples.asList())
         .extracting(sample -> sample.getAsJsonObject().get("event").getAsString())
-        .containsExactlyElementsOf(Event.chosen(List.of()).stream().map(Event::optionName).toList());
+        .containsExactlyElementsOf(
+            Event.chosen(List.of()).stream().map(Event::optionName).toList());
     assertThat(dir.resolve("out.html")).content().contains("range-delete");
   }
 }

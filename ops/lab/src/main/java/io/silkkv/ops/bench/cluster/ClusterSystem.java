@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.cluster;
 
-import java.util.function.Supplier;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.frame.Site;
@@ -12,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 

@@ -84,7 +84,8 @@ public final class SilkSystem implements ClusterSystem {
         () ->
             cluster.nodes().stream()
                 .filter(NodeProcess::isAlive)
-                .collect(Collectors.toMap(node -> cluster.spec().address(node.id()), NodeProcess::pid)));
+                .collect(
+                    Collectors.toMap(node -> cluster.spec().address(node.id()), NodeProcess::pid)));
   }
 
   @Override

@@ -68,8 +68,7 @@ final class EtcdScript implements Script {
       case RANGE_DELETE -> () -> call(leader, "kv/deleterange", prefix(Cast.BULK));
       case NEIGHBOUR -> cast.neighbour(etcd.name());
       case KILL -> cast.kill();
-      default ->
-          throw new IllegalArgumentException("no script for " + event.optionName());
+      default -> throw new IllegalArgumentException("no script for " + event.optionName());
     };
   }
 

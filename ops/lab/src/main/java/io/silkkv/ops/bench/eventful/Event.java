@@ -97,14 +97,16 @@ public enum Event {
   }
 
   /**
-   * Those named, those that they build on, and {@link #CALM} unless all are faults. When none is named, all but the faults, some of which need root.
+   * Those named, those that they build on, and {@link #CALM} unless all are faults. When none is
+   * named, all but the faults, some of which need root.
    *
    * @throws OpsException for an unknown name
    */
   public static Set<Event> chosen(List<String> names) {
     Set<Event> chosen = names.isEmpty() ? EnumSet.range(CALM, KILL) : EnumSet.noneOf(Event.class);
     for (String name : names) {
-      chosen.addAll(name.equals(FAULTS) ? EnumSet.range(STALLED_DISK, CUT_LINK) : Set.of(named(name)));
+      chosen.addAll(
+          name.equals(FAULTS) ? EnumSet.range(STALLED_DISK, CUT_LINK) : Set.of(named(name)));
     }
     if (!chosen.stream().allMatch(Event::isFault)) {
       chosen.add(CALM);
@@ -116,7 +118,8 @@ public enum Event {
   private static Event named(String name) {
     List<String> known = Stream.of(values()).map(Event::optionName).toList();
     if (!known.contains(name)) {
-      throw Flags.bad("--events has '" + name + "': choose from " + String.join(", ", known) + ", " + FAULTS);
+      throw Flags.bad(
+          "--events has '" + name + "': choose from " + String.join(", ", known) + ", " + FAULTS);
     }
     return values()[known.indexOf(name)];
   }

@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.eventful;
 
-import java.util.Locale;
 import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
 import io.silkkv.ops.bench.cluster.SilkVariants;
@@ -13,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -95,14 +95,14 @@ public record EventfulBench(
 
   private void play(Bench bench, List<String> together, Rig rig, int round, EventfulResult result)
       throws IOException, InterruptedException {
-    String directory = "round" + round + (rig == Rig.PLAIN ? "" : "-" + rig.name().toLowerCase(Locale.ROOT));
+    String directory =
+        "round" + round + (rig == Rig.PLAIN ? "" : "-" + rig.name().toLowerCase(Locale.ROOT));
     List<Site> sites = new ArrayList<>();
     List<Referee> referees = new ArrayList<>();
     for (String name : together) {
       Referee.Starter starter =
           () -> {
-            Site site =
-                bench.siteNamed(directory + (sites.isEmpty() ? "" : "-" + sites.size()));
+            Site site = bench.siteNamed(directory + (sites.isEmpty() ? "" : "-" + sites.size()));
             sites.add(site);
             LiveCluster cluster = new LiveCluster(this, rig, site, name, round);
             result.systems().add(cluster.facts());

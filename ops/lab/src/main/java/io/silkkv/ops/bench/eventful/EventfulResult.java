@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.eventful;
 
-import java.util.stream.Stream;
 import io.silkkv.ops.base.Table;
 import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.report.HtmlTables;
@@ -22,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The samples of a run, which {@code --json} writes as they are, and their medians for people. */
 record EventfulResult(
@@ -81,7 +81,8 @@ record EventfulResult(
   }
 
   private List<List<String>> rows(boolean faults) {
-    return events().stream().filter(event -> event.isFault() == faults)
+    return events().stream()
+        .filter(event -> event.isFault() == faults)
         .flatMap(
             event ->
                 names().stream()
@@ -143,7 +144,9 @@ record EventfulResult(
             .figure(
                 "p99 of each second",
                 "Of puts or gets, whichever is higher: the median round, and the range. Each event has the time of its longest round."));
-    page.raw(new Timeline(end, lanes).figure("Events", "Each begins one second into its bar, and a fault three."));
+    page.raw(
+        new Timeline(end, lanes)
+            .figure("Events", "Each begins one second into its bar, and a fault three."));
     page.element("h3", "Medians of the valid samples; failed calls of all");
     if (!rows(false).isEmpty()) {
       page.table(2, TITLES, rows(false));

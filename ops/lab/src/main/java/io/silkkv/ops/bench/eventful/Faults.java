@@ -82,8 +82,7 @@ final class Faults {
     };
   }
 
-  private Closeable begin(Event event, int leader, int follower)
-      throws IOException {
+  private Closeable begin(Event event, int leader, int follower) throws IOException {
     List<String> places = system.endpoints();
     return switch (event) {
       case STALLED_DISK -> stall(leader);

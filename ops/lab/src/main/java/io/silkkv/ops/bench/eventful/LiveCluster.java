@@ -46,8 +46,7 @@ final class LiveCluster implements Referee.Cluster {
             .toList();
     // With a second group, the follower of a fault might lead that one.
     List<String> splitAt = rig == Rig.PLAIN ? List.of(SilkScript.MIDDLE) : List.of();
-    ClusterSystem system =
-        ClusterSystem.of(site, name, plan.variants(), settings, splitAt);
+    ClusterSystem system = ClusterSystem.of(site, name, plan.variants(), settings, splitAt);
     this.faults = new Faults(plan, rig, site, system);
     this.live = new Contestant(site, system, plan.load());
     this.cast = new Cast(plan, site, live);
@@ -73,7 +72,8 @@ final class LiveCluster implements Referee.Cluster {
 
   @Override
   public Sample play(Event event, int earlier) throws IOException, InterruptedException {
-    Bench.Action action = event.isFault() ? faults.prepare(event, cast.leader()) : script.prepare(event);
+    Bench.Action action =
+        event.isFault() ? faults.prepare(event, cast.leader()) : script.prepare(event);
     Sample sample = watch(event, earlier, action);
     if (event == Event.RESTART) {
       cast.warmUp(plan.times().warmUpSeconds() / 2);

@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.frame;
 
-import java.util.function.BiFunction;
 import io.silkkv.ops.device.BlockDevice;
 import io.silkkv.ops.device.ControlGroup;
 import io.silkkv.ops.device.Leftovers;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +64,8 @@ public final class Site implements AutoCloseable {
   }
 
   /** The same with a journal, for faults. */
-  public RamDisk journaledDisk(Path mountPoint, long bytes) throws IOException, InterruptedException {
+  public RamDisk journaledDisk(Path mountPoint, long bytes)
+      throws IOException, InterruptedException {
     return disk(RamDisk::journaled, mountPoint, bytes);
   }
 

@@ -1,11 +1,11 @@
 package io.silkkv.ops.chaos.cluster;
 
-import io.silkkv.ops.network.Delays;
-import io.silkkv.ops.network.Network;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ThreadDump;
+import io.silkkv.ops.network.Delays;
+import io.silkkv.ops.network.Network;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,7 +1,7 @@
 package io.silkkv.ops.chaos.cluster;
 
-import io.silkkv.ops.network.Network;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.network.Network;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,5 @@
 package io.silkkv.ops.chaos.cluster;
 
-import io.silkkv.ops.network.Delays;
-import io.silkkv.ops.network.Network;
-import io.silkkv.ops.network.TcpProxy;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ClusterSpec;
@@ -10,10 +7,11 @@ import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.Launcher;
 import io.silkkv.ops.local.LocalCluster;
 import io.silkkv.ops.local.NodeProcess;
+import io.silkkv.ops.network.Delays;
+import io.silkkv.ops.network.Network;
+import io.silkkv.ops.network.TcpProxy;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

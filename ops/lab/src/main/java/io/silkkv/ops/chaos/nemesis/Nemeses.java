@@ -61,8 +61,16 @@ public final class Nemeses {
         "two halves meet in one node only",
         NetworkFaults::bridge,
         Nemeses::hasNetwork);
-    add("partition-link", "a leader and one node do not reach each other", NetworkFaults::link, Nemeses::hasNetwork);
-    add("partition-client", "clients do not reach a leader", NetworkFaults::client, Nemeses::hasNetwork);
+    add(
+        "partition-link",
+        "a leader and one node do not reach each other",
+        NetworkFaults::link,
+        Nemeses::hasNetwork);
+    add(
+        "partition-client",
+        "clients do not reach a leader",
+        NetworkFaults::client,
+        Nemeses::hasNetwork);
     add("isolate", "a node reaches nobody", NetworkFaults::isolate, Nemeses::hasNetwork);
     add("delay", "what nodes send is late", NetworkFaults::delay, Nemeses::hasDelays);
     add("loss", "packets between nodes are lost", NetworkFaults::loss, Nemeses::hasDelays);

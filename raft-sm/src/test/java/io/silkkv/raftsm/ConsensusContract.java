@@ -107,6 +107,21 @@ abstract class ConsensusContract {
     assertThat(end(group(leader).readBarrier())).isCompleted();
   }
 
+  @Test
+  void writesGoOnWhileATransferWaitsForATargetThatIsBehind() throws IOException {
+    String leader = found();
+    String behind = followers(leader).get(0);
+    stop(behind);
+    assertThat(end(put(leader, "a", 1))).isCompleted();
+
+    CompletableFuture<Void> transfer = group(leader).transferLeadership(behind);
+
+    while (!transfer.isDone()) {
+      assertThat(end(put(leader, "b", 1))).isCompleted();
+    }
+    assertThat(refusal(transfer).reason()).isEqualTo(Reason.NOT_READY);
+  }
+
   /** A caller may ask for the next transfer in that answer, which needs the server's lock. */
   @Test
   void aTransferIsAnsweredUnderNoLock() throws IOException {

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.testkit.Seeded;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.function.DoubleUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
@@ -48,6 +51,18 @@ class DelayControllerTest {
     for (int minute = 0; minute < 10; minute++) {
       double pressure = run(minute == 0 ? 20 : 60, harm);
       assertThat(harm.applyAsDouble(pressure) / calm).isBetween(1.2, 2.3);
+    }
+  }
+
+  @Test
+  void workOnAnotherNodeThatReactsHalfASecondLateDoesNotMakeItSwing() {
+    Deque<Double> heard = new ArrayDeque<>(Collections.nCopies(5, 1.0));
+    for (int tick = 0; tick < 290; tick++) {
+      double slowdown = 0.75 + 0.25 / heard.remove();
+      heard.add(run(0.1, pressure -> 10 * slowdown));
+      if (tick >= 100) {
+        assertThat(heard.getLast()).isBetween(0.1, 0.6);
+      }
     }
   }
 

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -340,6 +341,20 @@ public final class RaftMember implements GroupMember {
     long start = nanoTime.getAsLong();
     tell(ReplicaEvent.Kind.TRANSFER_STARTED, "to", peerId);
 
+    return transport
+        .catchesUp(group, RaftPeerId.valueOf(peerId))
+        .thenCompose(
+            caughtUp -> {
+              if (!caughtUp) {
+                throw notTaken(peerId, new TimeoutException("its log stays behind"));
+              }
+              return transfer(division, peerId);
+            })
+        // Ratis answers under its server's lock, which the caller's next transfer would wait for.
+        .whenCompleteAsync((done, failure) -> ended(peerId, start, failure));
+  }
+
+  private CompletableFuture<Void> transfer(RaftServer.Division division, String peerId) {
     TransferLeadershipRequest request = transferTo(division, RaftPeerId.valueOf(peerId));
     try {
       return division
@@ -352,9 +367,7 @@ public final class RaftMember implements GroupMember {
                 if (!reply.isSuccess()) {
                   throw notTaken(peerId, reply.getException());
                 }
-              })
-          // Ratis answers under its server's lock, which the caller's next transfer would wait for.
-          .whenCompleteAsync((done, failure) -> ended(peerId, start, failure));
+              });
     } catch (IOException failure) {
       return CompletableFuture.failedFuture(notTaken(peerId, failure));
     }

@@ -42,6 +42,9 @@ final class ModelLeader {
   private @Nullable CompletableFuture<Void> change;
   private @Nullable String successor;
 
+  /** Writes go on until the successor has this entry. */
+  private long committedAtTransfer;
+
   /** By the world's clock. */
   private long transferEnds;
 
@@ -96,6 +99,10 @@ final class ModelLeader {
     }
   }
 
+  long matchIndex(String peerId) {
+    return followers.containsKey(peerId) ? followers.get(peerId).matched : -1;
+  }
+
   boolean isReady() {
     return group.applied() >= firstIndex;
   }
@@ -121,7 +128,7 @@ final class ModelLeader {
   }
 
   void append(Proposal proposal) {
-    if (!isReady() || successor != null) {
+    if (!isReady() || (successor != null && matchIndex(successor) >= committedAtTransfer)) {
       proposal.fail(group.notReady("its leader is coming or going"));
     } else {
       group.hosted().replayed().begin(log::lastIndex);
@@ -350,6 +357,7 @@ final class ModelLeader {
     }
     group.gate().suspendLease(term, LEASE_PAUSE);
     successor = peerId;
+    committedAtTransfer = group.committedIndex();
     transferEnds = group.world.now() + TRANSFER_LIMIT.toNanos();
     send(followers.get(peerId));
     return true;

@@ -46,6 +46,7 @@ final class LeaderTransfer {
   /** Longer than the 100 ms for which Ratis' apply thread can miss a commit. */
   private static final long DRAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(150);
 
+  private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(3);
   private static final long POLL_NANOS = TimeUnit.MICROSECONDS.toNanos(200);
 
   private record Candidate(RaftPeerId peer, long term) {}
@@ -73,6 +74,24 @@ final class LeaderTransfer {
 
   void stopped(SilkLogAppender appender) {
     appenders.remove(appender.getFollowerId(), appender);
+  }
+
+  /**
+   * Waits until a follower has synced what is committed now, while writes go on. Ratis would refuse
+   * them for as long as it waits for a lagging or stalled target.
+   *
+   * @return false if the follower is still behind at the time limit
+   */
+  boolean awaitCaughtUp(RaftPeerId target) {
+    SilkLogAppender appender = appenders.get(target);
+    if (appender == null) {
+      // Ratis has the answer for a stranger, and for a node that does not lead.
+      return true;
+    }
+    long committed = appender.getRaftLog().getLastCommittedIndex();
+    BooleanSupplier caughtUp = () -> appender.getFollower().getMatchIndex() >= committed || !appender.equals(appenders.get(target));
+    await(caughtUp, nanoTime.getAsLong() + CATCH_UP_NANOS);
+    return caughtUp.getAsBoolean();
   }
 
   /**
@@ -121,10 +140,11 @@ final class LeaderTransfer {
     await(appender::isAnswered, deadline);
   }
 
-  /** Ratis signals none of these conditions. */
+  /** Ratis signals none of these conditions. The longer the wait, the rarer the polls. */
   private void await(BooleanSupplier condition, long deadline) {
+    long began = nanoTime.getAsLong();
     while (!condition.getAsBoolean() && nanoTime.getAsLong() - deadline < 0) {
-      LockSupport.parkNanos(POLL_NANOS);
+      LockSupport.parkNanos(Math.max(POLL_NANOS, (nanoTime.getAsLong() - began) / 16));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import java.util.concurrent.CompletableFuture;
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.ReadGate;
@@ -175,6 +176,12 @@ public final class RaftTransport {
 
   LeaderTransfer transfer(RaftGroupId group) {
     return transfers.computeIfAbsent(group, id -> new LeaderTransfer(() -> gate(id), nanoTime));
+  }
+
+  /** Whether a follower gets, within a few seconds, all that its leader has committed by now. */
+  public CompletableFuture<Boolean> catchesUp(RaftGroupId group, RaftPeerId follower) {
+    LeaderTransfer transfer = transfer(group);
+    return CompletableFuture.supplyAsync(() -> transfer.awaitCaughtUp(follower), streams);
   }
 
   /** Starts each task at once. */

@@ -199,8 +199,9 @@ final class VoteGuard implements ServerInterceptor {
       if (reason == null) {
         if (message instanceof AppendEntriesRequestProto append) {
           appended = append.getServerRequest();
-        } else if (message instanceof RequestVoteRequestProto vote) {
-          recordIfInvited(vote);
+        } else if (message instanceof RequestVoteRequestProto vote
+            && groups.invited().test(group(vote.getServerRequest()), vote)) {
+          syncs.execute(() -> recordAhead(vote));
         }
         super.onMessage(message);
       } else {
@@ -230,12 +231,13 @@ final class VoteGuard implements ServerInterceptor {
     }
   }
 
-  /** The record only binds this voter. Ratis still decides whether the vote is given. */
-  private void recordIfInvited(RequestVoteRequestProto vote) {
+  /**
+   * The record only binds this voter. Ratis still decides whether the vote is given, and must not
+   * wait for this: even creating a file can block, and a leader steps down only in Ratis.
+   */
+  private void recordAhead(RequestVoteRequestProto vote) {
     try {
-      if (groups.invited().test(group(vote.getServerRequest()), vote)) {
-        votes.begin(vote, syncs);
-      }
+      votes.begin(vote, Runnable::run);
     } catch (IOException failure) {
       LOG.debug("the vote is tried again with its answer", failure);
     }

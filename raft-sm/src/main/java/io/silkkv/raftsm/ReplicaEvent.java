@@ -52,7 +52,9 @@ public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details)
     /** The replica starts without something that it had, and does not vote: {@code cause}. */
     VOTE_BANNED,
     /** The shards that a group carries changed: {@code change}. */
-    ROSTER_CHANGED
+    ROSTER_CHANGED,
+    /** This leader stepped down because its disk stalled: {@code stalled_millis}, {@code to}. */
+    ABDICATED
   }
 
   public ReplicaEvent {

@@ -36,6 +36,8 @@ abstract class ConsensusContract {
 
   abstract void kill(String name);
 
+  abstract void stallDisk(String name, boolean stalled);
+
   abstract ReplicaServer server(String name);
 
   abstract List<PeerSpec> peers(List<String> names);
@@ -120,6 +122,42 @@ abstract class ConsensusContract {
       assertThat(end(put(leader, "b", 1))).isCompleted();
     }
     assertThat(refusal(transfer).reason()).isEqualTo(Reason.NOT_READY);
+  }
+
+  @Test
+  void aLeaderWhoseDiskStallsIsReplacedPointsToItsSuccessorAndLeadsAgainLater() throws IOException {
+    String old = found();
+    long term = group(old).state().term();
+    stallDisk(old, true);
+
+    assertThat(refusal(put(old, "a", 1)).reason()).isEqualTo(Reason.UNKNOWN_OUTCOME);
+
+    assertThat(shard(old).canReadNow()).isFalse();
+    String next = leader();
+    assertThat(group(next).state().term()).isEqualTo(term + 1);
+    assertThat(end(put(next, "b", 1))).isCompleted();
+    assertThat(has(next, "a")).isTrue();
+    await(() -> next.equals(group(old).leaderPeerId()));
+
+    stallDisk(old, false);
+    await(() -> has(old, "b"));
+    assertThat(end(group(next).transferLeadership(old))).isCompleted();
+    await(() -> shard(old).canReadNow());
+  }
+
+  @Test
+  void aTransferTakesOneElectionWithoutTheOldLeadersDisk() throws IOException {
+    String old = found();
+    long term = group(old).state().term();
+    String next = followers(old).get(0);
+    stallDisk(old, true);
+
+    var unused = group(old).transferLeadership(next);
+
+    await(() -> group(next).state().ready());
+    assertThat(shard(old).canReadNow()).isFalse();
+    assertThat(group(next).state().term()).isEqualTo(term + 1);
+    assertThat(end(put(next, "a", 1))).isCompleted();
   }
 
   /** A caller may ask for the next transfer in that answer, which needs the server's lock. */

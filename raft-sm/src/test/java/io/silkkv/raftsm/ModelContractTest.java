@@ -71,6 +71,11 @@ class ModelContractTest extends ConsensusContract {
   }
 
   @Override
+  void stallDisk(String name, boolean stalled) {
+    hosts.get(name).stallLogs(stalled ? Duration.ofDays(1) : Duration.ZERO);
+  }
+
+  @Override
   ReplicaServer server(String name) {
     return servers.get(name);
   }

@@ -66,6 +66,7 @@ final class ReplicaCluster implements AutoCloseable {
   private int expectedShards = 1;
 
   private volatile Consumer<ReplicaEvent> observer = event -> {};
+  private volatile Consumer<String> afterLogSync = name -> {};
 
   /** The files of a node that is started from now on. */
   private UnaryOperator<FileSystem> disk = UnaryOperator.identity();
@@ -83,6 +84,7 @@ final class ReplicaCluster implements AutoCloseable {
     @Override
     public void logSynced(long nanos) {
       logSyncs.merge(name, 1L, Long::sum);
+      afterLogSync.accept(name);
     }
 
     @Override
@@ -157,6 +159,11 @@ final class ReplicaCluster implements AutoCloseable {
   /** Runs on the thread that tells the event. */
   void observe(Consumer<ReplicaEvent> next) {
     observer = next;
+  }
+
+  /** Is told the node, on its log's thread and before the sync counts. */
+  void afterLogSync(Consumer<String> next) {
+    afterLogSync = next;
   }
 
   void skip(Duration time) {

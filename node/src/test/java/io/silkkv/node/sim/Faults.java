@@ -42,7 +42,8 @@ final class Faults {
     LOST_DISK,
     RETURNING_DISKS,
     DAMAGE,
-    BACKUP
+    BACKUP,
+    STALLED_DISK
   }
 
   Faults(SimulatedCluster cluster, List<Key> keys, List<Kind> allowed) {
@@ -78,6 +79,7 @@ final class Faults {
         victim.leave(world.any(List.of(Room.RESERVE, Room.NONE)));
         world.after(time, () -> victim.leave(Room.PLENTY));
       }
+      case STALLED_DISK -> victim.running().ifPresent(up -> up.host().stallLogs(time));
       case LOST_DISK ->
           ifSafe(() -> world.note("lost: " + victim.swap(victim.blankDisk()).peerId()));
       case RETURNING_DISKS ->

@@ -91,7 +91,9 @@ final class Invariants {
 
   private void leadersAreFit(List<Running> running) {
     Map<String, Integer> now = new HashMap<>();
-    boolean calm = !world.hasCuts() && running.stream().noneMatch(up -> up.host().isPaused());
+    boolean calm =
+        !world.hasCuts()
+            && running.stream().noneMatch(up -> up.host().isPaused() || up.host().logsStall());
     for (Running up : running) {
       for (GroupReplica group : up.server().groups()) {
         if (calm && group.leads() && !group.whole() && hasFitSuccessor(group, running)) {

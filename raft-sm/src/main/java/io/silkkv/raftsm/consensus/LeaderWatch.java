@@ -3,6 +3,7 @@ package io.silkkv.raftsm.consensus;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -40,6 +41,8 @@ public final class LeaderWatch {
    */
   public record Heard(String leader, long term, long at) {}
 
+  private record LeaseEnd(long term, CompletableFuture<Boolean> known) {}
+
   /** This node's member of the group. */
   public interface Follower {
     String self();
@@ -64,6 +67,9 @@ public final class LeaderWatch {
 
   /** The last request after which a stream ended. A leader has more than one stream. */
   private final AtomicReference<@Nullable Heard> beforeEnd = new AtomicReference<>();
+
+  private final AtomicReference<LeaseEnd> leaseEnd =
+      new AtomicReference<>(new LeaseEnd(-1, new CompletableFuture<>()));
 
   private volatile long supportedAt;
 
@@ -98,6 +104,16 @@ public final class LeaderWatch {
   /** The last request of the newest leader; null before the first. */
   public @Nullable Heard last() {
     return last.get();
+  }
+
+  /**
+   * Whether the leader of a term has ended its lease for good, by its vote or by saying so. Whoever
+   * learns the answer completes it. Only the newest term is remembered.
+   */
+  public CompletableFuture<Boolean> leaseEnded(long term) {
+    LeaseEnd asked = new LeaseEnd(term, new CompletableFuture<>());
+    LeaseEnd newest = leaseEnd.updateAndGet(known -> known.term >= term ? known : asked);
+    return (newest.term == term ? newest : asked).known;
   }
 
   /** This member has given a candidate its vote, on trial or for real. */

@@ -74,6 +74,9 @@ public final class ReadGate {
   /** Written under the lock, read without it. */
   private volatile Pause pause;
 
+  /** No lease of this term or an earlier one counts. Written under the lock, read without it. */
+  private volatile long endedTerm = -1;
+
   /** Set once, by the group's replica. */
   private volatile BooleanSupplier watched = () -> false;
 
@@ -119,7 +122,7 @@ public final class ReadGate {
     if (p != null
         && now - p.quorumAt < leaseNanos.getAsLong()
         && suspends.noneBetween(p.quorumAt, now)) {
-      return p.term == view.term();
+      return p.term == view.term() && p.term > endedTerm;
     }
     return alone();
   }
@@ -184,6 +187,14 @@ public final class ReadGate {
    */
   public synchronized void suspendLease(long term, Duration length) {
     pause = new Pause(Math.max(term, pause.term), nanoTime.getAsLong() + length.toNanos());
+  }
+
+  /**
+   * Ends the lease of a term for good. Only then may voters be released from their promise: a
+   * candidate can use that release at any later time.
+   */
+  public synchronized void endLease(long term) {
+    endedTerm = Math.max(term, endedTerm);
   }
 
   /**

@@ -126,6 +126,7 @@ public final class RaftHost implements AutoCloseable {
         new Votes(files, options.raftDirectory(), options::shardDirectory, listener::fatal),
         options.tls(),
         meter,
+        listener::event,
         nanoTime);
   }
 
@@ -348,6 +349,7 @@ public final class RaftHost implements AutoCloseable {
   }
 
   private void watch() {
+    transport.watchForStalls();
     // First, because the rest is less important.
     everyTick("looking at the Raft groups", this::lookAtGroups);
     everyTick("the clock of the read gates", transport::tick);

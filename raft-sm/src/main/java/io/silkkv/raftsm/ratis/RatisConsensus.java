@@ -94,6 +94,7 @@ public final class RatisConsensus implements Consensus {
     return new RatisGroup(
         machine,
         division,
+        transport,
         transport.gate(RaftGroupId.valueOf(spec.groupId())),
         new RaftLogSink(machine.toString(), division));
   }

@@ -6,6 +6,7 @@ import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.Proposal;
+import io.silkkv.raftsm.ratis.transport.RaftTransport;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -13,7 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A division of the Ratis server. */
 record RatisGroup(
-    KvStateMachine machine, RaftServer.Division division, ReadGate gate, RaftLogSink log)
+    KvStateMachine machine,
+    RaftServer.Division division,
+    RaftTransport transport,
+    ReadGate gate,
+    RaftLogSink log)
     implements RaftGroup {
   @Override
   public void append(Proposal proposal) {
@@ -57,7 +62,7 @@ record RatisGroup(
   @Override
   public @Nullable String leaderPeerId() {
     RaftPeerId leader = division.getInfo().getLeaderId();
-    return leader == null ? null : leader.toString();
+    return leader == null ? transport.newLeader(division) : leader.toString();
   }
 
   @Override

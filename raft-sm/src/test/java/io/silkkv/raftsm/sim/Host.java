@@ -31,6 +31,7 @@ public final class Host implements Platform {
   private BooleanSupplier powerFailed = () -> false;
   private boolean killed;
   private boolean paused;
+  private long logsStallUntil;
 
   /** Whether a task that may block is on the stack. A second one could enter the same locks. */
   private boolean occupied;
@@ -68,6 +69,15 @@ public final class Host implements Platform {
 
   public void kill() {
     killed = true;
+  }
+
+  /** Its Raft logs sync no entry and no vote for this long. Zero ends a stall. */
+  public void stallLogs(Duration time) {
+    logsStallUntil = world.now() + time.toNanos();
+  }
+
+  public boolean logsStall() {
+    return world.now() < logsStallUntil;
   }
 
   public boolean isPaused() {

@@ -3,7 +3,6 @@ package io.silkkv.raftsm.sim;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaServerOptions;
-import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.consensus.Consensus;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.group.RosterFiles;
@@ -128,7 +127,7 @@ public final class ModelConsensus implements Consensus {
                   peer.host,
                   () ->
                       Optional.ofNullable(peer.groups.get(number))
-                          .filter(group -> group.role() != ReplicaState.Role.STOPPED)
+                          .filter(ModelGroup::listens)
                           .ifPresent(delivery));
     }
   }

@@ -12,6 +12,7 @@ import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.Leadership;
 import io.silkkv.raftsm.consensus.RaftGroup;
 import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.consensus.StallWatch;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.group.LogTail;
 import io.silkkv.raftsm.group.Position;
@@ -23,6 +24,7 @@ import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -41,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * part while it leads. It has those habits of Ratis that code above it relies on or suffers from: a
  * member that learns of its removal closes itself, and a newcomer is first offered a checkpoint.
  */
-final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower {
+final class ModelGroup
+    implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower, StallWatch.Log {
   private static final int UNEXPECTED_LOOKS = 30;
 
   /** The streams of a leader that lives end too, now and then. */
@@ -76,10 +79,12 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
   private final ReadGate gate;
   private final Executor applier;
   private final LeaderWatch watch;
+  private final StallWatch stalls;
 
   private Role role = Role.FOLLOWER;
   private @Nullable ModelLeader lead;
   private @Nullable String leader;
+  private long synced;
   private long committed;
   private long applied;
   private boolean applying;
@@ -129,6 +134,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
             settings().readTimeout(),
             node.host.nanoTime(),
             node.host.wallClock());
+    this.stalls = new StallWatch(number, this, this, gate, settings().electionTimeoutMin());
     this.hosted =
         new HostedGroup(start, applied, this::read, this, ban, () -> true, node.environment);
     hear();
@@ -172,6 +178,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
       }
       return;
     }
+    stalls.tick();
     if (lead != null) {
       lead.tick();
     } else if (started && mayVote && now() - electionAt >= 0) {
@@ -190,6 +197,61 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
   private long snapshotIndex() {
     long durable = hosted.state().snapshots().durable().index();
     return durable <= applied ? durable : log.baseIndex();
+  }
+
+  // ---- a stalled disk
+
+  /** A leader that abdicates learns of its successor only once it has stepped down. */
+  boolean listens() {
+    return role != Role.STOPPED && (lead == null || !stalls.hasAbdicated());
+  }
+
+  private boolean canSync() {
+    return !node.host.logsStall() && !stalls.hasAbdicated();
+  }
+
+  @Override
+  public long syncedIndex() {
+    if (!node.host.logsStall()) {
+      synced = log.lastIndex();
+    }
+    return synced;
+  }
+
+  @Override
+  public long sentIndex() {
+    return log.lastIndex();
+  }
+
+  @Override
+  public long matchIndex(String peerId) {
+    return lead == null ? -1 : lead.matchIndex(peerId);
+  }
+
+  @Override
+  public boolean answers(String peerId) {
+    return successors().contains(peerId);
+  }
+
+  @Override
+  public void abdicate(long term, String successor, Duration stalled) {
+    world.note(peerId() + " abdicates in group " + number);
+    Runnable end =
+        () -> {
+          if (lead != null && term() == term) {
+            stepDown();
+          }
+        };
+    // Ratis steps down on a thread of its own, which may run after the election.
+    world.after(world.between(0, 300), () -> node.host.run(end));
+    send(
+        successor,
+        log.voters().all().get(successor),
+        peer -> {
+          if (peer.term() == term) {
+            peer.stand(false, Long.MAX_VALUE);
+          }
+        });
   }
 
   // ---- elections
@@ -223,7 +285,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
       close();
       return;
     }
-    if (!mayVote || lead != null) {
+    if (!mayVote || !canSync() || lead != null) {
       return;
     }
     role = Role.CANDIDATE;
@@ -290,7 +352,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
     long term = log.term;
     if (term > ballot.term()) {
       reply(candidate, () -> candidate.learnTerm(term));
-    } else if (fit && free) {
+    } else if (fit && free && canSync()) {
       if (!ballot.trial()) {
         log.votedFor = ballot.from();
         postponeElection();
@@ -357,7 +419,7 @@ final class ModelGroup implements RaftGroup, GroupMember, Leadership, LeaderWatc
       bytes += entry.data() == null ? 1 : entry.data().length;
     }
     boolean unused = install();
-    if (download != null || (bytes > 0 && !node.diskTakes(bytes))) {
+    if (download != null || (bytes > 0 && !(canSync() && node.diskTakes(bytes)))) {
       return answer(Answer.Kind.BUSY, append.previous().index() + 1);
     }
     long index = append.previous().index();

@@ -125,6 +125,8 @@ final class ModelLeader {
       successor = null;
     }
     stage();
+    // A stall may have ended.
+    advance();
   }
 
   void append(Proposal proposal) {
@@ -230,7 +232,7 @@ final class ModelLeader {
   }
 
   private void advance() {
-    for (long index = log.lastIndex();
+    for (long index = Math.min(log.lastIndex(), group.syncedIndex());
         index > Math.max(firstIndex - 1, group.committedIndex());
         index--) {
       long wanted = index;

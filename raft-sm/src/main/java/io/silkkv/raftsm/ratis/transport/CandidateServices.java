@@ -5,8 +5,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -33,16 +31,10 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
  */
 final class CandidateServices implements GrpcServices {
   /** Voters' promises soon end by themselves. */
-  private static final long LEADERS_VOTE_MILLIS = 500;
+  private static final long LEASE_END_MILLIS = 500;
 
   private final GrpcServicesImpl grpc;
   private final RaftTransport transport;
-
-  /** By group, of the last election that followed a known leader. */
-  private final ConcurrentMap<RaftGroupId, LeadersVote> leadersVotes = new ConcurrentHashMap<>();
-
-  /** Whether the leader of the term before has voted for this candidate. */
-  private record LeadersVote(long term, CompletableFuture<Boolean> given) {}
 
   CandidateServices(GrpcServicesImpl grpc, RaftTransport transport) {
     this.grpc = grpc;
@@ -60,6 +52,9 @@ final class CandidateServices implements GrpcServices {
     if (!request.getPreVote() && transport.votesForbidden(group)) {
       throw new IOException("this replica lost a part of its log and stands for no election");
     }
+    if (transport.hasAbdicated(group)) {
+      throw new IOException("this replica stands for no election while its disk is stalled");
+    }
     transport.votes().begin(request, transport.blocking());
     try {
       LeaderWatch.Heard last = transport.watch(group).last();
@@ -71,32 +66,30 @@ final class CandidateServices implements GrpcServices {
     }
   }
 
-  /** A voter that keeps its promise to the last leader is asked again once that one has voted. */
+  /** A voter that keeps its promise to the last leader is asked again once that lease has ended. */
   private RequestVoteReplyProto askAfter(
       String leader, RaftGroupId group, RequestVoteRequestProto request) throws IOException {
-    CompletableFuture<Boolean> given =
-        leadersVotes
-            .merge(
-                group,
-                new LeadersVote(request.getCandidateTerm(), new CompletableFuture<>()),
-                (known, next) -> known.term() == next.term() ? known : next)
-            .given();
+    CompletableFuture<Boolean> ended =
+        transport.watch(group).leaseEnded(request.getCandidateTerm() - 1);
+    if (ended.getNow(false)) {
+      return ask(VoteGuard.withLeaseEnded(request));
+    }
     if (request.getServerRequest().getReplyId().toStringUtf8().equals(leader)) {
       try {
         RequestVoteReplyProto reply = ask(request);
-        given.complete(reply.getServerReply().getSuccess());
+        ended.complete(reply.getServerReply().getSuccess());
         return reply;
       } finally {
-        given.complete(false);
+        ended.complete(false);
       }
     }
     try {
       return ask(request);
     } catch (IOException | StatusRuntimeException refused) {
-      if (!given.completeOnTimeout(false, LEADERS_VOTE_MILLIS, TimeUnit.MILLISECONDS).join()) {
+      if (!ended.completeOnTimeout(false, LEASE_END_MILLIS, TimeUnit.MILLISECONDS).join()) {
         throw refused;
       }
-      return ask(VoteGuard.withLeadersVote(request));
+      return ask(VoteGuard.withLeaseEnded(request));
     }
   }
 

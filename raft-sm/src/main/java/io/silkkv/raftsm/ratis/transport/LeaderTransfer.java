@@ -3,6 +3,7 @@ package io.silkkv.raftsm.ratis.transport;
 import io.silkkv.raftsm.consensus.ReadGate;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +32,7 @@ import org.slf4j.LoggerFactory;
  *   <li>It stops sending to the target. A candidate's answer to a heartbeat would depose the leader
  *       before the request for its vote, at the price of another fsync. The other followers still
  *       confirm reads.
- *   <li>It gives up its lease, and only then tells the target to stand.
+ *   <li>It suspends its lease, and only then tells the target to stand.
  * </ol>
  *
  * <p>Only the last step is needed for safety. The others have a time limit, because a slow disk may
@@ -72,6 +73,10 @@ final class LeaderTransfer {
     appenders.put(appender.getFollowerId(), appender);
   }
 
+  Collection<SilkLogAppender> appenders() {
+    return appenders.values();
+  }
+
   void stopped(SilkLogAppender appender) {
     appenders.remove(appender.getFollowerId(), appender);
   }
@@ -89,7 +94,10 @@ final class LeaderTransfer {
       return true;
     }
     long committed = appender.getRaftLog().getLastCommittedIndex();
-    BooleanSupplier caughtUp = () -> appender.getFollower().getMatchIndex() >= committed || !appender.equals(appenders.get(target));
+    BooleanSupplier caughtUp =
+        () ->
+            appender.getFollower().getMatchIndex() >= committed
+                || !appender.equals(appenders.get(target));
     await(caughtUp, nanoTime.getAsLong() + CATCH_UP_NANOS);
     return caughtUp.getAsBoolean();
   }
@@ -151,6 +159,7 @@ final class LeaderTransfer {
   /** Whether this node has told the candidate to stand in this election. */
   boolean hasInvited(RequestVoteRequestProto election) {
     RaftPeerId peer = RaftPeerId.valueOf(election.getServerRequest().getRequestorId());
-    return new Candidate(peer, election.getCandidateTerm()).equals(invited);
+    return !election.getPreVote()
+        && new Candidate(peer, election.getCandidateTerm()).equals(invited);
   }
 }

@@ -1,11 +1,13 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import java.util.concurrent.CompletableFuture;
 import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.consensus.StallWatch;
 import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Votes;
+import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.tls.NodeTls;
@@ -14,14 +16,18 @@ import java.time.InstantSource;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
@@ -34,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 public final class RaftTransport {
   private static final String PARAMETER = "silkkv.raft.transport";
 
+  /** A leader reconnects to a follower that answers nothing well within this time. */
+  private static final long LEADER_MEMORY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
   private final String peerId;
   private final RaftSettings settings;
   private final LeaseLength lease;
@@ -41,12 +50,17 @@ public final class RaftTransport {
   private final NodeTls tls;
   private final LongSupplier nanoTime;
   private final ReplicationMeter meter;
+  private final Consumer<ReplicaEvent> events;
+  private final ConcurrentMap<RaftGroupId, StallWatch> stalls = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, ReadGate> gates = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, LeaderTransfer> transfers = new ConcurrentHashMap<>();
   private final ConcurrentMap<RaftGroupId, Probation> probations = new ConcurrentHashMap<>();
 
   /** They outlive their groups: a promise holds also for a group that is added again. */
   private final ConcurrentMap<RaftGroupId, LeaderWatch> watches = new ConcurrentHashMap<>();
+
+  /** The other timers may wait for the disk, or for a lock whose holder does. */
+  private final ScheduledExecutorService stallTimer;
 
   private final ScheduledExecutorService earlyElections;
   private final SilentPeers silentPeers = new SilentPeers();
@@ -57,8 +71,8 @@ public final class RaftTransport {
   private volatile @Nullable RaftServer server;
 
   /**
-   * Runs the callbacks of streams that may block, on at most one thread for each, and the fsyncs
-   * that overlap Ratis' own, at most two for a group. It needs no shutdown: the last callback may
+   * Runs the callbacks of streams that may block, on at most one thread for each, and the blocking
+   * steps of a change of leader, a few for a group. It needs no shutdown: the last callback may
    * come after the server has closed, and idle threads end.
    */
   private final Executor streams;
@@ -74,11 +88,14 @@ public final class RaftTransport {
       Votes votes,
       NodeTls tls,
       ReplicationMeter meter,
+      Consumer<ReplicaEvent> events,
       LongSupplier nanoTime) {
     this.peerId = peerId;
     this.settings = settings;
     this.lease = new LeaseLength(settings);
     this.meter = meter;
+    this.events = events;
+    this.stallTimer = Threads.timer(peerId + "-stall-watch", 1);
     this.votes = votes;
     this.tls = tls;
     this.nanoTime = nanoTime;
@@ -97,9 +114,10 @@ public final class RaftTransport {
             new VoteGuard.Groups(
                 this::refusesAll,
                 this::votesForbidden,
+                this::hasAbdicated,
                 this::ledTerm,
                 this::watch,
-                (group, vote) -> transfer(group).hasInvited(vote)),
+                this::yieldIfInvited),
             votes,
             streams,
             nanoTime);
@@ -118,6 +136,48 @@ public final class RaftTransport {
     return parameters;
   }
 
+  /**
+   * The target of a transfer has begun the next term, so this one is over in any case. Ending the
+   * lease earlier would leave the leader without one after a failed transfer.
+   */
+  private boolean yieldIfInvited(RaftGroupId group, RequestVoteRequestProto election) {
+    RaftServer.Division division = division(group);
+    if (division == null || !transfer(group).hasInvited(election)) {
+      return false;
+    }
+    long term = election.getCandidateTerm() - 1;
+    RaftPeerId target = RaftPeerId.valueOf(election.getServerRequest().getRequestorId());
+    gate(group).endLease(term);
+    streams.execute(() -> LeaseNotice.send(division, term, target));
+    return true;
+  }
+
+  /** From now until {@link #beginClose}, a leader whose disk stalls abdicates. */
+  public void watchForStalls() {
+    long millis = StallWatch.TICK.toMillis();
+    new PeriodicTask("looking for stalled logs", () -> stalls.values().forEach(StallWatch::tick))
+        .repeat(stallTimer, millis, millis);
+  }
+
+  boolean hasAbdicated(RaftGroupId group) {
+    StallWatch stall = stalls.get(group);
+    return stall != null && stall.hasAbdicated();
+  }
+
+  /**
+   * A new leader whose requests have arrived; null if there is none. Ratis names it only when it
+   * has stored the term, and so never on a stalled disk.
+   */
+  public @Nullable String newLeader(RaftServer.Division division) {
+    LeaderWatch.Heard heard = watch(division.getMemberId().getGroupId()).last();
+    return heard != null
+            && heard.term() >= division.getInfo().getCurrentTerm()
+            && heard.term() > division.getStateMachine().getLastAppliedTermIndex().getTerm()
+            && nanoTime.getAsLong() - heard.at() < LEADER_MEMORY_NANOS
+        ? heard.leader()
+        : null;
+  }
+
   LeaderWatch watch(RaftGroupId group) {
     return watches.computeIfAbsent(
         group,
@@ -133,6 +193,7 @@ public final class RaftTransport {
   /** The server is about to close: from now on a leader that hangs up causes no election here. */
   public void beginClose() {
     earlyElections.shutdown();
+    stallTimer.shutdown();
   }
 
   private boolean readsWait(RaftGroupId group) {
@@ -172,6 +233,17 @@ public final class RaftTransport {
   public void admit(RaftGroupId group) {
     backlog.watch(group);
     admitted.add(group);
+    RaftServer.Division division = division(group);
+    if (division != null) {
+      stalls.put(
+          group,
+          new StallWatch(
+              group.getUuid().getLeastSignificantBits(),
+              new DivisionView(() -> division),
+              new DivisionLog(division, transfer(group), streams, events),
+              gate(group),
+              settings.electionTimeoutMin()));
+    }
   }
 
   LeaderTransfer transfer(RaftGroupId group) {
@@ -237,6 +309,7 @@ public final class RaftTransport {
   /** Forgets a group that is no longer here. */
   public void forget(RaftGroupId group) {
     backlog.forget(group);
+    stalls.remove(group);
     gates.remove(group);
     transfers.remove(group);
     probations.remove(group);

@@ -38,9 +38,8 @@ import org.slf4j.LoggerFactory;
  * lease. A voter that restarts forgets whom it acknowledged, so it does not vote before a full
  * timeout has passed since its start.
  *
- * <p>An ordered hand-over of leadership needs the old leader's vote, which is not guarded. That
- * vote ends its term, so a candidate that has it frees the other voters of their promise ({@link
- * #withLeadersVote}).
+ * <p>A leader's own vote is not guarded, and ends its lease. A candidate that has this vote, or the
+ * leader's {@link LeaseNotice}, frees the other voters of their promise ({@link #withLeaseEnded}).
  *
  * <p>A vote that was given is recorded ({@link Votes}) before the candidate hears of it.
  *
@@ -89,24 +88,28 @@ final class VoteGuard implements ServerInterceptor {
    *
    * @param absent whether a group is not here, or not yet
    * @param forbidden whether this node votes for nobody in a group
+   * @param abdicated whether this node has given up the lead, and its disk is still stalled. Ratis
+   *     would block under its lock on any request, in order to store the new term
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
    * @param watch has the leader's last request. The library's own time of last contact does not
    *     serve: it also moves when a trial vote is given, and a candidate that keeps trying would
    *     then be refused for ever
-   * @param invited whether this node has told the candidate to stand, and so will vote for it
+   * @param invited whether this node has told the candidate to stand, and so will vote for it. If
+   *     so, it also ends its lease and says so
    */
   record Groups(
       Predicate<RaftGroupId> absent,
       Predicate<RaftGroupId> forbidden,
+      Predicate<RaftGroupId> abdicated,
       ToLongFunction<RaftGroupId> ledTerm,
       Function<RaftGroupId, LeaderWatch> watch,
       BiPredicate<RaftGroupId, RequestVoteRequestProto> invited) {}
 
   /**
-   * A request that says: the leader of the term before has voted for this candidate. The flag has
-   * no other meaning between servers, and older releases ignore it.
+   * A request that says: the leader of the term before has ended its lease for good. Ratis gives
+   * the flag no meaning between servers.
    */
-  static RequestVoteRequestProto withLeadersVote(RequestVoteRequestProto request) {
+  static RequestVoteRequestProto withLeaseEnded(RequestVoteRequestProto request) {
     return request.toBuilder()
         .setServerRequest(request.getServerRequest().toBuilder().setToLeader(true))
         .build();
@@ -177,7 +180,7 @@ final class VoteGuard implements ServerInterceptor {
   /** Lets the messages of one call pass until one is refused; that one ends the call. */
   private final class Guarded<Q, R> extends SimpleForwardingServerCallListener<Q> {
     private final Answers<Q, R> answers;
-    private boolean refused;
+    private boolean closed;
 
     /** The last request with entries, or heartbeat, that has passed. */
     private @Nullable RaftRpcRequestProto appended;
@@ -189,30 +192,44 @@ final class VoteGuard implements ServerInterceptor {
 
     @Override
     public void onMessage(Q message) {
-      if (refused) {
+      if (closed) {
         return;
       }
       String reason = reason(message);
-      if (message instanceof RequestVoteRequestProto vote) {
-        answers.election = vote;
-      }
-      if (reason == null) {
+      if (reason != null) {
+        close(Status.UNAVAILABLE.withDescription(reason));
+      } else if (message instanceof RequestVoteRequestProto notice && LeaseNotice.is(notice)) {
+        accept(notice);
+      } else {
         if (message instanceof AppendEntriesRequestProto append) {
           appended = append.getServerRequest();
-        } else if (message instanceof RequestVoteRequestProto vote
-            && groups.invited().test(group(vote.getServerRequest()), vote)) {
-          syncs.execute(() -> recordAhead(vote));
+        } else if (message instanceof RequestVoteRequestProto vote) {
+          answers.election = vote;
+          if (groups.invited().test(group(vote.getServerRequest()), vote)) {
+            syncs.execute(() -> recordAhead(vote));
+          }
         }
         super.onMessage(message);
-      } else {
-        refused = true;
-        answers.close(Status.UNAVAILABLE.withDescription(reason), new Metadata());
       }
+    }
+
+    private void accept(RequestVoteRequestProto notice) {
+      LeaderWatch watch = groups.watch().apply(group(notice.getServerRequest()));
+      watch.leaseEnded(notice.getCandidateTerm()).complete(true);
+      var reply = LeaseNotice.UNDERSTOOD.toByteString();
+      answers.sendHeaders(new Metadata());
+      answers.sendMessage(answers.getMethodDescriptor().parseResponse(reply.newInput()));
+      close(Status.OK);
+    }
+
+    private void close(Status status) {
+      closed = true;
+      answers.close(status, new Metadata());
     }
 
     @Override
     public void onHalfClose() {
-      if (!refused) {
+      if (!closed) {
         hungUp();
         super.onHalfClose();
       }
@@ -256,16 +273,16 @@ final class VoteGuard implements ServerInterceptor {
     if (groups.absent().test(group(request))) {
       return "this node has not started the group";
     }
-    if (message instanceof RequestVoteRequestProto vote) {
-      return refusal(vote);
-    }
     // Noted before the library answers, so never later than the leader counts on it.
     if (message instanceof AppendEntriesRequestProto append) {
       note(request, append.getLeaderTerm());
     } else if (message instanceof InstallSnapshotRequestProto install) {
       note(request, install.getLeaderTerm());
     }
-    return null;
+    if (groups.abdicated().test(group(request))) {
+      return "the disk of this node is stalled";
+    }
+    return message instanceof RequestVoteRequestProto vote ? refusal(vote) : null;
   }
 
   private static @Nullable RaftRpcRequestProto request(Object message) {

@@ -326,6 +326,19 @@ class ReadGateTest {
   }
 
   @Test
+  void anEndedLeaseNeverReturnsInItsTerm() {
+    gate.endLease(group.term() - 1);
+    roundTrip("b");
+    assertThat(gate.leaseHeld()).isTrue();
+
+    gate.endLease(group.term());
+    gate.endLease(group.term() - 1);
+    pass(3_600_000);
+    roundTrip("b");
+    assertThat(gate.leaseHeld()).isFalse();
+  }
+
+  @Test
   void aLeaderThatIsElectedAgainHasItsLeaseAtOnce() {
     gate.suspendLease(group.term() - 1, Duration.ofSeconds(3));
     roundTrip("b");

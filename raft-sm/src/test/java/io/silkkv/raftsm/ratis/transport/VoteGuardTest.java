@@ -60,6 +60,7 @@ class VoteGuardTest {
   private volatile boolean forbidden;
   private volatile boolean absent;
   private volatile boolean invited;
+  private volatile boolean abdicated;
   private volatile long ledTerm = -1;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final LeaderWatch watch = new LeaderWatch(2, new Outsider(), PROMISE, clock::get, timer);
@@ -91,6 +92,7 @@ class VoteGuardTest {
             new VoteGuard.Groups(
                 group -> absent,
                 group -> forbidden,
+                group -> abdicated,
                 group -> ledTerm,
                 group -> watch,
                 (group, vote) -> invited),
@@ -211,12 +213,30 @@ class VoteGuardTest {
   void theVoteOfALeaderEndsThePromiseToItButNotToALaterOne() throws Exception {
     term = 6;
     append("l", 5);
-    assertThat(ask(VoteGuard.withLeadersVote(ballot("c", false))).getTerm()).isEqualTo(6);
+    assertThat(ask(VoteGuard.withLeaseEnded(ballot("c", false))).getTerm()).isEqualTo(6);
 
     term = 7;
     append("later", 7);
-    assertThatThrownBy(() -> ask(VoteGuard.withLeadersVote(ballot("c", false))))
+    assertThatThrownBy(() -> ask(VoteGuard.withLeaseEnded(ballot("c", false))))
         .hasMessageContaining("heard from leader later");
+  }
+
+  @Test
+  void aLeaseNoticeCountsForItsTermOnlyAndIsNoVote() {
+    grants = false;
+
+    var reply = ask(VoteGuard.withLeaseEnded(ballot("l", true)));
+
+    assertThat(reply).isEqualTo(LeaseNotice.UNDERSTOOD);
+    assertThat(watch.leaseEnded(term - 1)).isNotDone();
+    assertThat(watch.leaseEnded(term)).isCompletedWithValue(true);
+    assertThat(watch.leaseEnded(term + 1)).isNotDone();
+  }
+
+  @Test
+  void aNodeThatHasAbdicatedLetsNoRequestWaitForItsDisk() {
+    abdicated = true;
+    assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("stalled");
   }
 
   @Test

@@ -51,6 +51,12 @@ public final class RegressionAgent {
               "io.silkkv.engine.LsmEngine",
               named("flushAfter"),
               SabotageAgent.Skipped.class);
+      case "abdicates-with-lease" ->
+          SabotageAgent.change(
+              instrumentation,
+              "io.silkkv.raftsm.consensus.ReadGate",
+              named("endLease"),
+              SabotageAgent.Skipped.class);
       default -> throw new IllegalArgumentException(fault);
     }
   }

@@ -41,6 +41,7 @@ class SimulationSabotageIT {
   @ParameterizedTest
   @CsvSource({
     "disks-come-back, RETURNING_DISKS, no rest after healing|lost write",
+    "abdicates-with-lease, STALLED_DISK,  two owners|stale read",
     "clock-drift, KILL,  early expiry",
     "leader-in-repair, DAMAGE,  leader in repair"
   })

@@ -1,0 +1,128 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.consensus.StallWatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A Ratis division as a {@link StallWatch} sees it. An abdication is no Ratis transfer, which is
+ * refused during a membership change and before the term's first commit.
+ *
+ * @param blocking starts each task at once
+ */
+record DivisionLog(
+    RaftServer.Division division,
+    LeaderTransfer transfer,
+    Executor blocking,
+    Consumer<ReplicaEvent> events)
+    implements StallWatch.Log {
+  private static final Logger LOG = LoggerFactory.getLogger(DivisionLog.class);
+
+  /** Ratis answers once its appenders have stopped, and one may be reading the stalled disk. */
+  private static final long STEP_DOWN_MILLIS = 150;
+
+  @Override
+  public long syncedIndex() {
+    return division.getRaftLog().getFlushIndex();
+  }
+
+  @Override
+  public long sentIndex() {
+    long sent = -1;
+    for (SilkLogAppender appender : transfer.appenders()) {
+      sent = Math.max(sent, appender.getFollower().getNextIndex() - 1);
+    }
+    return sent;
+  }
+
+  @Override
+  public long matchIndex(String peerId) {
+    FollowerInfo follower = follower(peerId);
+    return follower == null ? -1 : follower.getMatchIndex();
+  }
+
+  @Override
+  public boolean answers(String peerId) {
+    FollowerInfo follower = follower(peerId);
+    return follower != null
+        && follower.getLastRpcResponseTime().elapsedTimeMs()
+            < division.properties().minRpcTimeoutMs();
+  }
+
+  private @Nullable FollowerInfo follower(String peerId) {
+    for (SilkLogAppender appender : transfer.appenders()) {
+      if (appender.getFollowerId().toString().equals(peerId)) {
+        return appender.getFollower();
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void abdicate(long term, String successor, Duration stalled) {
+    TermIndex matched = TermIndex.valueOf(term, matchIndex(successor));
+    blocking.execute(
+        () -> {
+          try {
+            stepDown();
+            orderElection(RaftPeerId.valueOf(successor), matched);
+          } catch (IOException | RuntimeException failure) {
+            LOG.warn("{}: cannot tell {} to take over", division.getMemberId(), successor, failure);
+          }
+          // Last, because the process may log to the same disk.
+          events.accept(
+              ReplicaEvent.of(
+                  ReplicaEvent.Kind.ABDICATED,
+                  group().getUuid().getLeastSignificantBits(),
+                  "stalled_millis",
+                  Long.toString(stalled.toMillis()),
+                  "to",
+                  successor));
+        });
+  }
+
+  /** The term stays, so Ratis writes nothing. It fails the writes in flight. */
+  private void stepDown() throws IOException {
+    var request =
+        new TransferLeadershipRequest(
+            ClientId.emptyClientId(), division.getId(), group(), 0, null, STEP_DOWN_MILLIS);
+    var unused =
+        division
+            .getRaftServer()
+            .transferLeadershipAsync(request)
+            .handle((reply, failure) -> true)
+            .completeOnTimeout(false, STEP_DOWN_MILLIS, TimeUnit.MILLISECONDS)
+            .join();
+  }
+
+  /** An older release would lose that election. It stands by itself, as after a crash. */
+  private void orderElection(RaftPeerId successor, TermIndex matched) throws IOException {
+    if (LeaseNotice.send(division, matched.getTerm(), successor)) {
+      CandidateServices.grpc(division.getRaftServer())
+          .startLeaderElection(
+              StartLeaderElectionRequestProto.newBuilder()
+                  .setServerRequest(LeaseNotice.header(division, successor))
+                  .setLeaderLastEntry(matched.toProto())
+                  .build());
+    }
+  }
+
+  private RaftGroupId group() {
+    return division.getMemberId().getGroupId();
+  }
+}

@@ -196,6 +196,8 @@ final class NodeStream {
       ended(broken, Status.UNAVAILABLE.withDescription(why), new Metadata());
       broken.call.cancel(why, null);
       channel.enterIdle();
+      // The wait for an answer was backoff enough.
+      retryAtNanos = nanoTime.getAsLong();
     }
   }
 

@@ -64,7 +64,7 @@ class KvClientHedgeTest {
                 .client()
                 .hedgePercent(percent)
                 .maxInFlightCalls(maxCalls)
-                .attemptTimeout(DEADLINE),
+                .attemptTimeout(DEADLINE.multipliedBy(10)),
             nanos::get);
     client.get("a");
     asked.clear();

@@ -239,13 +239,15 @@ final class EntryApplier {
   private void divide(LogEntry.Change entry, RosterEntry listed, Split split, Position at)
       throws IOException {
     long before = listed.last().index();
-    earlyChildren.remove(listed.shardId());
+    ReplicaStore child = stores.get(split.newShardId());
+    // In a replay, the parent's early child may belong to a later split.
+    earlyChildren.remove(listed.shardId(), child);
     boolean made =
         stores
             .newShards()
             .split(
                 stores.get(listed.shardId()),
-                stores.get(split.newShardId()),
+                child,
                 new ShardEntry(entry.leaderMillis(), entry.sessionBytes(), split),
                 listed.step(at));
     passed(listed, at);

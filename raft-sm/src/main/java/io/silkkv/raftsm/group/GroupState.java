@@ -110,9 +110,14 @@ public final class GroupState implements AutoCloseable {
 
   /** A shard that was never written to needs no files from anybody. */
   static void openStores(Roster roster, ShardStores.Claims stores) {
-    roster
-        .entries()
-        .forEach(listed -> stores.get(listed.shardId()).open(listed.last().index() < 0));
+    for (RosterEntry listed : roster.entries()) {
+      ReplicaStore store = stores.get(listed.shardId());
+      store.open(listed.last().index() < 0);
+      // A release that knows no marks may have applied the split.
+      if (store.flushed().index() >= listed.since()) {
+        store.deleteEarlyMark();
+      }
+    }
   }
 
   /**

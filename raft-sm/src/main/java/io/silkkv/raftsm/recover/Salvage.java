@@ -180,7 +180,9 @@ public final class Salvage {
         return;
       }
       if (copy.getGroup() == 0 && new EarlyMark(disk.files(), directory).exists()) {
-        // The log does not reach its split, and its parent has newer writes.
+        // Its parent has newer writes, here or on another node, but the higher id would win.
+        found.addWarnings(
+            "shard " + shardId + " is left out: the log does not reach the split that creates it");
         return;
       }
       if (shardId != META) {

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.shard;
 
+import java.io.UncheckedIOException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
@@ -24,12 +25,22 @@ public record EarlyMark(FileSystem files, Path engine) {
     files.syncDirectory(engine);
   }
 
-  /** The engine's next flush makes that durable. Until then a restart applies the split again. */
   void delete() throws IOException {
     try {
       files.delete(file());
     } catch (NoSuchFileException gone) {
       // A replay was first, or another engine has taken the place.
+    }
+  }
+
+  /** Must precede the parent's flush past the split, after which only the child has its keys. */
+  void syncDeletion() {
+    try {
+      files.syncDirectory(engine);
+    } catch (NoSuchFileException gone) {
+      // The engine is being replaced or deleted, and the mark with it.
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

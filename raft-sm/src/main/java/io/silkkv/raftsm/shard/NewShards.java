@@ -48,11 +48,12 @@ public final class NewShards {
     synchronized (child.copying) {
       Path made = directories.scratch(MADE);
       try {
+        CorruptionException repaired = parent.repaired();
         LogPosition position = parent.engine().checkpoint(made);
         // Asked afterwards: a checkpoint from behind the split lacks the child's keys.
         if (parent.holds(at)) {
           new EarlyMark(setup.files(), made).create();
-          child.replace(made, position.index(), false);
+          child.openEarly(made, position.index(), repaired);
         }
       } finally {
         directories.deleteDirectory(made);
@@ -76,7 +77,7 @@ public final class NewShards {
       return false;
     }
     if (child.applied().index() == before) {
-      parent.corruption().ifPresent(child::damaged);
+      child.inheritDamage(parent);
       ShardClock logged = child.clock().logged();
       child.clock().inherit(logged.stamps(), parent.clock().millisSince(logged));
     }

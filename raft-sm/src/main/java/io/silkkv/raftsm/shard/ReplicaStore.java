@@ -1,5 +1,7 @@
 package io.silkkv.raftsm.shard;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.Queue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.CorruptionException;
@@ -86,6 +88,9 @@ public final class ReplicaStore implements AutoCloseable {
   /** What cannot be read; null when nothing is known. */
   private final AtomicReference<@Nullable CorruptionException> damage = new AtomicReference<>();
 
+  /** Deleted marks of its children, which its next flush makes durable first. */
+  private final Queue<EarlyMark> deletedMarks = new ConcurrentLinkedQueue<>();
+
   private final AtomicLong loggedBytes = new AtomicLong();
 
   /** Index of the newest ingest that it was offered. */
@@ -120,6 +125,15 @@ public final class ReplicaStore implements AutoCloseable {
   private volatile LogPosition applied = LogPosition.NONE;
   private volatile @Nullable Slice end;
   private volatile @Nullable Ingest missingTable;
+
+  /** The damage that the last repair removed. */
+  private volatile @Nullable CorruptionException repaired;
+
+  /** In an early child: the parent's {@link #repaired} before its files were linked. */
+  private volatile @Nullable CorruptionException repairedBeforeCopy;
+
+  /** Incomplete between the close of one engine and the opening of the next. */
+  private volatile CompletableFuture<Void> swapped = CompletableFuture.allOf();
 
   /** Those of the engine that readers see, or saw last. */
   private volatile Intents intents = new Intents();
@@ -228,12 +242,12 @@ public final class ReplicaStore implements AutoCloseable {
    *
    * @return whether the step was taken now
    */
-  boolean giveAway(ShardEntry split, Step step, CompletableFuture<?> childStored) {
+  boolean giveAway(ShardEntry split, Step step, CompletableFuture<EarlyMark> childStored) {
     List<CommandResult> results =
         take(
             step,
             now -> {
-              now.engine().flushAfter(childStored);
+              now.engine().flushAfter(childStored.thenAccept(deletedMarks::add));
               return applyTo(now, split, step);
             });
     return results != null;
@@ -242,27 +256,34 @@ public final class ReplicaStore implements AutoCloseable {
   /**
    * Starts to store what the child of a split has got from its parent, up to an index.
    *
-   * @return fails with a {@link CorruptionException}, so that a parent that waits for it is
+   * @return its deleted mark. Fails with a {@link CorruptionException}, so that a parent that waits for it is
    *     repaired: it goes back to its files, and makes the child again
    */
-  CompletableFuture<Void> takeOver(long index) {
+  CompletableFuture<EarlyMark> takeOver(long index) {
     LogPosition stored = flushed();
     return (stored.index() >= index ? CompletableFuture.completedFuture(stored) : flush())
-        .exceptionally(failure -> flushed())
-        .thenAccept(
+        // A repair that ended the flush may bring newer files.
+        .exceptionallyCompose(failure -> swapped.thenApply(done -> flushed()))
+        .thenApply(
             position -> {
               if (position.index() < index) {
                 throw new CorruptionException(
                     swap.engine().toString(), -1, "the new shard of a split was not flushed");
               }
               deleteEarlyMark();
+              return earlyMark();
             });
   }
 
-  private void deleteEarlyMark() {
+  private EarlyMark earlyMark() {
+    return new EarlyMark(setup.files(), swap.engine());
+  }
+
+  /** For the child of a split that has flushed all of its parent's steps. */
+  public void deleteEarlyMark() {
     try {
       if (early) {
-        new EarlyMark(setup.files(), swap.engine()).delete();
+        earlyMark().delete();
         early = false;
       }
     } catch (IOException e) {
@@ -726,21 +747,52 @@ public final class ReplicaStore implements AutoCloseable {
     appliedUpTo.accept(applied.index());
   }
 
+  /**
+   * As {@link #replace}, for an early child. Its parent has all its data, so a failure leaves it
+   * empty, and does not end the node.
+   *
+   * @param parentRepaired the parent's {@link #repaired()} before the checkpoint was taken
+   */
+  void openEarly(Path checkpoint, long index, @Nullable CorruptionException parentRepaired)
+      throws IOException {
+    mutex.lock();
+    try {
+      if (!closed && (open == null || !canStore(index))) {
+        repairedBeforeCopy = parentRepaired;
+        swapEngine(checkpoint);
+      }
+    } catch (IOException | RuntimeException failure) {
+      closeEngine();
+      applied = LogPosition.NONE;
+      var unused = swap.delete();
+      throw failure;
+    } finally {
+      mutex.unlock();
+      rotateIfWanted();
+    }
+  }
+
   @GuardedBy("mutex")
   private void swapIn(Path checkpoint) throws IOException {
     try {
-      if (open != null || !swap.placeFirst(checkpoint)) {
-        swap.commit(checkpoint);
-        closeEngine();
-        swap.finish();
-      }
-      damage.set(null);
-      openOrStartEmpty();
+      swapEngine(checkpoint);
     } catch (IOException | RuntimeException | Error failure) {
       broken = true;
       setup.fatal().accept("shard " + shardId + " cannot use a checkpoint", failure);
       throw failure;
     }
+  }
+
+  @GuardedBy("mutex")
+  private void swapEngine(Path checkpoint) throws IOException {
+    if (open != null || !swap.placeFirst(checkpoint)) {
+      swap.commit(checkpoint);
+      closeEngine();
+      swap.finish();
+    }
+    corruption().ifPresent(cause -> repaired = cause);
+    damage.set(null);
+    openOrStartEmpty();
   }
 
   public long shardId() {
@@ -899,6 +951,19 @@ public final class ReplicaStore implements AutoCloseable {
     return Optional.ofNullable(damage.get());
   }
 
+  @Nullable CorruptionException repaired() {
+    return repaired;
+  }
+
+  /** A split's child links its parent's files, also those that the parent has replaced since. */
+  void inheritDamage(ReplicaStore parent) {
+    parent.corruption().ifPresent(this::damaged);
+    CorruptionException replaced = parent.repaired;
+    if (early && replaced != null && !replaced.equals(repairedBeforeCopy)) {
+      damaged(replaced);
+    }
+  }
+
   /** Counts the shard's part of what is written to logs. */
   public AtomicLong loggedBytes() {
     return loggedBytes;
@@ -919,6 +984,7 @@ public final class ReplicaStore implements AutoCloseable {
       }
       closed = true;
       closeEngine();
+      swapped.complete(null);
     } finally {
       mutex.unlock();
     }
@@ -942,7 +1008,7 @@ public final class ReplicaStore implements AutoCloseable {
     ShardState state;
     try {
       swap.syncNames();
-      early = new EarlyMark(setup.files(), swap.engine()).exists();
+      early = earlyMark().exists();
       state = ShardState.decode(engine.attachment(), setup.sessions());
     } catch (IOException | RuntimeException | Error failure) {
       engine.close();
@@ -965,6 +1031,7 @@ public final class ReplicaStore implements AutoCloseable {
     open = opened;
     publish(opened);
     broken = false;
+    swapped.complete(null);
   }
 
   @GuardedBy("mutex")
@@ -993,6 +1060,7 @@ public final class ReplicaStore implements AutoCloseable {
       seen = Math.max(seen, applied.index());
       shown = false;
       reference.set(null);
+      swapped = new CompletableFuture<>();
       open = null;
       now.applier().close();
       now.engine().close();
@@ -1031,6 +1099,9 @@ public final class ReplicaStore implements AutoCloseable {
 
     @Override
     public void flushing(LogPosition position) {
+      for (EarlyMark mark = deletedMarks.poll(); mark != null; mark = deletedMarks.poll()) {
+        mark.syncDeletion();
+      }
       history.sync(position.sequence());
     }
 

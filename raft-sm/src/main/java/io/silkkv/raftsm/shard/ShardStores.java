@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.shard;
 
+import java.util.TreeMap;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Ingest;
 import io.silkkv.raftsm.command.LogEntry;
@@ -252,6 +253,7 @@ public final class ShardStores implements AutoCloseable {
 
   @Override
   public void close() {
-    stores.values().forEach(each -> each.store().close());
+    // Parents have the lower ids. One that outlived its child would take the lost flush for damage.
+    new TreeMap<>(stores).values().forEach(each -> each.store().close());
   }
 }

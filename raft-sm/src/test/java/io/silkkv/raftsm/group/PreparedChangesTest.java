@@ -1,5 +1,9 @@
 package io.silkkv.raftsm.group;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import io.silkkv.engine.io.IoClass;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.CorruptionException;
@@ -30,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What planned events cost the apply thread, which is the test's own. The first new shard is 5. */
 class PreparedChangesTest {
   private static final Path CHILD = SimulatedNode.SHARDS.resolve("5");
+  private static final Path MARK = CHILD.resolve("engine/EARLY");
 
   @RegisterExtension final Seeded seeded = new Seeded();
 
@@ -137,6 +142,138 @@ class PreparedChangesTest {
     history.split(10);
     history.leader.settle();
     assertThat(new EarlyMark(disk.crashCloneLosingAll(), engine).exists()).isFalse();
+  }
+
+  @Test
+  void theMarkIsDurablyGoneBeforeTheParentFlushesPastTheSplit() throws IOException {
+    history.prepareSplit(10, () -> {});
+    history.split(10);
+    store(2).flush().join();
+    assertThat(disk.crashCloneLosingAll().exists(MARK)).isFalse();
+  }
+
+  @Test
+  void aStartDeletesTheMarkThatAnOlderReleaseHasLeft() throws IOException {
+    history.split(10);
+    history.leader.settle();
+    MemFileSystem left = disk.crashCloneLosingAll();
+    left.create(MARK, IoClass.METADATA).close();
+
+    try (SimulatedNode node = new SimulatedNode(left, history.logs)) {
+      assertThat(node.stores.find(5).isEarly()).isFalse();
+      assertThat(left.exists(MARK)).isFalse();
+    }
+  }
+
+  @Test
+  void aRepairThatEndsTheChildsFlushLeavesTheParentSound() throws Exception {
+    splitWhileTheChildCannotFlush();
+    repair(5);
+
+    assertThat(store(2).flush().join()).isEqualTo(store(2).applied());
+    history.verify(history.leader);
+  }
+
+  @Test
+  void aStopRightAfterASplitReportsNoDamage() throws IOException {
+    splitWhileTheChildCannotFlush();
+    store(2).flushSoon();
+    history.leader.stores.close();
+    assertThat(store(2).damage()).isNull();
+  }
+
+  /** The child's flush queues behind another, which goes on only when its engine closes. */
+  private void splitWhileTheChildCannotFlush() throws IOException {
+    history.prepareSplit(10, () -> {});
+    files.failWhen(
+        call -> {
+          if (call.operation() == Operation.CREATE && call.path().startsWith(MARK.getParent())) {
+            while (!unblocked.isDone() && store(5).flushed().index() >= 0) {
+              LockSupport.parkNanos(1_000_000);
+            }
+            unblocked.complete(null);
+          }
+          return false;
+        });
+    history.put(14);
+    store(5).flushSoon();
+    history.put(16);
+    history.split(10);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"LIST", "CREATE", "SYNC"})
+  void aChildThatCannotBeOpenedEarlyIsCopiedAtTheSplit(Operation failing) throws IOException {
+    files.failWhen(call -> call.operation() == failing && call.path().startsWith(MARK.getParent()));
+    history.prepareSplit(10, () -> {});
+    assertThat(store(5).isHalted()).isFalse();
+    assertThat(disk.exists(MARK)).isFalse();
+
+    files.heal();
+    history.put(14);
+    history.split(10);
+    history.verify(history.leader);
+  }
+
+  @Test
+  void theReplayOfAnOlderSplitKeepsTheEarlyChildCurrent() throws IOException {
+    Roster before = history.leader.group(2).copy();
+    history.split(10);
+    history.prepareSplit(5, () -> {});
+    assertThat(history.leader.group(2).catchUp(2, before)).isPositive();
+    history.put(7);
+    assertThat(store(6).applied()).isEqualTo(store(2).applied());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void theChildInheritsRepairedDamageOnlyIfItLinksTheOldFiles(boolean linksThem) throws Exception {
+    if (linksThem) {
+      history.prepareSplit(10, () -> {});
+    }
+    repair(2);
+    history.prepareSplit(10, () -> {});
+    history.split(10);
+
+    assertThat(store(2).damage()).isNull();
+    assertThat(store(5).damage() != null).isEqualTo(linksThem);
+  }
+
+  private void repair(long shardId) throws IOException, InterruptedException {
+    try (SimulatedNode peer = new SimulatedNode(new MemFileSystem(), history.logs)) {
+      peer.catchUp(seeded.random());
+      history.leader.peer = peer;
+      store(shardId).damaged(new CorruptionException("1.sst", 0, "a flipped bit"));
+      store(shardId)
+          .receive(0, (into, least) -> history.leader.shard(shardId, "peer", least, into, true));
+    }
+  }
+
+  @Test
+  void theLeaderIsNotAskedAgainDuringItsOwnWork() throws IOException {
+    AtomicInteger asked = new AtomicInteger();
+    history.leader.member.leads = true;
+    for (int tick = 0; tick < 3; tick++) {
+      assertThat(history.leader.preparations(2).prepare(history.splitAt(10), asked::incrementAndGet))
+          .isFalse();
+    }
+    assertThat(asked).hasValue(0);
+
+    history.leader.member.leads = false;
+    history.prepareSplit(10, () -> {});
+    assertThat(asked).hasValue(1);
+  }
+
+  @Test
+  void aHandoverAwaitsNoFsyncAndOpensNoFile() throws IOException {
+    history.put(24);
+    List<Call> calls = recordOwnCalls();
+
+    history.handOver(24);
+    history.put(4, 24);
+
+    assertThat(calls).isEmpty();
+    history.verify(history.leader);
   }
 
   @Test

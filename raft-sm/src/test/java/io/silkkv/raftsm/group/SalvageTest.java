@@ -193,7 +193,9 @@ class SalvageTest {
     Files.createFile(dir.resolve("shards/5/engine/EARLY"));
     log.add(put("y"));
     write(2, log);
-    assertThat(survey().getCopiesList()).extracting(ShardCopy::getShardId).containsExactly(2L);
+    Survivor found = survey();
+    assertThat(found.getCopiesList()).extracting(ShardCopy::getShardId).containsExactly(2L);
+    assertThat(found.getWarningsList()).anyMatch(line -> line.startsWith("shard 5 is left out"));
 
     log.add(change(new RosterChange.Divide(2, new Split(5, Slice.utf8("m"), Slice.utf8("z")))));
     write(2, log);

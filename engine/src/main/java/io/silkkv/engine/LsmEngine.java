@@ -529,9 +529,8 @@ public final class LsmEngine implements StorageEngine {
         flushQueue.waitingBytes(),
         Math.max(0, options.get().memtableBytes() - writer.active().sizeBytes()),
         l0Fill(),
-        // Somebody waits for a trim, so nothing may be deferred.
-        Math.max(deferredFill(levels), compactions.isTrimming() ? 1 : 0),
-        compactions.debtBytes(levels));
+        deferredFill(levels),
+        compactions.debtBytes(levels), compactions.isTrimming());
   }
 
   /**

@@ -200,7 +200,7 @@ public interface StorageEngine extends AutoCloseable {
 
   /**
    * Compacts away the tables that reach beyond {@code [start, end)}, where all keys must be deleted
-   * and flushed. A merge then only links files. The node defers no compaction meanwhile.
+   * and flushed. A merge then only links files. Its compactions have reserved bandwidth.
    *
    * @return completes when that is done, cannot be done now, or has taken a minute; never
    *     exceptionally

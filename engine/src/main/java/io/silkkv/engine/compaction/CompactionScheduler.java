@@ -51,14 +51,20 @@ import org.jspecify.annotations.Nullable;
  * turns with its jobs, when that is urgent ({@link BlobPicker}). {@link SmallFiles} are merged
  * along with other jobs, or last of all.
  *
+ * <p>A {@link Trim} runs on the lane of level 0 too, because the deeper lane may be paused or
+ * deferred. The engine has no job on that lane meanwhile.
+ *
  * <p>A job leases its room on the disk first. One that does not fit becomes a {@link Portion}, or
  * waits ({@link Shortage}).
  *
  * <p>Thread-safe. Under its lock it asks for the open views and looks at jobs; no file is touched.
  */
 public final class CompactionScheduler {
-  /** A peak may pause the jobs of a trim for any time. */
+  /** The jobs of a trim may wait for disk space without limit. */
   private static final long TRIM_SECONDS = 60;
+
+  /** A trim goes before any level 0 that may still be deferred, but not before a fuller one. */
+  private static final double TRIM_URGENCY = 4;
 
   /** Deeper jobs that one run considers while none fits. */
   private static final int MOST_TRIES = 8;
@@ -166,11 +172,11 @@ public final class CompactionScheduler {
     Arrays.fill(written, Written.NONE);
     CompactionOptions first = options.get();
     for (int i = 0; i < first.maxL0Jobs(); i++) {
-      levelZeroSlots.add(jobs.slot(Lane.L0, () -> runNext(this::pickLevelZero), this::l0Fill));
+      levelZeroSlots.add(jobs.slot(Lane.L0, () -> runNext(this::pickLevelZero), this::urgency));
     }
     slots.addAll(levelZeroSlots);
     for (int i = 0; i < first.maxDeepJobs(); i++) {
-      slots.add(jobs.slot(Lane.DEEP, () -> runNext(this::pickDeeper), () -> isTrimming() ? 1 : 0));
+      slots.add(jobs.slot(Lane.DEEP, () -> runNext(this::pickDeeper)));
     }
   }
 
@@ -260,7 +266,11 @@ public final class CompactionScheduler {
       over = trim == null ? new CompletableFuture<>() : trim.over();
       trim =
           new Trim(start.copy(), end.copy(), clock.instant().getEpochSecond() + TRIM_SECONDS, over);
+      if (!trim.tables(versions.durable().version().levels()).isEmpty()) {
+        running.stream().filter(work -> !work.isUrgent()).forEach(RunningJob::giveUp);
+      }
     }
+    callbacks.io().wakeStopped();
     callbacks.io().changed();
     request();
     endTrim();
@@ -286,12 +296,25 @@ public final class CompactionScheduler {
     if (callbacks.stopped().getAsBoolean()
         || clock.instant().getEpochSecond() >= ending.untilSeconds()
         || ending.tables(versions.durable().version().levels()).isEmpty()
-        || isAtRest()) {
+        || isStuck(ending)) {
       synchronized (lock) {
         trim = ending.equals(trim) ? null : trim;
       }
       ending.over().complete(null);
       callbacks.io().changed();
+      request();
+    }
+  }
+
+  private boolean isStuck(Trim wanted) {
+    synchronized (lock) {
+      Version version = versions.durable().version();
+      Situation now = situation(version.levels(), callbacks.live().get());
+      CompactionOptions use = options.get();
+      return running.isEmpty()
+          && CoveredTables.pick(now, version.ranges()).isEmpty()
+          && new LevelZeroPicker(use).pick(now, waitsForOverlap(version)).job().isEmpty()
+          && new DeepPicker(use).pickFor(wanted, now).isEmpty();
     }
   }
 
@@ -499,14 +522,14 @@ public final class CompactionScheduler {
         work.isUrgent() ? IoClass.L0 : IoClass.DEEP,
         shrinksLevelZero ? Levels.bytes(compaction.inputs()) / parts : 0,
         2 * compaction.bytes() / parts,
-        work.isUrgent() ? this::l0Fill : () -> 0,
+        work.isUrgent() ? this::urgency : () -> 0,
         work.heldUp(part, clock));
   }
 
-  /** Tables of level 0 as a multiple of the number that starts a merge. */
-  private double l0Fill() {
-    return (double) versions.durable().version().tables(0).size()
-        / options.get().l0CompactionTrigger();
+  /** Tables of level 0 as a multiple of the number that starts a merge; more during a trim. */
+  private double urgency() {
+    double tables = versions.durable().version().tables(0).size();
+    return Math.max(tables / options.get().l0CompactionTrigger(), isTrimming() ? TRIM_URGENCY : 0);
   }
 
   private @Nullable RunningJob pickLevelZero() {
@@ -550,6 +573,10 @@ public final class CompactionScheduler {
         portion = shortage.mergeNewest(now, room);
       }
       if (choice.inTheWay().isEmpty()) {
+        if (portion == null && trim != null) {
+          Compaction job = new DeepPicker(use).pickFor(trim, shortage.shownIn(now)).orElse(null);
+          portion = fit(job, version, room);
+        }
         portion = orDrain(portion, now, version, room);
       }
       picked = start(version, portion, use, live, true);
@@ -590,6 +617,9 @@ public final class CompactionScheduler {
   private @Nullable RunningJob pickDeeper() {
     TableRoom.Offer room = callbacks.room().offer();
     synchronized (lock) {
+      if (isTrimming()) {
+        return null;
+      }
       Version version = versions.pin().version();
       LiveSequences live = callbacks.live().get();
       CompactionOptions use = options.get();

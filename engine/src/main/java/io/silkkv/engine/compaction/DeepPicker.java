@@ -110,6 +110,22 @@ public final class DeepPicker {
         .map(job -> grown(now, job, busy));
   }
 
+  /** The next job of a trim below level 0, if one can be started. */
+  Optional<Compaction> pickFor(Trim trim, Situation now) {
+    Set<Long> busy = now.busy();
+    Set<Long> wanted = trim.tables(now.levels());
+    List<Start> starts = new ArrayList<>();
+    for (int level = 1; level < Levels.COUNT; level++) {
+      starts.addAll(idle(now, level, busy));
+    }
+    // From the top, so that each level is rewritten once.
+    return starts.stream()
+        .filter(start -> wanted.contains(start.table.number()) && isDense(now, start))
+        .map(start -> from(now.levels(), start, TOMBSTONES))
+        .filter(job -> !now.conflicts(job, busy))
+        .findFirst();
+  }
+
   /** Jobs that can be started, cheapest first. */
   private Stream<Compaction> cheapest(Situation now, Due due, Set<Long> busy) {
     Runs runs = new Runs(now, options);

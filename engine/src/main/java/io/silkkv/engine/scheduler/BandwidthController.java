@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * follows the latter.
  *
  * <p>Where {@link CpuShare} leaves little, level 0 keeps only the part of its floor that it needs.
+ * During a trim it has a floor that neither deferral nor the CPU share lowers.
  *
  * <p>A function of its inputs and of what it saw before; never waits, knows no clock and no thread.
  * Inputs may be any: totals that go back count as no progress, absurd ones are cut, and within
@@ -37,6 +38,9 @@ final class BandwidthController {
 
   /** Bytes that a compaction moves in a second of CPU time, at least. */
   private static final double BYTES_PER_CORE = 50e6;
+
+  /** Part of the volume, or of the CPUs if that is less, that is reserved during a trim. */
+  private static final double TRIM_PART = 0.25;
 
   /**
    * Totals since any start, at one moment.
@@ -73,9 +77,10 @@ final class BandwidthController {
    * @param due bytes of compactions until nothing is due any more
    * @param writeRate bytes per second that the engines get
    * @param fill as in {@link Strain}
+   * @param trimming whether a shard merge waits for compactions of the class L0
    */
-  record Needs(double flush, double l0, double due, double writeRate, double fill) {
-    static final Needs NONE = new Needs(0, 0, 0, 0, 0);
+  record Needs(double flush, double l0, double due, double writeRate, double fill, boolean trimming) {
+    static final Needs NONE = new Needs(0, 0, 0, 0, 0, false);
   }
 
   /** What the windows that end now say about reads, writes, and the I/O that clients wait for. */
@@ -207,7 +212,9 @@ final class BandwidthController {
     double most = Math.max(device * MAX_FLOORS, 2 * least);
     double flush = Math.max(sane(needs.flush(), device), least);
     double allowed = Math.max(deferredPace(needs), least);
-    double l0 = Math.min(Math.max(sane(needs.l0(), device), least), allowed);
+    double trim = needs.trimming() ? TRIM_PART * Math.min(device, processors * BYTES_PER_CORE) : 0;
+    double l0Need = Math.max(sane(needs.l0(), device), trim);
+    double l0 = Math.min(Math.max(l0Need, least), Math.max(allowed, trim));
     if (flush + l0 > most) {
       flush = Math.min(flush, Math.max(most / 2, most - l0));
       l0 = most - flush;
@@ -229,7 +236,7 @@ final class BandwidthController {
         (long) replication.clientRate(),
         settled(rates, new Allotment.Rates((long) floor, (long) readFloor, (long) writeFloor)),
         (long) flush,
-        (long) Math.min(l0, Math.max(sane(needs.l0(), device), cores * BYTES_PER_CORE)),
+        (long) Math.min(l0, Math.max(l0Need, cores * BYTES_PER_CORE)),
         (long) Math.min(pace(needs.due(), floor), allowed),
         pauses && leavesNothing && !idle,
         cores,

@@ -29,6 +29,7 @@ final class EngineDemand {
   private double l0Need;
   private double dueBytes;
   private double deferredFill;
+  private boolean trimming;
 
   /**
    * Takes a look.
@@ -47,6 +48,7 @@ final class EngineDemand {
     // writes.
     dueBytes = bounded(Math.max(2.0 * load.debtBytes(), (double) jobBytes));
     deferredFill = bounded(load.deferredFill());
+    trimming = load.trimming();
     l0Need = load.l0Fill() < 1 ? 0 : bounded(writeRate * l0Amplification * pressure);
   }
 
@@ -90,6 +92,10 @@ final class EngineDemand {
   /** See {@link EngineLoad#deferredFill}. */
   double deferredFill() {
     return deferredFill;
+  }
+
+  boolean trimming() {
+    return trimming;
   }
 
   /** Bytes per second that are written to the engine. */

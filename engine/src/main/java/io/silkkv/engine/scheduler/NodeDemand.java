@@ -32,8 +32,8 @@ final class NodeDemand {
   private double fullest;
 
   /** The figures of {@link EngineDemand} as whole numbers, so that their sums do not drift. */
-  private record Share(long flushNeed, long l0Need, long unflushed, long writeRate, long due) {
-    static final Share NONE = new Share(0, 0, 0, 0, 0);
+  private record Share(long flushNeed, long l0Need, long unflushed, long writeRate, long due, int trims) {
+    static final Share NONE = new Share(0, 0, 0, 0, 0, 0);
 
     static Share of(EngineDemand demand) {
       return new Share(
@@ -41,7 +41,7 @@ final class NodeDemand {
           (long) demand.l0Need(),
           (long) demand.unflushedBytes(),
           (long) demand.writeRate(),
-          (long) demand.dueBytes());
+          (long) demand.dueBytes(), demand.trimming() ? 1 : 0);
     }
 
     Share replacing(Share before, Share after) {
@@ -50,7 +50,7 @@ final class NodeDemand {
           l0Need - before.l0Need + after.l0Need,
           unflushed - before.unflushed + after.unflushed,
           writeRate - before.writeRate + after.writeRate,
-          due - before.due + after.due);
+          due - before.due + after.due, trims - before.trims + after.trims);
     }
   }
 
@@ -81,7 +81,7 @@ final class NodeDemand {
         (double) total.l0Need,
         (double) total.due,
         (double) total.writeRate,
-        fullest);
+        fullest, total.trims > 0);
   }
 
   private void ask(EngineIo engine, long now) {

@@ -35,6 +35,7 @@ class BandwidthControllerTest {
   private double due;
   private double writeRate;
   private double fill;
+  private boolean trimming;
   private Turn turn = Turn.PLAIN;
 
   private static SilkOptions with(double replicationWeight, SilkOptions.Parts parts) {
@@ -61,7 +62,7 @@ class BandwidthControllerTest {
             new Moved(ownRead, ownWritten),
             replicationBytes,
             cores,
-            new Needs(flushNeed, l0Need, due, writeRate, fill),
+            new Needs(flushNeed, l0Need, due, writeRate, fill, trimming),
             verdicts,
             turn));
   }
@@ -84,6 +85,21 @@ class BandwidthControllerTest {
     fill = 0.2;
     writeRate = 2 * MB;
     assertThat(run(2, 0).pace()).isEqualTo(plain.pace());
+  }
+
+  @Test
+  void aTrimHasItsReserveAtADeferringLeaderInAPeakWithoutSpareCpu() {
+    writeRate = 20 * MB;
+    turn = Turn.DEFER;
+    cores = 0.1;
+    Allotment before = run(20, 190 * MB);
+    assertThat(before.l0Floor()).isEqualTo(5 * MB);
+
+    trimming = true;
+    Allotment during = run(1, 190 * MB);
+    assertThat(during.l0Floor()).isEqualTo(25 * MB);
+    assertThat(during.internal().total()).isEqualTo(during.flushFloor() + during.l0Floor());
+    assertThat(during.pace()).as("other compactions stay deferred").isEqualTo(before.pace());
   }
 
   @Test

@@ -51,7 +51,7 @@ class ControllerFuzzTest {
                 any(random),
                 anyDouble(random),
                 anyDouble(random),
-                any(random));
+                any(random), false);
         demand.look(load, any(random), any(random), Math.abs(anyDouble(random)), time);
         check(options, demand, controller, anySample(random, time, demand));
       }
@@ -107,13 +107,13 @@ class ControllerFuzzTest {
                 anyDouble(random),
                 anyDouble(random),
                 anyDouble(random),
-                anyDouble(random))
+                anyDouble(random), false)
             : new Needs(
                 demand.flushNeed(),
                 demand.l0Need(),
                 demand.dueBytes(),
                 demand.writeRate(),
-                demand.deferredFill()),
+                demand.deferredFill(), false),
         new Verdicts(
             anyVerdict(random),
             anyVerdict(random),
@@ -177,14 +177,14 @@ class ControllerFuzzTest {
       read += perTick / 2;
       written += perTick / 2;
 
-      demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0, 0), 0, 0, 4, time);
+      demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0, 0, false), 0, 0, 4, time);
       Needs needs =
           new Needs(
               demand.flushNeed(),
               demand.l0Need(),
               demand.dueBytes(),
               demand.writeRate(),
-              demand.deferredFill());
+              demand.deferredFill(), false);
       controller.look(
           new Sample(
               time,

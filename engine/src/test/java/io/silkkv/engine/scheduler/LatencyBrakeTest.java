@@ -24,7 +24,7 @@ class LatencyBrakeTest {
   private final ClientWaits waits = new ClientWaits(0);
 
   private LongConsumer client = waits::synced;
-  private Needs needs = new Needs(0, 0, 1e9, 0, 0);
+  private Needs needs = new Needs(0, 0, 1e9, 0, 0, false);
   private Turn turn = Turn.PLAIN;
   private long usualNanos = MILLI;
   private long harmlessRate = 40 * MB;
@@ -66,7 +66,7 @@ class LatencyBrakeTest {
 
   @Test
   void floorsHoldAgainstTheBrake() {
-    needs = new Needs(20 * MB, 40 * MB, 1e9, 0, 0);
+    needs = new Needs(20 * MB, 40 * MB, 1e9, 0, 0, false);
     run(3);
     assertThat(run(10)).isEqualTo(60 * MB);
     assertThat(controller.current().deepPaused()).isTrue();

@@ -201,7 +201,7 @@ class PrototypeFaultsTest {
       for (int i = 0; i < 50; i++) {
         // Each engine for itself has time: 1 MB waits, and 60 MB still fit.
         EngineIo engine =
-            unlimited.forEngine(() -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0, 0));
+            unlimited.forEngine(() -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0, 0, false));
         engine.open();
         control.changed(engine);
       }

@@ -1,0 +1,50 @@
+package io.silkkv.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.api.WriteBatch;
+import io.silkkv.engine.scheduler.BackgroundJobs;
+import io.silkkv.engine.scheduler.Lane;
+import io.silkkv.engine.testkit.MemFileSystem;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class EngineTrimTest {
+  private final BackgroundJobs jobs = BackgroundJobs.manual();
+
+  @Test
+  void aTrimReachesTheLastLevelWhileTheDeepLaneStandsStill() {
+    try (var fixture = new EngineFixture(new MemFileSystem(), EngineFixture.TINY, jobs, 1)) {
+      for (int i = 1; i <= 1000; i++) {
+        fixture.put("k" + (1000 + i * 37 % 1000), "v".repeat(50));
+        if (i % 50 == 0) {
+          fixture.rotate("");
+          jobs.runAll();
+        }
+      }
+      assertThat(fixture.engine.stats().levels())
+          .filteredOn(level -> level.level() > 0 && level.files() > 0)
+          .hasSizeGreaterThan(1);
+      Slice at = Slice.utf8("k1500");
+      Slice end = Slice.utf8("l");
+      fixture.write(new WriteBatch().deleteRange(at, end));
+      fixture.rotate("");
+      runAll(Lane.FLUSH);
+
+      CompletableFuture<Void> trimmed = fixture.engine.trim(Slice.utf8("k"), at);
+      assertThat(trimmed).isNotDone();
+      runAll(Lane.L0);
+
+      assertThat(trimmed).isDone();
+      assertThat(fixture.engine.bytesIn(at, end)).isZero();
+      assertThat(fixture.get("k1499")).isNotNull();
+    }
+  }
+
+  private void runAll(Lane lane) {
+    while (jobs.waiting(lane) > 0) {
+      assertThat(jobs.runOne(lane)).isTrue();
+    }
+  }
+}

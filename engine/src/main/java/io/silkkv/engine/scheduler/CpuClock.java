@@ -1,5 +1,9 @@
 package io.silkkv.engine.scheduler;
 
+import java.util.regex.Pattern;
+import java.nio.charset.StandardCharsets;
+import java.io.FileInputStream;
+import java.io.InputStream;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -20,6 +24,10 @@ public record CpuClock(
     LongSupplier process, LongSupplier thread, LongSupplier waited, LongSupplier idle) {
   private static final Path MACHINE = Path.of("/proc/stat");
   private static final long TICK_NANOS = 10_000_000;
+  private static final Pattern SPACES = Pattern.compile(" +");
+
+  /** Enough for a name and five numbers of 20 digits. */
+  private static final int HEAD_BYTES = 128;
 
   private static final Path STATISTICS = Path.of("/proc/thread-self/schedstat");
 
@@ -45,9 +53,17 @@ public record CpuClock(
     return unknown();
   }
 
+  /** The JDK's readers would allocate 8 to 24 KiB of buffers for each poll. */
+  private static String head(Path file) throws IOException {
+    try (InputStream in = new FileInputStream(file.toFile())) {
+      byte[] bytes = new byte[HEAD_BYTES];
+      return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.US_ASCII);
+    }
+  }
+
   private static long readWaited() {
     try {
-      return waitedIn(Files.readString(STATISTICS));
+      return waitedIn(head(STATISTICS));
     } catch (IOException e) {
       return 0;
     }
@@ -64,8 +80,8 @@ public record CpuClock(
   }
 
   private static long readIdle() {
-    try (BufferedReader lines = Files.newBufferedReader(MACHINE)) {
-      return idleIn(String.valueOf(lines.readLine()));
+    try {
+      return idleIn(head(MACHINE));
     } catch (IOException e) {
       return -1;
     }
@@ -76,7 +92,7 @@ public record CpuClock(
    * under way.
    */
   static long idleIn(String line) {
-    String[] ticks = line.split(" +", 7);
+    String[] ticks = SPACES.split(line, 7);
     try {
       return ticks.length < 6
           ? -1

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.ratis;
 
+import io.silkkv.raftsm.ratis.transport.CachedEntries;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.ReplicaListener;
@@ -93,6 +94,7 @@ public final class KvStateMachine extends BaseStateMachine {
   private volatile @Nullable LogPurger purger;
   private volatile @Nullable RaftLog openLog;
   private volatile @Nullable SegmentSize segments;
+  private volatile @Nullable CachedEntries cached;
 
   /**
    * @param member this replica in its Raft group
@@ -138,6 +140,10 @@ public final class KvStateMachine extends BaseStateMachine {
     SegmentSize size = segments;
     if (size != null) {
       size.follow(group().state().passed(), group().replayed().loggedBytes());
+    }
+    CachedEntries entries = cached;
+    if (entries != null && group().state().isWhole()) {
+      entries.tick();
     }
     LogPurger open = purger;
     if (open != null && group().state().isCurrent()) {
@@ -270,6 +276,7 @@ public final class KvStateMachine extends BaseStateMachine {
     RaftLog log = division.getRaftLog();
     openLog = log;
     segments = new SegmentSize(log);
+    cached = new CachedEntries(division);
     TermIndex first = log.getTermIndex(log.getStartIndex());
     Position position = reported();
     if (first != null && first.getIndex() == position.index() + 1 && !group().state().isCurrent()) {

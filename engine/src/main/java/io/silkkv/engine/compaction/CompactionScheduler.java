@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * along with other jobs, or last of all.
  *
  * <p>A {@link Trim} runs on the lane of level 0 too, because the deeper lane may be paused or
- * deferred. The engine has no job on that lane meanwhile.
+ * deferred. The engine has no job on that lane meanwhile, unless it is short of disk space.
  *
  * <p>A job leases its room on the disk first. One that does not fit becomes a {@link Portion}, or
  * waits ({@link Shortage}).
@@ -617,7 +617,7 @@ public final class CompactionScheduler {
   private @Nullable RunningJob pickDeeper() {
     TableRoom.Offer room = callbacks.room().offer();
     synchronized (lock) {
-      if (isTrimming()) {
+      if (isTrimming() && !shortage.exists()) {
         return null;
       }
       Version version = versions.pin().version();

@@ -94,6 +94,10 @@ public final class Preparations implements AutoCloseable {
         .toList();
   }
 
+  public boolean isEmpty() {
+    return pending.isEmpty();
+  }
+
   /** Forgets the changes that are applied. Call it every 100 ms or so. */
   public void tick() {
     pending.forEach(

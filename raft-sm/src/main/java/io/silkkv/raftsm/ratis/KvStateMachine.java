@@ -142,13 +142,17 @@ public final class KvStateMachine extends BaseStateMachine {
       size.follow(group().state().passed(), group().replayed().loggedBytes());
     }
     CachedEntries entries = cached;
-    if (entries != null && group().state().isWhole()) {
+    if (entries != null && !expectsReplay()) {
       entries.tick();
     }
     LogPurger open = purger;
     if (open != null && group().state().isCurrent()) {
       open.tick(reported().index(), background);
     }
+  }
+
+  private boolean expectsReplay() {
+    return !group().state().isWhole() || !group().preparations().isEmpty();
   }
 
   // ---- start, replacement, end

@@ -132,7 +132,7 @@ public final class ReplicaStore implements AutoCloseable {
   /** In an early child: the parent's {@link #repaired} before its files were linked. */
   private volatile @Nullable CorruptionException repairedBeforeCopy;
 
-  /** Incomplete between the close of one engine and the opening of the next. */
+  /** Incomplete from the close of an engine until the attempt to open the next has ended. */
   private volatile CompletableFuture<Void> swapped = CompletableFuture.allOf();
 
   /** Those of the engine that readers see, or saw last. */
@@ -573,6 +573,7 @@ public final class ReplicaStore implements AutoCloseable {
         openOrStartEmpty();
       }
     } finally {
+      swapped.complete(null);
       mutex.unlock();
       endRebuild();
       rotateIfWanted();
@@ -683,6 +684,7 @@ public final class ReplicaStore implements AutoCloseable {
         openEngine();
       }
     } finally {
+      swapped.complete(null);
       mutex.unlock();
     }
   }
@@ -767,6 +769,7 @@ public final class ReplicaStore implements AutoCloseable {
       var unused = swap.delete();
       throw failure;
     } finally {
+      swapped.complete(null);
       mutex.unlock();
       rotateIfWanted();
     }
@@ -780,6 +783,8 @@ public final class ReplicaStore implements AutoCloseable {
       broken = true;
       setup.fatal().accept("shard " + shardId + " cannot use a checkpoint", failure);
       throw failure;
+    } finally {
+      swapped.complete(null);
     }
   }
 
@@ -1031,7 +1036,6 @@ public final class ReplicaStore implements AutoCloseable {
     open = opened;
     publish(opened);
     broken = false;
-    swapped.complete(null);
   }
 
   @GuardedBy("mutex")

@@ -14,7 +14,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
  * an evicted entry is read after all, Ratis loads its segment from the file. For one thread.
  */
 public final class CachedEntries {
-  /** An entry stays for one or two such periods: splits and handovers replay the newest entries. */
+  /** An entry stays for one or two such periods: a handover may replay the newest entries. */
   private static final int PERIOD_TICKS = 10;
 
   private final RaftServer.Division division;
@@ -33,7 +33,7 @@ public final class CachedEntries {
         PrivateField.of(PrivateField.of(division.getRaftLog(), "cache").get(), "openSegment");
   }
 
-  /** Call it every 100 ms, except while the log is replayed. Never waits. */
+  /** Call it every 100 ms, except while a replay is expected. Never waits. */
   public void tick() {
     ticks = (ticks + 1) % PERIOD_TICKS;
     if (ticks != 0) {

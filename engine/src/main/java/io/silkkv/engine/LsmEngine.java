@@ -530,7 +530,8 @@ public final class LsmEngine implements StorageEngine {
         Math.max(0, options.get().memtableBytes() - writer.active().sizeBytes()),
         l0Fill(),
         deferredFill(levels),
-        compactions.debtBytes(levels), compactions.isTrimming());
+        compactions.debtBytes(levels),
+        compactions.isTrimming());
   }
 
   /**

@@ -297,7 +297,8 @@ class LauncherTest {
     @Test
     void theNodesOfALocalClusterStaySmall() throws Exception {
       assertThat(node("_SILKKV_CHILD", "1"))
-          .contains("-Xmx256m", "-XX:+UseG1GC", "-XX:+AlwaysPreTouch").contains("-XX:InitiatingHeapOccupancyPercent=45");
+          .contains("-Xmx256m", "-XX:+UseG1GC", "-XX:+AlwaysPreTouch")
+          .contains("-XX:InitiatingHeapOccupancyPercent=45");
     }
 
     @Test

@@ -27,7 +27,8 @@ class CachedEntriesTest {
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(
-              () -> division.getCommitInfos().stream().allMatch(at -> at.getCommitIndex() >= index));
+              () ->
+                  division.getCommitInfos().stream().allMatch(at -> at.getCommitIndex() >= index));
       cluster.stop(cluster.others(leader).get(0));
       LogEntryProto lacked = log.get(cluster.write(leader, "at two").getLogIndex());
       LogEntryProto common = log.get(index);

@@ -79,7 +79,8 @@ final class BandwidthController {
    * @param fill as in {@link Strain}
    * @param trimming whether a shard merge waits for compactions of the class L0
    */
-  record Needs(double flush, double l0, double due, double writeRate, double fill, boolean trimming) {
+  record Needs(
+      double flush, double l0, double due, double writeRate, double fill, boolean trimming) {
     static final Needs NONE = new Needs(0, 0, 0, 0, 0, false);
   }
 

@@ -1,16 +1,15 @@
 package io.silkkv.engine.scheduler;
 
-import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
 import java.io.FileInputStream;
-import java.io.InputStream;
-import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 
 /**
  * Processor time used so far, in nanoseconds.

@@ -17,4 +17,5 @@ public record EngineLoad(
     long roomBytes,
     double l0Fill,
     double deferredFill,
-    long debtBytes, boolean trimming) {}
+    long debtBytes,
+    boolean trimming) {}

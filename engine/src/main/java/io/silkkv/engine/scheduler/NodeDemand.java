@@ -32,7 +32,8 @@ final class NodeDemand {
   private double fullest;
 
   /** The figures of {@link EngineDemand} as whole numbers, so that their sums do not drift. */
-  private record Share(long flushNeed, long l0Need, long unflushed, long writeRate, long due, int trims) {
+  private record Share(
+      long flushNeed, long l0Need, long unflushed, long writeRate, long due, int trims) {
     static final Share NONE = new Share(0, 0, 0, 0, 0, 0);
 
     static Share of(EngineDemand demand) {
@@ -41,7 +42,8 @@ final class NodeDemand {
           (long) demand.l0Need(),
           (long) demand.unflushedBytes(),
           (long) demand.writeRate(),
-          (long) demand.dueBytes(), demand.trimming() ? 1 : 0);
+          (long) demand.dueBytes(),
+          demand.trimming() ? 1 : 0);
     }
 
     Share replacing(Share before, Share after) {
@@ -50,7 +52,8 @@ final class NodeDemand {
           l0Need - before.l0Need + after.l0Need,
           unflushed - before.unflushed + after.unflushed,
           writeRate - before.writeRate + after.writeRate,
-          due - before.due + after.due, trims - before.trims + after.trims);
+          due - before.due + after.due,
+          trims - before.trims + after.trims);
     }
   }
 
@@ -81,7 +84,8 @@ final class NodeDemand {
         (double) total.l0Need,
         (double) total.due,
         (double) total.writeRate,
-        fullest, total.trims > 0);
+        fullest,
+        total.trims > 0);
   }
 
   private void ask(EngineIo engine, long now) {

@@ -51,7 +51,8 @@ class ControllerFuzzTest {
                 any(random),
                 anyDouble(random),
                 anyDouble(random),
-                any(random), false);
+                any(random),
+                false);
         demand.look(load, any(random), any(random), Math.abs(anyDouble(random)), time);
         check(options, demand, controller, anySample(random, time, demand));
       }
@@ -107,13 +108,15 @@ class ControllerFuzzTest {
                 anyDouble(random),
                 anyDouble(random),
                 anyDouble(random),
-                anyDouble(random), false)
+                anyDouble(random),
+                false)
             : new Needs(
                 demand.flushNeed(),
                 demand.l0Need(),
                 demand.dueBytes(),
                 demand.writeRate(),
-                demand.deferredFill(), false),
+                demand.deferredFill(),
+                false),
         new Verdicts(
             anyVerdict(random),
             anyVerdict(random),
@@ -184,7 +187,8 @@ class ControllerFuzzTest {
               demand.l0Need(),
               demand.dueBytes(),
               demand.writeRate(),
-              demand.deferredFill(), false);
+              demand.deferredFill(),
+              false);
       controller.look(
           new Sample(
               time,

@@ -40,7 +40,8 @@ class NodeDemandTest {
     IoScheduler scheduler = IoScheduler.unlimited("none", new MemFileSystem());
     for (int i = 0; i < fills.length; i++) {
       int number = i;
-      EngineIo engine = scheduler.forEngine(() -> new EngineLoad(0, 0, 1, 0, fills[number], 0, false));
+      EngineIo engine =
+          scheduler.forEngine(() -> new EngineLoad(0, 0, 1, 0, fills[number], 0, false));
       engine.open();
       node.changed(engine);
     }

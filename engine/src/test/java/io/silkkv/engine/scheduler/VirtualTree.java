@@ -136,7 +136,8 @@ final class VirtualTree {
             (long) (MEMTABLE - active),
             (double) l0 / TRIGGER,
             Math.max(l0 / (4.0 * TRIGGER), debt() / (level[1] + level[2] + level[3])),
-            debt(), false);
+            debt(),
+            false);
     long jobs =
         running.stream()
             .map(work -> work.job.description())
@@ -159,7 +160,8 @@ final class VirtualTree {
                     demand.l0Need(),
                     demand.dueBytes(),
                     demand.writeRate(),
-                    demand.deferredFill(), false),
+                    demand.deferredFill(),
+                    false),
                 BandwidthController.Verdicts.UNKNOWN,
                 turn));
     pauses += next.deepPaused() && !paused ? 1 : 0;

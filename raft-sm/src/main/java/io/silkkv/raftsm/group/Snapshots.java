@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.group;
 
+import java.util.concurrent.ConcurrentLinkedQueue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -9,7 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,8 +51,8 @@ public final class Snapshots {
   /** Flushes that were asked for here and have not ended, by shard. */
   private final Set<Long> flushing = ConcurrentHashMap.newKeySet();
 
-  /** Running flushes of dropped shards, each with the log index of its drop. */
-  private final Map<CompletableFuture<?>, Long> dropping = new ConcurrentHashMap<>();
+  /** For each running flush of a dropped shard, the log index of the drop. */
+  private final Queue<Long> dropping = new ConcurrentLinkedQueue<>();
 
   /** Rosters that may become the snapshot, oldest first. */
   @GuardedBy("this")
@@ -155,13 +156,13 @@ public final class Snapshots {
 
   /** No snapshot reaches this log index before the flush has ended, however it ends. */
   void keepLog(long index, CompletableFuture<?> flush) {
-    dropping.put(flush, index);
-    var unused = flush.whenComplete((done, failure) -> dropping.remove(flush));
+    dropping.add(index);
+    var unused = flush.whenComplete((done, failure) -> dropping.remove(index));
   }
 
   /** Whether such a flush keeps the snapshot before a log index. */
   boolean isHeldBefore(long index) {
-    return dropping.values().stream().anyMatch(drop -> drop <= index);
+    return dropping.stream().anyMatch(drop -> drop <= index);
   }
 
   /** Whether a roster could become the snapshot. Never waits. */

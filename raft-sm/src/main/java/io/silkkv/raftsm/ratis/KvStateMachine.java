@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.ratis;
 
-import io.silkkv.raftsm.ratis.transport.CachedEntries;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.ReplicaListener;
@@ -22,6 +21,7 @@ import io.silkkv.raftsm.ratis.log.LogSyncs;
 import io.silkkv.raftsm.ratis.log.LogWatch;
 import io.silkkv.raftsm.ratis.log.Segment;
 import io.silkkv.raftsm.ratis.transport.CacheEviction;
+import io.silkkv.raftsm.ratis.transport.CachedEntries;
 import io.silkkv.raftsm.ratis.transport.SegmentSize;
 import io.silkkv.raftsm.shard.ShardStores;
 import java.io.IOException;

@@ -1,14 +1,14 @@
 package io.silkkv.raftsm.ratis;
 
-import org.apache.ratis.server.raftlog.RaftLogIOException;
-import java.util.concurrent.locks.LockSupport;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.group.LogTail;
 import java.io.IOException;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 

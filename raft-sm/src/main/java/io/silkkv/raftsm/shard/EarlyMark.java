@@ -1,10 +1,10 @@
 package io.silkkv.raftsm.shard;
 
-import java.io.UncheckedIOException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.WritableFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 

@@ -1,7 +1,5 @@
 package io.silkkv.raftsm.shard;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.Queue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.CorruptionException;
@@ -40,10 +38,12 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
@@ -256,8 +256,8 @@ public final class ReplicaStore implements AutoCloseable {
   /**
    * Starts to store what the child of a split has got from its parent, up to an index.
    *
-   * @return its deleted mark. Fails with a {@link CorruptionException}, so that a parent that waits for it is
-   *     repaired: it goes back to its files, and makes the child again
+   * @return its deleted mark. Fails with a {@link CorruptionException}, so that a parent that waits
+   *     for it is repaired: it goes back to its files, and makes the child again
    */
   CompletableFuture<EarlyMark> takeOver(long index) {
     LogPosition stored = flushed();

@@ -1,14 +1,11 @@
 package io.silkkv.raftsm.group;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
-import io.silkkv.engine.io.IoClass;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
@@ -24,11 +21,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What planned events cost the apply thread, which is the test's own. The first new shard is 5. */
@@ -254,7 +254,8 @@ class PreparedChangesTest {
     AtomicInteger asked = new AtomicInteger();
     history.leader.member.leads = true;
     for (int tick = 0; tick < 3; tick++) {
-      assertThat(history.leader.preparations(2).prepare(history.splitAt(10), asked::incrementAndGet))
+      assertThat(
+              history.leader.preparations(2).prepare(history.splitAt(10), asked::incrementAndGet))
           .isFalse();
     }
     assertThat(asked).hasValue(0);

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.group;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
@@ -78,7 +79,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   /** The steps of preparations, which run on the test's thread. */
   private final Queue<Runnable> steps = new ConcurrentLinkedQueue<>();
 
-  private volatile long nanos;
+  private final AtomicLong nanos = new AtomicLong();
   private int checkpoints;
 
   SimulatedNode(FileSystem files, Map<Long, List<LogEntry>> logs) throws IOException {
@@ -104,9 +105,9 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
               index -> kept(group, index),
               this,
               new GroupState.Setup(
-                  LOG_LIMIT, () -> entryLimit, Runnable::run, Runnable::run, () -> nanos)));
+                  LOG_LIMIT, () -> entryLimit, Runnable::run, Runnable::run, nanos::get)));
       preparations.put(
-          group, new Preparations(group(group), stores, member, this, steps::add, () -> nanos));
+          group, new Preparations(group(group), stores, member, this, steps::add, nanos::get));
     }
   }
 
@@ -190,7 +191,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
   }
 
   void tick() {
-    nanos += TimeUnit.MILLISECONDS.toNanos(100);
+    nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
     groups.values().forEach(group -> group.tick(() -> true));
     preparations.values().forEach(Preparations::tick);
     stores.staged().sweep();

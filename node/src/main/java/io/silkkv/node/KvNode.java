@@ -31,6 +31,7 @@ import io.silkkv.node.control.NodeListener;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.ingest.IngestService;
 import io.silkkv.node.placement.PlacementMeters;
+import io.silkkv.node.request.Foreground;
 import io.silkkv.node.rpc.GrpcEndpoint;
 import io.silkkv.node.rpc.NodeServices;
 import io.silkkv.node.runtime.ControlLoop;
@@ -168,8 +169,7 @@ public final class KvNode implements AutoCloseable {
         closers.add(
             "control plane",
             new ControlPlane(settings, storage, maps, channels, faults, events, loop));
-    resources.countCalls(plane.services().background().foreground()::calls);
-    resources.watchPressure(plane.services().background().foreground()::pressureHere);
+    yieldTo(plane.services().background().foreground());
     access = closers.add("access control", accessControl(channels));
     NodeMetrics metrics = metrics(io, tlsWatch);
     List<BindableService> services = new ArrayList<>(plane.grpcServices());
@@ -248,6 +248,11 @@ public final class KvNode implements AutoCloseable {
         config.get(Setting.NODE_DATA_DIR),
         logs.root(),
         config.ioPolicy());
+  }
+
+  private void yieldTo(Foreground foreground) {
+    resources.countCalls(foreground::calls);
+    resources.watchPressure(foreground::pressureHere);
   }
 
   private NodeMetrics metrics(IoCounters io, TlsWatch tlsWatch) {

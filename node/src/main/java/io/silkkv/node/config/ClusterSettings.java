@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that hold for a whole cluster. The shard map stores them, so they do not depend on
@@ -76,10 +75,13 @@ public record ClusterSettings(Map<String, String> texts) {
     for (Setting<?> setting : SHARED) {
       TreeMap<String, ClusterSettings> giving = new TreeMap<>(byNode);
       giving.values().removeIf(node -> node.given(setting).isEmpty());
-      @Nullable ClusterSettings first = giving.isEmpty() ? null : giving.firstEntry().getValue();
+      if (giving.isEmpty()) {
+        continue;
+      }
+      ClusterSettings first = giving.firstEntry().getValue();
       if (giving.values().stream().map(node -> node.given(setting)).distinct().count() > 1) {
         disputes.add(dispute(setting, giving));
-      } else if (first != null && !first.given(setting).equals(given(setting))) {
+      } else if (!first.given(setting).equals(given(setting))) {
         next.put(setting.key(), first.text(setting));
       }
     }

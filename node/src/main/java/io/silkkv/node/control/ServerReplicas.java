@@ -2,14 +2,15 @@ package io.silkkv.node.control;
 
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.ShardMap;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,10 +38,13 @@ record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
   /** Asked ten times a second, so it only glances at the others. */
   @Override
   public Collection<Replica> withIntents() {
-    return server.replicas().stream()
-        .filter(replica -> !replica.intents().isEmpty() && isShown(replica, peerId, maps.map()))
-        .map(Replica.class::cast)
-        .toList();
+    List<Replica> found = new ArrayList<>();
+    for (var replica : server.replicas()) {
+      if (!replica.intents().isEmpty() && isShown(replica, peerId, maps.map())) {
+        found.add(replica);
+      }
+    }
+    return found;
   }
 
   /**
@@ -59,9 +63,8 @@ record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
 
   @Override
   public Collection<Group> groups() {
-    return server.groups().stream()
-        .sorted(Comparator.comparingLong(GroupReplica::number))
-        .map(Group.class::cast)
-        .toList();
+    List<Group> groups = new ArrayList<>(server.groups());
+    groups.sort(Comparator.comparingLong(Group::number));
+    return groups;
   }
 }

@@ -20,6 +20,7 @@ final class DiskProbe implements AutoCloseable {
 
   private final FileSystem files;
   private final Path path;
+  private final ByteBuffer block = ByteBuffer.allocate(BYTES);
   private @Nullable WritableFile file;
 
   /**
@@ -50,7 +51,7 @@ final class DiskProbe implements AutoCloseable {
     long at = open.size();
     boolean done = false;
     try {
-      open.write(ByteBuffer.allocate(BYTES));
+      open.write(block.clear());
       open.sync();
       done = true;
     } finally {
@@ -60,7 +61,7 @@ final class DiskProbe implements AutoCloseable {
       }
     }
     try (ReadableFile written = files.openUncached(path)) {
-      written.read(at, ByteBuffer.allocate(BYTES), IoClass.METADATA);
+      written.read(at, block.clear(), IoClass.METADATA);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.group;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.shard.ReplicaStore;
@@ -14,6 +13,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -162,7 +162,7 @@ public final class Snapshots {
 
   /** Whether such a flush keeps the snapshot before a log index. */
   boolean isHeldBefore(long index) {
-    return dropping.stream().anyMatch(drop -> drop <= index);
+    return !dropping.isEmpty() && dropping.stream().anyMatch(drop -> drop <= index);
   }
 
   /** Whether a roster could become the snapshot. Never waits. */
@@ -244,7 +244,11 @@ public final class Snapshots {
 
   /** The stores to flush now. Never waits. */
   List<ReplicaStore> overdue() {
-    return due().stream()
+    List<ReplicaStore> due = due();
+    if (due.isEmpty()) {
+      return due;
+    }
+    return due.stream()
         .filter(store -> !flushing.contains(store.shardId()))
         .limit(Math.max(0, FLUSHES_AT_ONCE - flushing.size()))
         .toList();

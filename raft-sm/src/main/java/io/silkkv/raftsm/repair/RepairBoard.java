@@ -49,7 +49,10 @@ final class RepairBoard {
 
   /** The shards that wait for a repair or are in one. */
   List<Long> open() {
-    return statuses.keySet().stream().filter(this::isOpen).sorted().toList();
+    // Polled many times a second, and a stream would be the idle node's largest garbage.
+    return statuses.isEmpty()
+        ? List.of()
+        : statuses.keySet().stream().filter(this::isOpen).sorted().toList();
   }
 
   private boolean isOpen(long shardId) {

@@ -95,6 +95,20 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} is too slow for leaders"
           runbook: docs/runbooks.md#diskslow
+      - alert: NodeSlow
+        expr: silkkv_node_slow == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} is slower than the other nodes: {{ $labels.reason }}"
+          runbook: docs/runbooks.md#nodeslow
+      - alert: LinkCut
+        expr: silkkv_node_cut_links > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach a node that others can reach"
+          runbook: docs/runbooks.md#linkcut
       - alert: FsyncSlow
         expr: >-
           sum by (instance) (rate(silkkv_raft_log_sync_seconds_sum[5m]))

@@ -14,8 +14,11 @@ export function stateOf({ failure, answers, draining, status }) {
     [!answers, "muted", "Asking"],
     [status?.fault, "bad", "Fault"],
     [status?.disk?.full, "bad", "Disk full"],
-    [!status?.ready, "warn", "Not ready"],
     [status?.disk?.slow, "warn", "Disk slow"],
+    [status?.health?.slow === "cpu", "warn", "CPU slow"],
+    [status?.health?.slow === "network", "warn", "Network slow"],
+    [status?.health?.cutOffFrom?.length, "warn", "Link cut"],
+    [!status?.ready, "warn", "Not ready"],
     [volume, "warn", `Volume ${words(volume?.state ?? "")}`],
     [draining, "accent", "Draining"],
     [true, "good", "Ready"],
@@ -54,9 +57,11 @@ function rows(node, placed, chosen, mixedVersions) {
   name.dataset.node = node.nodeId;
   const about = [node.address, placed?.zone, mixedVersions && node.status?.version].filter(Boolean).join(" · ");
   const silence = number(placed?.silentMillis) || node.ageMillis;
+  const health = node.status?.health;
+  const symptoms = [health?.detail, health?.cutOffFrom?.length && `cannot reach ${health.cutOffFrom.join(", ")}`];
   const problems = node.failure
     ? [`${silence ? `Silent for ${span(silence)}` : "Silent"}: ${node.failure}`]
-    : [node.status?.fault, ...node.problems].filter(Boolean);
+    : [node.status?.fault, ...symptoms, ...node.problems].filter(Boolean);
   return [
     el(`tr.${node.answers ? "" : "silent"}.${node.nodeId === chosen ? "chosen" : ""}`,
       el("td", name, " ", el("span.muted", about)),

@@ -10,6 +10,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.control.NodeState;
+import io.silkkv.node.health.Verdicts;
 import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestFigures;
@@ -293,6 +294,16 @@ final class Meters {
         "silkkv.node.ready",
         "1 when the node has caught up since its start and nothing is wrong with it",
         () -> state.ready() ? 1 : 0);
+    for (String reason : Verdicts.REASONS) {
+      Gauge.builder("silkkv.node.slow", () -> state.verdict().getSlow().equals(reason) ? 1 : 0)
+          .description("1 while the node is marked as slower than the others")
+          .tag("reason", reason)
+          .register(metrics.registry());
+    }
+    metrics.gauge(
+        "silkkv.node.cut.links",
+        "Nodes that this one cannot reach, although others can",
+        () -> state.verdict().getCutOffFromCount());
     metrics.gauge(
         "silkkv.disk.full",
         "1 when the volume has no room for new data: writes but deletes are refused",

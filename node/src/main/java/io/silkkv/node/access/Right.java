@@ -26,6 +26,7 @@ enum Right {
     need(ADMIN, "", "slow", "console/admin");
     need(MONITOR, "", "console/cluster", "console/shards");
     need(NODE, "silkkv.v1.Console", "GetVitals");
+    need(NODE, "silkkv.v1.PeerHealth", "GetDelays");
     need(PUBLIC, "grpc.health.v1.Health", "Check", "Watch");
     need(PUBLIC, "grpc.reflection.v1.ServerReflection", "ServerReflectionInfo");
     need(USER, "silkkv.v1.Kv", "Get", "BatchGet", "Write", "Scan", "Stream");

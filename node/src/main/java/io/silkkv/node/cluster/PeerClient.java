@@ -10,8 +10,10 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.router.SoloGroups;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.ConsoleGrpc;
+import io.silkkv.v1.DelayReport;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.ExplainPlacementRequest;
+import io.silkkv.v1.GetDelaysRequest;
 import io.silkkv.v1.GetFiguresRequest;
 import io.silkkv.v1.GetFiguresResponse;
 import io.silkkv.v1.GetNodeStatusRequest;
@@ -21,6 +23,7 @@ import io.silkkv.v1.GetVitalsRequest;
 import io.silkkv.v1.JoinClusterRequest;
 import io.silkkv.v1.JoinClusterResponse;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.PeerHealthGrpc;
 import io.silkkv.v1.PlacementGrpc;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Reason;
@@ -144,6 +147,15 @@ public record PeerClient(NodeChannels channels) implements Peers {
         ConsoleGrpc::newStub,
         seconds,
         (stub, out) -> stub.getVitals(GetVitalsRequest.getDefaultInstance(), out));
+  }
+
+  public CompletableFuture<DelayReport> delays(String nodeId, GetDelaysRequest request) {
+    return call(
+        nodeId,
+        Link.SHORT,
+        PeerHealthGrpc::newStub,
+        SHORT_SECONDS,
+        (stub, out) -> stub.getDelays(request, out));
   }
 
   private <R> CompletableFuture<R> ask(

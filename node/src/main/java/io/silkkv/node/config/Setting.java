@@ -225,6 +225,13 @@ public final class Setting<T> {
           "2s",
           "Disk latency at which leaderships move away; 0: no limit.");
 
+  public static final Setting<Integer> NODE_SLOW_MILLIS =
+      of(
+          "node.slow-millis",
+          millis(0, 60_000),
+          "20ms",
+          "Smallest delay for which a node can be marked slow; 0: nodes are not compared.");
+
   public static final Setting<Boolean> PLACEMENT_AUTOMATIC =
       of("placement.automatic", flag(), "true", "Splits, merges, moves and repairs shards.");
 

@@ -3,6 +3,7 @@ package io.silkkv.node.control;
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.io.IoClass;
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.cluster.ClusterView;
 import io.silkkv.node.cluster.NodeChannels;
@@ -10,6 +11,9 @@ import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.figures.LoadSampler;
+import io.silkkv.node.health.Evacuation;
+import io.silkkv.node.health.HealthMonitor;
+import io.silkkv.node.health.Sensors;
 import io.silkkv.node.member.Coordinator;
 import io.silkkv.node.member.ForegroundPolls;
 import io.silkkv.node.member.GroupChanger;
@@ -39,6 +43,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -62,6 +67,9 @@ public final class ControlPlane implements AutoCloseable {
   /** How long leaders must have stayed where they are before one is moved for balance. */
   private static final Duration LEADERS_CALM = Duration.ofSeconds(10);
 
+  /** How long a slow leader may warm its successor's cache. */
+  private static final Duration SLOW_WARMING = Duration.ofMillis(200);
+
   /**
    * What the configuration says.
    *
@@ -78,6 +86,7 @@ public final class ControlPlane implements AutoCloseable {
       boolean takesTurns,
       int maxWatches,
       int processors,
+      HealthMonitor.Options health,
       RequestPathOptions requests) {}
 
   /**
@@ -97,7 +106,16 @@ public final class ControlPlane implements AutoCloseable {
       Consumer<ShardMap> storeMap,
       Supplier<DiskFigures> disk,
       List<WatchedVolume> volumes,
-      Supplier<List<NodeServices.Traffic>> traffic) {}
+      Supplier<List<NodeServices.Traffic>> traffic) {
+
+    /** Read and written so far. Replication is traffic of the network. */
+    long diskBytes() {
+      return traffic.get().stream()
+          .filter(each -> !each.name().equals(IoClass.REPLICATION.name()))
+          .mapToLong(each -> each.readBytes() + each.writtenBytes())
+          .sum();
+    }
+  }
 
   private final Settings settings;
   private final Storage storage;
@@ -110,6 +128,7 @@ public final class ControlPlane implements AutoCloseable {
   private final CatchUp catchUp;
   private final DiskRoom room;
   private final TurnTaker turns;
+  private final HealthMonitor health;
   private final NodeState state;
   private final NodeServices services;
   private final Placer placer;
@@ -151,7 +170,9 @@ public final class ControlPlane implements AutoCloseable {
     EngineResources io = storage.resources();
     var scheduler = new TurnTaker.Scheduler(io::strain, io::take, io::staggerFlushes);
     turns = new TurnTaker(peerId, maps, peers::recent, scheduler, settings.takesTurns(), nanoTime);
-    state = new NodeState(faults, maps, catchUp, replicas, room, storage.volumes());
+    health = healthMonitor(client, events);
+    state =
+        new NodeState(faults, maps, catchUp, replicas, room, storage.volumes(), health::verdict);
     readiness = new Readiness(peerId, maps, catchUp, state);
     Journal journal = new Journal(events::add, loop.platform().wallClock());
     placer = new Placer(client::figures, journal, LEADERS_CALM, settings.groups(), nanoTime);
@@ -168,6 +189,23 @@ public final class ControlPlane implements AutoCloseable {
             this::refreshMap,
             services::keepsUp);
     watches = WatchService.start(node, settings.maxWatches(), loop.platform());
+  }
+
+  private HealthMonitor healthMonitor(PeerClient client, EventLog events) {
+    var disk =
+        new Sensors.Disk(
+            storage.listener().syncTimes(),
+            storage.disk(),
+            storage::diskBytes,
+            () -> storage.resources().io().deviceRate());
+    return new HealthMonitor(
+        settings.self().nodeId(),
+        settings.health().floorMillis(),
+        new Sensors(disk, settings.health().cpu(), settings.processors()),
+        maps,
+        client,
+        (kind, details) -> events.add(kind, 0, details),
+        loop.platform());
   }
 
   private NodeServices.Identity identity(EventLog events) {
@@ -198,6 +236,7 @@ public final class ControlPlane implements AutoCloseable {
         new PlacementService.Self(settings.self().nodeId(), settings.zone(), settings.given());
     var sampler = new LoadSampler(replicas, services.loads(), loop.nanoTime());
     List<BindableService> all = new ArrayList<>(services.services());
+    all.add(health);
     all.add(watches);
     all.add(watches.historyService());
     all.add(new PlacementService(self, replicas, maps, placer, sampler, services, channels));
@@ -226,6 +265,30 @@ public final class ControlPlane implements AutoCloseable {
         new ForegroundPolls(
             settings.self().nodeId(), maps, peers::recent, services.background().foreground());
     loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
+    watchHealth();
+  }
+
+  private void watchHealth() {
+    Executor lane = loop.lane();
+    var evacuation =
+        new Evacuation(
+            health::verdict,
+            replicas,
+            maps,
+            peers,
+            (group, peerId) ->
+                services
+                    .warm(group.number(), peerId, SLOW_WARMING)
+                    .thenComposeAsync(warm -> group.transferLeadership(peerId), lane),
+            loop.nanoTime());
+    var steps =
+        loop.blocking(
+            "evacuation",
+            Duration.ofSeconds(1),
+            () -> Evacuation.isDue(health.verdict()),
+            evacuation::step);
+    storage.listener().tellAbdications(health::abdicated);
+    health.start(services.background().foreground()::calls, steps::wake);
   }
 
   private MemberTasks.Parts parts() {
@@ -287,6 +350,7 @@ public final class ControlPlane implements AutoCloseable {
   public void leave(long limitMillis) {
     // Nobody may move a leadership here any more.
     state.stopping();
+    health.close();
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     storage.resources().freeFlushes();
     try {
@@ -304,6 +368,7 @@ public final class ControlPlane implements AutoCloseable {
   @Override
   public void close() {
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
+    health.close();
     watches.close();
     services.close();
   }

@@ -2,6 +2,7 @@ package io.silkkv.node.control;
 
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.health.SyncTimes;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
 import java.util.concurrent.atomic.LongAdder;
@@ -14,10 +15,12 @@ public final class NodeListener implements ReplicaListener {
   private final EventLog events;
   private final LongConsumer logSyncs;
   private final LongAdder logWrites = new LongAdder();
+  private final SyncTimes syncTimes = new SyncTimes();
   private volatile LongPredicate expected = group -> false;
   private volatile LongPredicate isShard = id -> true;
   private volatile Runnable whenChanged = () -> {};
   private volatile Runnable whenRosterChanged = () -> {};
+  private volatile Runnable whenAbdicated = () -> {};
 
   /**
    * @param logSyncs told the nanoseconds of each sync of a log; must not block
@@ -48,6 +51,15 @@ public final class NodeListener implements ReplicaListener {
     whenRosterChanged = listener;
   }
 
+  /** From now on this is told when a leader gives up because of its disk; must return fast. */
+  void tellAbdications(Runnable listener) {
+    whenAbdicated = listener;
+  }
+
+  SyncTimes syncTimes() {
+    return syncTimes;
+  }
+
   @Override
   public void fatal(String what, Throwable cause) {
     faults.fatal(what, cause);
@@ -61,6 +73,7 @@ public final class NodeListener implements ReplicaListener {
   @Override
   public void logSynced(long nanos) {
     logSyncs.accept(nanos);
+    syncTimes.add(nanos);
   }
 
   @Override
@@ -89,6 +102,7 @@ public final class NodeListener implements ReplicaListener {
     }
     switch (event.kind()) {
       case SPLIT, ROSTER_CHANGED, LEADER_CHANGED, TRANSFER_ENDED -> whenChanged.run();
+      case ABDICATED -> whenAbdicated.run();
       default -> {}
     }
   }

@@ -3,6 +3,7 @@ package io.silkkv.node.control;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.node.admin.Health;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.health.Verdicts;
 import io.silkkv.node.rpc.NodeHealth;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
@@ -12,6 +13,7 @@ import io.silkkv.raftsm.RepairStatus;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Shard;
+import io.silkkv.v1.HealthStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,6 +30,7 @@ public final class NodeState implements NodeHealth {
   private final ReplicaDirectory replicas;
   private final DiskRoom room;
   private final List<WatchedVolume> volumes;
+  private final Supplier<HealthStatus> verdict;
   private final List<Supplier<Health.Check>> required = new CopyOnWriteArrayList<>();
   private volatile boolean stopping;
 
@@ -37,13 +40,15 @@ public final class NodeState implements NodeHealth {
       CatchUp catchUp,
       ReplicaDirectory replicas,
       DiskRoom room,
-      List<WatchedVolume> volumes) {
+      List<WatchedVolume> volumes,
+      Supplier<HealthStatus> verdict) {
     this.faults = faults;
     this.maps = maps;
     this.catchUp = catchUp;
     this.replicas = replicas;
     this.room = room;
     this.volumes = volumes;
+    this.verdict = verdict;
   }
 
   /** One more condition of readiness: it holds while {@code problem} is empty. */
@@ -109,7 +114,12 @@ public final class NodeState implements NodeHealth {
 
   @Override
   public DiskFigures disk() {
-    return room.own();
+    return verdict().getSlow().equals(Verdicts.DISK) ? room.own().asSlow() : room.own();
+  }
+
+  @Override
+  public HealthStatus verdict() {
+    return verdict.get();
   }
 
   @Override

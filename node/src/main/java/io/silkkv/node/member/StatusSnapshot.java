@@ -3,6 +3,7 @@ package io.silkkv.node.member;
 import io.silkkv.engine.Turns.Standing;
 import io.silkkv.engine.api.Turn;
 import io.silkkv.node.cluster.StatusSource;
+import io.silkkv.node.health.Evacuation;
 import io.silkkv.node.placement.Placer;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
@@ -119,13 +120,18 @@ public final class StatusSnapshot {
     return groups.getOrDefault(number, Map.of()).get(nodeId);
   }
 
-  /** What the nodes that take turns said, by node id. One with a slow disk is no help to others. */
+  /**
+   * What the nodes that take turns said, by node id. One that is slow or cut off is no help to
+   * others.
+   */
   Map<String, Standing> standings() {
     Map<String, Standing> standings = new HashMap<>();
     statuses.forEach(
         (nodeId, status) -> {
           for (Turn turn : Turn.values()) {
-            if (turn.name().equals(status.getTurn().getTurn()) && !status.getDisk().getSlow()) {
+            if (turn.name().equals(status.getTurn().getTurn())
+                && !status.getDisk().getSlow()
+                && !Evacuation.isDue(status.getHealth())) {
               standings.put(nodeId, standing(status, turn));
             }
           }

@@ -2,6 +2,7 @@ package io.silkkv.node.placement;
 
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.Setting;
+import io.silkkv.node.health.Verdicts;
 import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Policy;
@@ -204,8 +205,10 @@ public final class Placer {
                     status.getProcessors(),
                     status.getReady(),
                     status.getDisk().getFull(),
-                    status.getDisk().getSlow(),
-                    seen.recovering.contains(nodeId),
+                    Verdicts.isSlowMachine(status),
+                    seen.recovering.contains(nodeId)
+                        || status.getHealth().getProbation()
+                        || status.getDisk().getSlow(),
                     status.getDisk().getTotalBytes() == 0
                         ? Long.MAX_VALUE
                         : Math.max(

@@ -14,6 +14,7 @@ import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Limits;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.PeerHealthGrpc;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -23,8 +24,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's gRPC server. Calls of {@code silkkv.v1.Kv} run on the event loop that reads them,
- * because they never wait; all other services may, and run on a few threads of their own.
+ * The node's gRPC server. Calls of {@code silkkv.v1.Kv} and {@code silkkv.v1.PeerHealth} run on the
+ * event loop that reads them, because they never wait; all other services may, and run on a few
+ * threads of their own.
  */
 public final class GrpcEndpoint implements AutoCloseable {
   /** Streams of one connection: a client that packs its calls needs one. */
@@ -110,13 +112,15 @@ public final class GrpcEndpoint implements AutoCloseable {
     return Threads.pool(Threads.numbered("silkkv-admin"), OTHER_THREADS, OTHER_QUEUE);
   }
 
-  /** Keeps Kv where it arrives and moves everything else away. */
+  /** Keeps calls that never wait where they arrive, and moves everything else away. */
   private record ByService(Executor otherCalls) implements ServerCallExecutorSupplier {
     @Override
     public <ReqT, RespT> @Nullable Executor getExecutor(
         ServerCall<ReqT, RespT> call, Metadata metadata) {
       String service = call.getMethodDescriptor().getServiceName();
-      return KvGrpc.SERVICE_NAME.equals(service) ? null : otherCalls;
+      return KvGrpc.SERVICE_NAME.equals(service) || PeerHealthGrpc.SERVICE_NAME.equals(service)
+          ? null
+          : otherCalls;
     }
   }
 }

@@ -4,6 +4,7 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.node.storage.WatchedVolume;
 import io.silkkv.router.Shard;
+import io.silkkv.v1.HealthStatus;
 import java.util.List;
 
 /** What the request path asks and tells the node as a whole. Thread-safe; must not block. */
@@ -26,6 +27,11 @@ public interface NodeHealth {
   /** Each of them, if there are several. */
   default List<WatchedVolume> volumes() {
     return List.of();
+  }
+
+  /** How the node compares with its neighbours. */
+  default HealthStatus verdict() {
+    return HealthStatus.getDefaultInstance();
   }
 
   /** A read of a shard met damaged data. The node goes on serving what it can. */

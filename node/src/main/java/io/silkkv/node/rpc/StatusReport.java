@@ -91,6 +91,7 @@ final class StatusReport {
             .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)
             .setFault(health.fault())
+            .setHealth(health.verdict())
             .setTurn(identity.turn().get())
             .setForegroundCallsPerSecond((int) foreground.rateHere())
             .setForegroundPressure(foreground.pressureHere())

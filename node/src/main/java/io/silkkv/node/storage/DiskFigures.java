@@ -19,4 +19,8 @@ public record DiskFigures(
     long probeNanos) {
   /** Before the first look. */
   public static final DiskFigures UNKNOWN = new DiskFigures(0, 0, 0, false, false, 0);
+
+  public DiskFigures asSlow() {
+    return new DiskFigures(totalBytes, freeBytes, reserveBytes, full, true, probeNanos);
+  }
 }

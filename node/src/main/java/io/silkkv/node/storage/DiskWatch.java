@@ -73,7 +73,7 @@ public final class DiskWatch implements AutoCloseable {
   private final FreeSpace space;
 
   @GuardedBy("this")
-  private final SlowDisk slowDisk;
+  private final ProbeLimit probeLimit;
 
   @GuardedBy("this")
   private DiskFigures last = DiskFigures.UNKNOWN;
@@ -128,7 +128,7 @@ public final class DiskWatch implements AutoCloseable {
     this.nanoTime = nanoTime;
     this.probe = new DiskProbe(files, directory.resolve(PROBE_FILE));
     this.space = new FreeSpace(reserveBytes);
-    this.slowDisk = new SlowDisk(TimeUnit.MILLISECONDS.toNanos(slowMillis));
+    this.probeLimit = new ProbeLimit(TimeUnit.MILLISECONDS.toNanos(slowMillis));
     this.thread = Threads.timer("silkkv-disk", 1);
   }
 
@@ -231,14 +231,14 @@ public final class DiskWatch implements AutoCloseable {
     long start = nanoTime.getAsLong();
     synchronized (this) {
       begun = start;
-      slowDisk.begins(start);
+      probeLimit.begins(start);
     }
     try {
       probe.run();
     } finally {
       long end = nanoTime.getAsLong();
       synchronized (this) {
-        slowDisk.ends(end);
+        probeLimit.ends(end);
         begun = 0;
         last =
             new DiskFigures(
@@ -276,7 +276,7 @@ public final class DiskWatch implements AutoCloseable {
   /** What is known now; never waits for the disk. */
   public synchronized DiskFigures figures() {
     long now = nanoTime.getAsLong();
-    boolean slow = slowDisk.isSlow(now);
+    boolean slow = probeLimit.isSlow(now);
     if (slow != last.slow()) {
       LOG.warn("the disk of {} is {} for leaders", directory, slow ? "too slow" : "fast enough");
     }

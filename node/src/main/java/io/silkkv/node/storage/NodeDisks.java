@@ -54,12 +54,18 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
     DiskFigures ofLogs = logs.figures();
     DiskFigures sizes = ofLogs.full() && !ofData.full() ? ofLogs : ofData;
     List<DiskFigures> more = sizes.full() ? List.of() : further().map(DiskWatch::figures).toList();
+    long slowProbe =
+        volumes.stream()
+            .filter(WatchedVolume::slowsReads)
+            .mapToLong(volume -> volume.watch().figures().probeNanos())
+            .max()
+            .orElse(-1);
     return new DiskFigures(
         sizes.totalBytes() + more.stream().mapToLong(DiskFigures::totalBytes).sum(),
         sizes.freeBytes() + more.stream().mapToLong(DiskFigures::freeBytes).sum(),
         sizes.reserveBytes() + more.stream().mapToLong(DiskFigures::reserveBytes).sum(),
         sizes.full(),
-        ofData.slow() || ofLogs.slow() || volumes.stream().anyMatch(WatchedVolume::slowsReads),
-        Math.max(ofData.probeNanos(), ofLogs.probeNanos()));
+        ofData.slow() || ofLogs.slow() || slowProbe >= 0,
+        Math.max(slowProbe, Math.max(ofData.probeNanos(), ofLogs.probeNanos())));
   }
 }

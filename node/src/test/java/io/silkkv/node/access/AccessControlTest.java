@@ -74,6 +74,7 @@ class AccessControlTest {
       root - /slow /console/admin
       watcher - /console/cluster /console/shards
       node silkkv.v1.Console/ GetVitals
+      node silkkv.v1.PeerHealth/ GetDelays
       nobody grpc.health.v1.Health/ Check Watch
       nobody grpc.reflection.v1.ServerReflection/ ServerReflectionInfo
       ann silkkv.v1.Kv/ Get BatchGet Write Commit SnapshotGet Scan Stream

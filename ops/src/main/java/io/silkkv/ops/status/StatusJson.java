@@ -56,6 +56,7 @@ public final class StatusJson {
     if (status != null) {
       item.addProperty("uptime_millis", status.getUptimeMillis());
       item.addProperty("version", status.getVersion());
+      HealthText.addTo(item, status);
       if (status.getVolumesCount() > 0) {
         item.add("volumes", VolumeTable.json(status));
       }

@@ -61,6 +61,7 @@ public final class StatusText {
         Stream.of(
                 placement,
                 fullDisks(),
+                HealthText.notes(status),
                 garbage(),
                 regrowth(),
                 groupChanges(),
@@ -147,7 +148,9 @@ public final class StatusText {
           node.nodeId(),
           node.address(),
           node.httpAddress(),
-          ClusterStatus.state(entry.getValue()) + (node.draining() ? ", draining" : ""),
+          ClusterStatus.state(entry.getValue())
+              + (answer == null ? "" : HealthText.marks(answer))
+              + (node.draining() ? ", draining" : ""),
           answer == null ? "-" : upTime(answer.getUptimeMillis()),
           map.all().stream()
               .filter(shard -> status.leader(shard.groupNumber()).equals(node.nodeId()))

@@ -91,6 +91,22 @@ class ClusterStatusTest {
   }
 
   @Test
+  void aSlowNodeAndACutLinkAreNamedWithoutChangingTheExitCode() {
+    ShardMap map = cluster(2, 1);
+    n1.getHealthBuilder().addCutOffFrom("n2");
+    n2.getHealthBuilder().setSlow("cpu").setDetail("timers are late");
+
+    assertThat(StatusText.of(status(map), false))
+        .contains(
+            "ready, slow cpu",
+            "ready, cut link",
+            "n2 is slow and gives up its leaderships: timers are late",
+            "n1 cannot reach n2");
+    assertThat(StatusJson.of(status(map))).contains("timers are late", "cut_off_from");
+    assertThat(status(map).healthy()).isTrue();
+  }
+
+  @Test
   void nodesThatReportNoGroupsLookTheSame() {
     ShardMap map = cluster(2, 2);
     List<String> expected = lines(map, false);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Decides when {@link LeaderBalance} is followed. */
 final class Leaders {
@@ -37,28 +38,42 @@ final class Leaders {
    */
   boolean evacuate() {
     Map<Long, String> leaders = leaders();
-    Set<String> able = round.nodes.saying(NodeFigures::ready);
     List<Move> fresh = new ArrayList<>();
     List<Move> refused = new ArrayList<>();
-    Move move = LeaderBalance.next(round.map(), leaders, able, slow);
-    while (move != null && mustLeave(move.fromNode()) && fresh.size() < LEAVE_AT_ONCE) {
+    Move move = nextToLeave(leaders);
+    while (move != null && fresh.size() < LEAVE_AT_ONCE) {
       (round.watch.refused(group(move), move.fromNode()) ? refused : fresh).add(move);
       leaders.put(move.shardId(), move.toNode());
-      move = LeaderBalance.next(round.map(), leaders, able, slow);
+      move = nextToLeave(leaders);
     }
     List<Move> moves = fresh.isEmpty() ? refused : fresh;
     for (Move each : moves.subList(0, Math.min(LEAVE_AT_ONCE, moves.size()))) {
       String from = each.fromNode();
-      take(each, slow.contains(from) ? from + " has a slow disk" : from + " is being drained");
+      take(each, slow.contains(from) ? from + " is slow" : from + " is being drained");
     }
     return !moves.isEmpty();
   }
 
-  /** Evens the leaderships of a calm cluster. A node that stays silent is part of the calm. */
+  /** To a node that is recovering only if no other can take it. */
+  private @Nullable Move nextToLeave(Map<Long, String> leaders) {
+    Set<String> fit = round.nodes.saying(node -> node.ready() && !node.recovering());
+    Set<String> ready = round.nodes.saying(NodeFigures::ready);
+    for (Set<String> able : fit.equals(ready) ? List.of(fit) : List.of(fit, ready)) {
+      Move move = LeaderBalance.next(round.map(), leaders, able, slow);
+      if (move != null && mustLeave(move.fromNode())) {
+        return move;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Evens the leaderships of a calm cluster. A node that stays silent or slow is part of the calm.
+   */
   void spread() {
     Duration calm = round.settings.leaderCalm();
     if (unchanged.compareTo(calm) < 0
-        || !round.nodes.saying(node -> node.slow() || !node.ready()).isEmpty()
+        || !round.nodes.saying(node -> !node.ready()).isEmpty()
         || !round.nodes.silentFor(Duration.ZERO).equals(round.nodes.silentFor(calm))
         || !round.map().handovers().isEmpty()) {
       return;

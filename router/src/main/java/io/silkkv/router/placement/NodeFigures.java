@@ -8,8 +8,9 @@ package io.silkkv.router.placement;
  * @param processors 0 when unknown
  * @param ready whether its replicas have caught up since its start
  * @param full whether its disk refuses writes
- * @param slow whether its disk is too slow to lead
- * @param recovering whether it is catching up on compactions, and should get no lead for now
+ * @param slow whether it is too slow to lead
+ * @param recovering whether it is catching up on compactions or was slow lately, and should get no
+ *     lead for now
  * @param freeBytes {@link Long#MAX_VALUE} when unknown
  */
 public record NodeFigures(

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 /** In virtual time; milliseconds. */
-class SlowDiskTest {
+class ProbeLimitTest {
   private static final long MILLI = 1_000_000;
 
-  private final SlowDisk disk = new SlowDisk(1_000 * MILLI);
+  private final ProbeLimit disk = new ProbeLimit(1_000 * MILLI);
   private long now = 5_000;
   private int changes;
   private boolean before;
@@ -101,7 +101,7 @@ class SlowDiskTest {
 
   @Test
   void withoutALimitNothingIsSlow() {
-    SlowDisk trusted = new SlowDisk(0);
+    ProbeLimit trusted = new ProbeLimit(0);
     trusted.begins(0);
     assertThat(trusted.isSlow(Long.MAX_VALUE / 2)).isFalse();
   }

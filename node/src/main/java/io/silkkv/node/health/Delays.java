@@ -1,0 +1,74 @@
+package io.silkkv.node.health;
+
+import io.silkkv.v1.PeakDelay;
+import java.util.Arrays;
+
+/**
+ * The last 15 seconds of one delay, in milliseconds. A node is judged by the part that its own load
+ * does not explain, and reports the whole to others. Both choices favour the verdict "healthy". Not
+ * thread-safe.
+ */
+final class Delays {
+  private static final int RECENT = 5;
+  private static final int LASTING = 30;
+
+  /** Ways to be slow. Each needs several samples, so that one hiccup is none of them. */
+  enum Pattern {
+    STEADY(RECENT, 4, 1),
+    /** For round trips: a busy peer delays many of them, but a slow link delays all. */
+    UNBROKEN(RECENT, RECENT, 1),
+    FITS(LASTING, 5, 4),
+    LONG_FITS(LASTING, 3, 8),
+    /** For disk probes, each of which shows in several samples. */
+    FREQUENT(LASTING, 12, 4);
+
+    final int window;
+    private final int needed;
+
+    /** The least delay that counts, as a multiple of the configured one. */
+    final int floors;
+
+    Pattern(int window, int needed, int floors) {
+      this.window = window;
+      this.needed = needed;
+      this.floors = floors;
+    }
+
+    int of(PeakDelay peak) {
+      return window == RECENT ? peak.getRecentMillis() : peak.getLastingMillis();
+    }
+  }
+
+  // The newest sample is first.
+  private final int[] measured = new int[LASTING];
+  private final int[] unexplained = new int[LASTING];
+  private final int[] sorted = new int[LASTING];
+
+  void add(int millis, int explainedMillis) {
+    push(measured, millis);
+    push(unexplained, Math.max(0, millis - explainedMillis));
+  }
+
+  private static void push(int[] samples, int value) {
+    System.arraycopy(samples, 0, samples, 1, samples.length - 1);
+    samples[0] = value;
+  }
+
+  /** The unexplained delay that as many samples reach as the pattern needs. */
+  int level(Pattern pattern) {
+    return highest(unexplained, pattern.window, pattern.needed);
+  }
+
+  PeakDelay peak() {
+    return PeakDelay.newBuilder()
+        .setRecentMillis(highest(measured, RECENT, 2))
+        .setLastingMillis(highest(measured, LASTING, 2))
+        .build();
+  }
+
+  private int highest(int[] samples, int window, int rank) {
+    System.arraycopy(samples, 0, sorted, 0, window);
+    Arrays.sort(sorted, 0, window);
+    return sorted[window - rank];
+  }
+}

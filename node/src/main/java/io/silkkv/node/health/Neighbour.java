@@ -1,0 +1,100 @@
+package io.silkkv.node.health;
+
+import io.silkkv.node.health.Delays.Pattern;
+import io.silkkv.node.runtime.Probation;
+import io.silkkv.v1.DelayReport;
+
+/** What this node knows of another one, and of the link to it. Not thread-safe. */
+final class Neighbour {
+  /** Samples in a row after which a link counts as working, or as silent. */
+  private static final int STREAK = 6;
+
+  /** Samples for which a report stays valid. */
+  private static final int FRESH = 3;
+
+  final String nodeId;
+  final Delays roundTrips = new Delays();
+  private final Probation cut = new Probation();
+
+  private DelayReport report = DelayReport.getDefaultInstance();
+  private int roundTrip = Sample.NONE;
+  private long answered;
+  private long silent;
+  private boolean mended;
+
+  Neighbour(String nodeId) {
+    this.nodeId = nodeId;
+  }
+
+  void heard(DelayReport answer, int millis) {
+    report = answer;
+    roundTrip = Math.max(roundTrip, millis);
+  }
+
+  /** Ends a sample. Silence means nothing unless the neighbour was asked. */
+  void sample(boolean asked, int explainedMillis) {
+    boolean heard = roundTrip != Sample.NONE;
+    answered = heard ? answered + 1 : 0;
+    silent = heard || !asked ? 0 : silent + 1;
+    mended |= answers();
+    roundTrips.add(Math.max(0, roundTrip), explainedMillis);
+    roundTrip = Sample.NONE;
+    if (!asked || silent >= FRESH) {
+      report = DelayReport.getDefaultInstance();
+    }
+  }
+
+  /** Empty unless it is fresh. */
+  DelayReport report() {
+    return report;
+  }
+
+  boolean isMarked() {
+    return !report.getHealth().getSlow().isEmpty();
+  }
+
+  boolean answers() {
+    return answered >= STREAK;
+  }
+
+  void foundCut(long now) {
+    cut.fault(now);
+    mended = false;
+  }
+
+  boolean wasCutLately(long now) {
+    return cut.holds(now);
+  }
+
+  boolean isCut(long now) {
+    return !mended && cut.holds(now);
+  }
+
+  boolean isSilent() {
+    return silent >= STREAK;
+  }
+
+  /** Its delay to compare with that of node {@code self}; {@link Sample#NONE} when unknown. */
+  int delay(Signal signal, Pattern pattern, String self) {
+    if (!report.hasHealth()) {
+      return Sample.NONE;
+    }
+    return switch (signal) {
+      case TIMER -> pattern.of(report.getTimer());
+      case LOG_SYNC -> pattern.of(report.getLogSync());
+      case DISK_PROBE -> pattern.of(report.getDiskProbe());
+      case ROUND_TRIP -> medianRoundTrip(pattern, self);
+    };
+  }
+
+  /** Not the best one: a neighbour in its own zone says nothing about links between zones. */
+  private int medianRoundTrip(Pattern pattern, String except) {
+    int[] millis =
+        report.getRoundTripsMap().entrySet().stream()
+            .filter(link -> !link.getKey().equals(except))
+            .mapToInt(link -> pattern.of(link.getValue()))
+            .sorted()
+            .toArray();
+    return millis.length == 0 ? Sample.NONE : millis[millis.length / 2];
+  }
+}

@@ -1,0 +1,25 @@
+package io.silkkv.node.health;
+
+/**
+ * What a node has measured of itself in half a second. Delays are in milliseconds.
+ *
+ * @param timer how late its timer fired on average
+ * @param pause how late it fired at most
+ * @param logSync duration of the log syncs that ended; {@link #NONE} without any
+ * @param diskProbe duration of the last probe, or of the one under way
+ * @param overLimit whether a volume exceeds {@code node.disk-slow-millis}
+ */
+record Sample(int timer, int pause, int logSync, int diskProbe, boolean overLimit, Load load) {
+  static final int NONE = -1;
+
+  /**
+   * Work that causes delays on a healthy node too.
+   *
+   * @param disk the node uses much of its disk's bandwidth
+   * @param process it uses much of its processors
+   * @param machine the machine has next to no idle CPU
+   */
+  record Load(boolean disk, boolean process, boolean machine) {
+    static final Load LIGHT = new Load(false, false, false);
+  }
+}

@@ -1,0 +1,107 @@
+package io.silkkv.node.health;
+
+import io.silkkv.engine.scheduler.CpuClock;
+import io.silkkv.node.storage.DiskFigures;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/** Turns a node's counters into {@link Sample}s. Never waits for a disk. Not thread-safe. */
+public final class Sensors {
+  /** From this share of a disk or of the processors on, a node's own work causes delays. */
+  private static final double LOADED = 0.25;
+
+  /** A quota below one core shows as one processor, and using it up is no excuse. */
+  private static final double LEAST_CORES = 0.5;
+
+  /** With a smaller idle share of the node's processors, threads queue for them. */
+  private static final double SATURATED = 0.1;
+
+  /** Bytes per second that any healthy disk carries. */
+  private static final double LEAST_BANDWIDTH = 8e6;
+
+  private static final long MOST_MILLIS = TimeUnit.HOURS.toMillis(1);
+
+  /**
+   * The node's disks.
+   *
+   * @param bytes read and written since the start
+   * @param bandwidth in bytes per second; 0 when unknown
+   */
+  public record Disk(
+      SyncTimes syncs, Supplier<DiskFigures> figures, LongSupplier bytes, LongSupplier bandwidth) {}
+
+  private final Disk disk;
+  private final CpuClock cpu;
+  private final int processors;
+
+  // Of the sample under way.
+  private long lateNanos;
+  private long latestNanos;
+  private long ticks;
+
+  // As of the last sample.
+  private long bytes;
+  private long usedNanos;
+  private long idleNanos = -1;
+  private double highestRate = LEAST_BANDWIDTH;
+
+  public Sensors(Disk disk, CpuClock cpu, int processors) {
+    this.disk = disk;
+    this.cpu = cpu;
+    this.processors = processors;
+    this.bytes = disk.bytes().getAsLong();
+  }
+
+  static int millis(long nanos) {
+    return (int) Math.min(MOST_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanos));
+  }
+
+  /** A tick of the timer was served this late. */
+  void ticked(long late) {
+    lateNanos += late;
+    latestNanos = Math.max(latestNanos, late);
+    ticks++;
+  }
+
+  /**
+   * Ends a sample.
+   *
+   * @param nanos its length
+   * @param withMachine whether to ask for the machine's idle time, which reads a file of the kernel
+   */
+  Sample sample(long nanos, boolean withMachine) {
+    DiskFigures figures = disk.figures().get();
+    Sample sample =
+        new Sample(
+            millis(lateNanos / Math.max(1, ticks)),
+            millis(latestNanos),
+            disk.syncs().takeMillis(),
+            // A full disk is not probed.
+            figures.full() ? 0 : millis(figures.probeNanos()),
+            figures.slow(),
+            load(nanos, withMachine));
+    lateNanos = 0;
+    latestNanos = 0;
+    ticks = 0;
+    return sample;
+  }
+
+  private Sample.Load load(long nanos, boolean withMachine) {
+    long moved = disk.bytes().getAsLong();
+    long used = cpu.process().getAsLong();
+    long idle = withMachine ? cpu.idle().getAsLong() : -1;
+    double rate = (moved - bytes) * 1e9 / nanos;
+    highestRate = Math.max(highestRate, rate);
+    double bandwidth = (double) disk.bandwidth().getAsLong();
+    Sample.Load load =
+        new Sample.Load(
+            rate >= LOADED * (bandwidth > 0 ? bandwidth : highestRate),
+            used - usedNanos >= Math.max(LEAST_CORES, LOADED * processors) * nanos,
+            idle >= 0 && idleNanos >= 0 && idle - idleNanos < SATURATED * processors * nanos);
+    bytes = moved;
+    usedNanos = used;
+    idleNanos = idle;
+    return load;
+  }
+}

@@ -1,0 +1,26 @@
+package io.silkkv.node.health;
+
+import io.silkkv.node.health.Delays.Pattern;
+import java.util.List;
+
+/** The delays that nodes compare. A lack of CPU raises all of them, so its signal comes first. */
+enum Signal {
+  TIMER("cpu", "timers are late by", Pattern.STEADY, Pattern.FITS, Pattern.LONG_FITS),
+  LOG_SYNC(Verdicts.DISK, "log syncs take", Pattern.STEADY, Pattern.FITS, Pattern.LONG_FITS),
+  DISK_PROBE(Verdicts.DISK, "disk probes take", Pattern.FREQUENT),
+  ROUND_TRIP(Verdicts.NETWORK, "round trips take", Pattern.UNBROKEN, Pattern.FITS);
+
+  static final List<Signal> ALL = List.of(values());
+
+  final String reason;
+  final String phrase;
+
+  @SuppressWarnings("ImmutableEnumChecker") // List.of is immutable.
+  final List<Pattern> patterns;
+
+  Signal(String reason, String phrase, Pattern... patterns) {
+    this.reason = reason;
+    this.phrase = phrase;
+    this.patterns = List.of(patterns);
+  }
+}

@@ -1,0 +1,29 @@
+package io.silkkv.node.health;
+
+import io.silkkv.v1.NodeStatus;
+import java.util.List;
+
+/** Reads the verdict on a node's health from its status. */
+public final class Verdicts {
+  /** The reason of a node whose disk is slow. */
+  public static final String DISK = "disk";
+
+  static final String NETWORK = "network";
+
+  /** All values of {@code HealthStatus.slow}. */
+  public static final List<String> REASONS = List.of("cpu", DISK, NETWORK);
+
+  private Verdicts() {}
+
+  /**
+   * Whether its disk or CPU is slow, so that it should get no more work. A slow network does not
+   * count: a node in a distant zone still needs replicas. A node of an older release only judges
+   * its disk.
+   */
+  public static boolean isSlowMachine(NodeStatus node) {
+    String reason = node.getHealth().getSlow();
+    return node.hasHealth()
+        ? !reason.isEmpty() && !reason.equals(NETWORK)
+        : node.getDisk().getSlow();
+  }
+}

@@ -1,0 +1,264 @@
+package io.silkkv.node.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.v1.DelayReport;
+import io.silkkv.v1.HealthStatus;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Judges that hear each other, in virtual time and with random noise. */
+class JudgeTest {
+  @RegisterExtension final Seeded seeded = new Seeded();
+
+  private final List<Node> nodes = new ArrayList<>();
+  private final Set<String> everMarked = new TreeSet<>();
+  private RandomGenerator random;
+  private long now;
+  private Node a;
+  private Node b;
+  private Node c;
+
+  private final class Node {
+    final String id;
+    final Judge judge;
+    final Map<String, Integer> delays = new HashMap<>();
+    final Set<String> unreachable = new TreeSet<>();
+    Sample.Load load = Sample.Load.LIGHT;
+    DelayReport report = DelayReport.getDefaultInstance();
+    int zone;
+
+    Node(String id, int floorMillis) {
+      this.id = id;
+      this.judge = new Judge(id, floorMillis);
+    }
+
+    int delay(String kind) {
+      return (int) (delays.getOrDefault(kind, 0) * random.nextDouble(0.8, 1.2)) + random.nextInt(3);
+    }
+
+    void round() {
+      int cpu = delay("cpu");
+      for (Node other : nodes) {
+        if (!unreachable.contains(other.id) && !other.unreachable.contains(id)) {
+          int link = delay("network") + other.delay("network") + (zone == other.zone ? 0 : 60);
+          judge.heard(other.id, other.report, link + cpu + other.delay("cpu"));
+        }
+      }
+      int disk = delay("disk") + cpu;
+      int probe = disk + delay("probe");
+      report = judge.judge(now, new Sample(cpu, 2 * cpu, disk, probe, probe > 2_000, load), true);
+    }
+
+    HealthStatus health() {
+      return report.getHealth();
+    }
+  }
+
+  @BeforeEach
+  void threeWarmNodes() {
+    random = seeded.random();
+    now = random.nextLong();
+    start(3, 20);
+    run(15);
+  }
+
+  private void start(int count, int floorMillis) {
+    nodes.clear();
+    for (int i = 0; i < count; i++) {
+      nodes.add(random.nextInt(i + 1), new Node("n" + i, floorMillis));
+    }
+    for (Node node : nodes) {
+      node.judge.compareWith(
+          nodes.stream().map(n -> n.id).filter(id -> !id.equals(node.id)).toList());
+    }
+    a = nodes.get(0);
+    b = nodes.get(1);
+    c = nodes.get(2);
+  }
+
+  private void run(double seconds) {
+    for (int i = 0; i < 2 * seconds; i++) {
+      now += Judge.PERIOD.toNanos();
+      nodes.forEach(Node::round);
+      everMarked.addAll(marked());
+      assertThat(2 * marked().size()).isLessThanOrEqualTo(nodes.size());
+    }
+  }
+
+  private List<String> marked() {
+    return nodes.stream().filter(n -> !n.health().getSlow().isEmpty()).map(n -> n.id).toList();
+  }
+
+  private void suffer(Node node, String kind, int millis, double seconds) {
+    node.delays.put(kind, millis);
+    run(seconds);
+    node.delays.clear();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cpu", "disk", "network"})
+  void aSteadilySlowNodeIsMarkedSoonAndUntilItHasBeenHealthyForAWhile(String reason) {
+    suffer(a, reason, 60, 2.5);
+    assertThat(a.health().getSlow()).isEqualTo(reason);
+    suffer(a, reason, 60, 100);
+    run(29);
+    assertThat(a.health().getSlow()).isEqualTo(reason);
+    run(16);
+    assertThat(a.health()).isEqualTo(HealthStatus.getDefaultInstance());
+    assertThat(everMarked).containsExactly(a.id);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cpu", "disk", "network"})
+  void fitsCountButRareHiccupsDoNot(String reason) {
+    for (int i = 0; i < 10; i++) {
+      suffer(a, reason, 900, 1);
+      run(15);
+    }
+    assertThat(everMarked).isEmpty();
+    for (int i = 0; i < 5; i++) {
+      suffer(a, reason, 200, 0.5);
+      run(2);
+    }
+    assertThat(a.health().getSlow()).isEqualTo(reason);
+    assertThat(a.health().getDetail()).contains("in fits");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cpu,100", "disk,100", "network,100"})
+  void aSlowMajorityIsNotMarked(String reason, int millis) {
+    a.delays.put(reason, millis);
+    b.delays.put(reason, millis);
+    run(60);
+    suffer(c, reason, millis, 60);
+    assertThat(everMarked).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cpu,70", "disk,1000", "network,150"})
+  void delaysThatANodesOwnLoadExplainsDoNotCount(String reason, int millis) {
+    a.load = new Sample.Load(true, true, true);
+    suffer(a, reason, millis, 60);
+    assertThat(everMarked).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"cpu", "disk", "network"})
+  void slownessThatFollowsTheLeadMovesItOnlyOnce(String reason) {
+    suffer(a, reason, 120, 3);
+    for (int peak = 0; peak < 20; peak++) {
+      suffer(b, reason, 120, 60);
+      assertThat(b.health().getProbation()).isFalse();
+      run(60);
+    }
+    assertThat(everMarked).containsExactly(a.id);
+    suffer(b, reason, 1_200, 3);
+    assertThat(marked()).containsExactly(b.id);
+  }
+
+  @Test
+  void aRecoveredNodeLeavesItsMarkToTheNextButStaysOnProbation() {
+    suffer(a, "disk", 50, 30);
+    suffer(b, "disk", 50, 5);
+    assertThat(marked()).containsExactly(b.id);
+    assertThat(a.health().getProbation()).isTrue();
+  }
+
+  @Test
+  void aSlowDataVolumeCountsBesideAQuickLog() {
+    suffer(a, "probe", 200, 6);
+    assertThat(a.health().getSlow()).isEqualTo("disk");
+  }
+
+  @Test
+  void threeLongFitsAreEnough() {
+    for (int i = 0; i < 3; i++) {
+      run(5);
+      suffer(a, "disk", 600, 0.5);
+    }
+    assertThat(marked()).containsExactly(a.id);
+  }
+
+  @Test
+  void theLimitOfTheDiskHoldsAmongNodesThatDoNotReport() {
+    a.unreachable.addAll(List.of(b.id, c.id));
+    suffer(a, "disk", 5_000, 3);
+    assertThat(marked()).containsExactly(a.id);
+  }
+
+  @Test
+  void aColdProcessIsNotJudged() {
+    start(3, 20);
+    suffer(a, "cpu", 300, 10);
+    run(20);
+    assertThat(everMarked).isEmpty();
+  }
+
+  @Test
+  void withoutComparisonOnlyTheLimitOfTheDiskCounts() {
+    start(3, 0);
+    suffer(a, "disk", 500, 60);
+    assertThat(everMarked).isEmpty();
+    suffer(a, "disk", 5_000, 0.5);
+    assertThat(a.health().getSlow()).isEqualTo("disk");
+  }
+
+  @Test
+  void distantZonesAreNoFault() {
+    start(5, 20);
+    nodes.forEach(node -> node.zone = nodes.indexOf(node) / 2);
+    run(60);
+    assertThat(everMarked).isEmpty();
+  }
+
+  @Test
+  void bothEndsNameACutLinkButNobodyADeadNode() {
+    a.unreachable.addAll(List.of(b.id, c.id));
+    run(20);
+    assertThat(nodes).noneMatch(node -> node.health().getProbation());
+    a.unreachable.remove(c.id);
+    run(4);
+    assertThat(a.health().getCutOffFromList()).containsExactly(b.id);
+    assertThat(b.health().getCutOffFromList()).containsExactly(a.id);
+    a.unreachable.clear();
+    run(3);
+    assertThat(a.health()).isEqualTo(HealthStatus.newBuilder().setProbation(true).build());
+    assertThat(everMarked).isEmpty();
+  }
+
+  @Test
+  void anAbdicationKeepsLeadsAwayForAWhile() {
+    a.judge.abdicated(now);
+    run(29);
+    assertThat(a.health().getProbation()).isTrue();
+    run(1);
+    assertThat(a.health().getProbation()).isFalse();
+    assertThat(a.judge.isSuspect()).isFalse();
+  }
+
+  @Test
+  void randomFaultsNeverMarkAMajorityAndLeaveNoTrace() {
+    start(random.nextInt(3, 8), 20);
+    for (int i = 0; i < 100; i++) {
+      Node node = nodes.get(random.nextInt(nodes.size()));
+      node.delays.clear();
+      node.delays.put(Verdicts.REASONS.get(random.nextInt(3)), 1 << random.nextInt(13));
+      run(random.nextInt(10));
+    }
+    nodes.forEach(node -> node.delays.clear());
+    run(1_000);
+    assertThat(nodes).noneMatch(node -> node.health().getProbation());
+  }
+}

@@ -1,0 +1,26 @@
+# For promtool test rules. A fault of n1 lasts, and one of n2 passes.
+rule_files: [../../../dashboards/alerts.yaml]
+evaluation_interval: 15s
+tests:
+  - interval: 15s
+    input_series:
+      - {series: 'silkkv_node_slow{instance="n1", reason="cpu"}', values: 1+0x8}
+      - {series: 'silkkv_node_slow{instance="n1", reason="disk"}', values: 0+0x8}
+      - {series: 'silkkv_node_slow{instance="n2", reason="disk"}', values: 0+0x5 1 1 1}
+      - {series: 'silkkv_node_cut_links{instance="n1"}', values: 2+0x8}
+      - {series: 'silkkv_node_cut_links{instance="n2"}', values: 1 1 1 0+0x5}
+    alert_rule_test:
+      - alertname: NodeSlow
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {instance: n1, reason: cpu, severity: warning}
+            exp_annotations:
+              summary: "n1 is slower than the other nodes: cpu"
+              runbook: docs/runbooks.md#nodeslow
+      - alertname: LinkCut
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {instance: n1, severity: warning}
+            exp_annotations:
+              summary: n1 cannot reach a node that others can reach
+              runbook: docs/runbooks.md#linkcut

@@ -165,7 +165,7 @@ public final class Coordinator {
               if (inForce) {
                 placer.accepted(plan);
               }
-              return inForce ? moveLeaders(plan) : done();
+              return inForce ? moveLeaders(plan, snapshot) : done();
             })
         .thenCompose(none -> raise(map, snapshot.statuses()));
   }
@@ -220,10 +220,12 @@ public final class Coordinator {
     return writer.change(now -> FeatureLevels.raised(now, statuses)).thenAccept(this::hint);
   }
 
-  private CompletableFuture<Void> moveLeaders(Plan plan) {
+  private CompletableFuture<Void> moveLeaders(Plan plan, StatusSnapshot snapshot) {
+    // These transfer their leads themselves, and a second transfer would race with theirs.
+    Set<String> marked = snapshot.nodes(status -> !status.getHealth().getSlow().isEmpty());
     CompletableFuture<Void> all = done();
     for (Step step : plan.steps()) {
-      if (step instanceof Step.Lead lead) {
+      if (step instanceof Step.Lead lead && !marked.contains(lead.from())) {
         all =
             all.thenAcceptBoth(
                 peers.transferLeadership(plan.next().node(lead.from()), lead.shardId(), lead.to()),

@@ -53,19 +53,24 @@ public record NodeDisks(DiskWatch data, DiskWatch logs, List<WatchedVolume> volu
     DiskFigures ofData = data.figures();
     DiskFigures ofLogs = logs.figures();
     DiskFigures sizes = ofLogs.full() && !ofData.full() ? ofLogs : ofData;
-    List<DiskFigures> more = sizes.full() ? List.of() : further().map(DiskWatch::figures).toList();
-    long slowProbe =
-        volumes.stream()
-            .filter(WatchedVolume::slowsReads)
-            .mapToLong(volume -> volume.watch().figures().probeNanos())
-            .max()
-            .orElse(-1);
-    return new DiskFigures(
-        sizes.totalBytes() + more.stream().mapToLong(DiskFigures::totalBytes).sum(),
-        sizes.freeBytes() + more.stream().mapToLong(DiskFigures::freeBytes).sum(),
-        sizes.reserveBytes() + more.stream().mapToLong(DiskFigures::reserveBytes).sum(),
-        sizes.full(),
-        ofData.slow() || ofLogs.slow() || slowProbe >= 0,
-        Math.max(slowProbe, Math.max(ofData.probeNanos(), ofLogs.probeNanos())));
+    long total = sizes.totalBytes();
+    long free = sizes.freeBytes();
+    long reserve = sizes.reserveBytes();
+    boolean slow = ofData.slow() || ofLogs.slow();
+    long probeNanos = Math.max(ofData.probeNanos(), ofLogs.probeNanos());
+    for (int i = 1; i < volumes.size(); i++) {
+      WatchedVolume volume = volumes.get(i);
+      DiskFigures more = volume.watch().figures();
+      if (!sizes.full() && volume.takesTables()) {
+        total += more.totalBytes();
+        free += more.freeBytes();
+        reserve += more.reserveBytes();
+      }
+      if (volume.slowsReads()) {
+        slow = true;
+        probeNanos = Math.max(probeNanos, more.probeNanos());
+      }
+    }
+    return new DiskFigures(total, free, reserve, sizes.full(), slow, probeNanos);
   }
 }

@@ -345,6 +345,16 @@ public final class EngineResources implements AutoCloseable {
     return io.figures();
   }
 
+  /** A clock of the CPU time that this process has used, in nanoseconds; below 0 when unknown. */
+  public static LongSupplier processCpuClock() {
+    return CpuClock.system().process();
+  }
+
+  /** A clock of the idle time of this machine's CPUs, in nanoseconds; below 0 when unknown. */
+  public static LongSupplier idleCpuClock() {
+    return CpuClock.system().idle();
+  }
+
   /** Figures of this moment. */
   public Usage usage() {
     return new Usage(

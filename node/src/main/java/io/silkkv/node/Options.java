@@ -1,15 +1,16 @@
 package io.silkkv.node;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.IoPolicy;
 import io.silkkv.engine.io.DirectIo;
-import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.control.ControlPlane;
 import io.silkkv.node.health.HealthMonitor;
+import io.silkkv.node.health.Sensors;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.rpc.RequestPathOptions;
 import io.silkkv.node.storage.DataDirectory;
@@ -95,7 +96,9 @@ final class Options {
         config.get(Setting.IO_TURNS) && config.ioPolicy() instanceof IoPolicy.Silk,
         config.get(Setting.WATCH_MAX_WATCHES),
         config.capacity().processors(),
-        new HealthMonitor.Options(config.get(Setting.NODE_SLOW_MILLIS), CpuClock.system()),
+        new HealthMonitor.Options(
+            config.get(Setting.NODE_SLOW_MILLIS),
+            new Sensors.Cpu(EngineResources.processCpuClock(), EngineResources.idleCpuClock())),
         rpc(config));
   }
 

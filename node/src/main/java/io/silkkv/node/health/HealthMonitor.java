@@ -1,7 +1,6 @@
 package io.silkkv.node.health;
 
 import io.grpc.stub.StreamObserver;
-import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.runtime.PeriodicTask;
@@ -43,7 +42,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
    *
    * @param floorMillis the least delay that can make it slow; 0 turns the comparison off
    */
-  public record Options(int floorMillis, CpuClock cpu) {}
+  public record Options(int floorMillis, Sensors.Cpu cpu) {}
 
   private final String nodeId;
   private final ShardMapHolder maps;

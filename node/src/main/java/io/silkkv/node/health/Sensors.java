@@ -1,6 +1,5 @@
 package io.silkkv.node.health;
 
-import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.node.storage.DiskFigures;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -31,8 +30,11 @@ public final class Sensors {
   public record Disk(
       SyncTimes syncs, Supplier<DiskFigures> figures, LongSupplier bytes, LongSupplier bandwidth) {}
 
+  /** Nanoseconds of CPU that the process has used, and the machine left idle; below 0: unknown. */
+  public record Cpu(LongSupplier process, LongSupplier idle) {}
+
   private final Disk disk;
-  private final CpuClock cpu;
+  private final Cpu cpu;
   private final int processors;
 
   // Of the sample under way.
@@ -46,7 +48,7 @@ public final class Sensors {
   private long idleNanos = -1;
   private double highestRate = LEAST_BANDWIDTH;
 
-  public Sensors(Disk disk, CpuClock cpu, int processors) {
+  public Sensors(Disk disk, Cpu cpu, int processors) {
     this.disk = disk;
     this.cpu = cpu;
     this.processors = processors;

@@ -2,7 +2,6 @@ package io.silkkv.node.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.node.storage.DiskFigures;
 import org.junit.jupiter.api.Test;
 
@@ -16,7 +15,7 @@ class SensorsTest {
   private final Sensors sensors =
       new Sensors(
           new Sensors.Disk(syncs, () -> DiskFigures.UNKNOWN, () -> bytes, () -> 100_000_000),
-          new CpuClock(() -> used, () -> 0, () -> 0, () -> idle),
+          new Sensors.Cpu(() -> used, () -> idle),
           4);
 
   private Sample second() {

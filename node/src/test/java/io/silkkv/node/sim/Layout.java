@@ -2,10 +2,10 @@ package io.silkkv.node.sim;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.EngineOptions;
-import io.silkkv.engine.scheduler.CpuClock;
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.control.ControlPlane;
 import io.silkkv.node.health.HealthMonitor;
+import io.silkkv.node.health.Sensors;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.rpc.RequestPathOptions;
 import io.silkkv.node.view.ViewOptions;
@@ -115,7 +115,7 @@ record Layout(
         true,
         16,
         2,
-        new HealthMonitor.Options(20, CpuClock.unknown()),
+        new HealthMonitor.Options(20, new Sensors.Cpu(() -> -1, () -> -1)),
         RequestPathOptions.of(
             Limits.DEFAULT, RequestOptions.DEFAULT, ViewOptions.DEFAULT, Duration.ZERO));
   }

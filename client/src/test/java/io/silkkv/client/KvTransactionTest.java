@@ -108,10 +108,10 @@ class KvTransactionTest {
   @Test
   void limitsAndOlderNodesAreNamed() {
     KvBatch large = KvBatch.create();
-    String[] many = IntStream.rangeClosed(0, 1000).mapToObj(i -> "k" + i).toArray(String[]::new);
+    String[] many = IntStream.rangeClosed(0, 10_000).mapToObj(i -> "k" + i).toArray(String[]::new);
     Stream.of(many).forEach(large::delete);
-    assertThatThrownBy(() -> client.commit(large)).hasMessageContaining("1000 keys");
-    assertThatThrownBy(() -> client.snapshotGet(keys(many))).hasMessageContaining("1000 keys");
+    assertThatThrownBy(() -> client.commit(large)).hasMessageContaining("10000 keys");
+    assertThatThrownBy(() -> client.snapshotGet(keys(many))).hasMessageContaining("10000 keys");
     assertThatThrownBy(() -> client.commit(KvBatch.create().ifAbsent("a")))
         .hasMessageContaining("one change");
     assertThat(cluster.calls()).isZero();

@@ -51,10 +51,10 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   public static final int TRANSACTION_SHARDS = 64;
 
   /** Different keys of one commit or snapshot get. */
-  public static final int TRANSACTION_KEYS = 1000;
+  public static final int TRANSACTION_KEYS = 10_000;
 
-  /** Of one commit or snapshot get, counted like {@link #batchBytes}. */
-  public static final int TRANSACTION_BYTES = 1 << 20;
+  /** Of one commit, counted like {@link #batchBytes}. If that is lowered below 2 MiB, it limits commits too. */
+  public static final int TRANSACTION_BYTES = 5 << 20;
 
   /** What a cluster accepts unless it is told less. */
   public static final Limits DEFAULT = new Limits(MAX_KEY_BYTES, MAX_VALUE_BYTES, MAX_BATCH_BYTES);
@@ -142,7 +142,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
       }
       bytes += request.getKeys(i).size();
     }
-    return checkBatch("keys", bytes);
+    return checkBatch("keys", bytes, batchBytes);
   }
 
   /** Checks a write: its session, and the form and the sizes of conditions and mutations. */
@@ -153,7 +153,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
           "mutations",
           "mutations is empty: a write needs at least one put or delete");
     }
-    return checkItems(request);
+    return checkItems(request, batchBytes);
   }
 
   /** Checks a commit. How many shards it has, only a map can tell. */
@@ -180,7 +180,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
             field + " is not allowed in a commit: delete single keys, or send a write");
       }
     }
-    ErrorDetail fault = ofTransactions().checkItems(request);
+    ErrorDetail fault = checkItems(request, batchBytes < MAX_VALUE_BYTES ? batchBytes : TRANSACTION_BYTES);
     return fault != null || items <= TRANSACTION_KEYS
         ? fault
         : checkKeyCount("mutations", Routing.keys(request));
@@ -189,11 +189,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   /** Checks a snapshot get; no key at all is fine. */
   public @Nullable ErrorDetail checkSnapshot(BatchGetRequest request) {
     ErrorDetail fault = checkKeyCount("keys", request.getKeysList().stream());
-    return fault != null ? fault : ofTransactions().check(request);
-  }
-
-  private Limits ofTransactions() {
-    return new Limits(keyBytes, valueBytes, Math.min(batchBytes, TRANSACTION_BYTES));
+    return fault != null ? fault : check(request);
   }
 
   private static @Nullable ErrorDetail checkKeyCount(String field, Stream<ByteString> keys) {
@@ -207,7 +203,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
                 + " keys, and this one has more: split it");
   }
 
-  private @Nullable ErrorDetail checkItems(WriteRequest request) {
+  private @Nullable ErrorDetail checkItems(WriteRequest request, int limit) {
     ErrorDetail fault = request.hasSession() ? checkSession(request.getSession()) : null;
     long bytes = 0;
     for (int i = 0; fault == null && i < request.getConditionsCount(); i++) {
@@ -232,7 +228,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
               + MAX_INCREMENTS
               + ": split it into smaller batches");
     }
-    return fault != null ? fault : checkBatch("mutations", bytes);
+    return fault != null ? fault : checkBatch("mutations", bytes, limit);
   }
 
   /** Checks the bounds of a scan; an empty range is fine and has no entries. */
@@ -342,10 +338,10 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
     return null;
   }
 
-  private @Nullable ErrorDetail checkBatch(String field, long bytes) {
-    if (bytes > batchBytes) {
+  private static @Nullable ErrorDetail checkBatch(String field, long bytes, int limit) {
+    if (bytes > limit) {
       return tooLarge(
-          Reason.BATCH_TOO_LARGE, field, bytes, batchBytes, "split it into smaller batches");
+          Reason.BATCH_TOO_LARGE, field, bytes, limit, "split it into smaller batches");
     }
     return null;
   }

@@ -49,7 +49,7 @@ record TransactionPath(
       return;
     }
     long shards = shards(map, Routing.keys(request));
-    if (shards == 1) {
+    if (shards == 1 && !Transactions.needsSeveralEntries(map, request)) {
       writes.write(call, home);
     } else if (coordinates(call, home, shards)) {
       answer(call, home, transactions.commit(calls.partsOf(call), map, request));

@@ -54,9 +54,9 @@ public final class IntentBudget {
       return replica.propose(command, sender);
     }
     IntentMemory shard = replica.intentMemory();
-    if (!admits(shard, prepare)) {
+    if (!admits(shard, replica, prepare)) {
       return refusal("shard " + replica.shardId(), shard);
-    } else if (!admits(shard.node(), prepare)) {
+    } else if (!admits(shard.node(), replica, prepare)) {
       return refusal("the node that leads shard " + replica.shardId(), shard.node());
     }
     CompletableFuture<CommandResult> vote = replica.propose(command, sender);
@@ -66,9 +66,12 @@ public final class IntentBudget {
     return vote;
   }
 
-  private boolean admits(IntentMemory memory, Prepare prepare) {
+  private boolean admits(IntentMemory memory, Replica replica, Prepare prepare) {
     if (!isHalfFull(memory)) {
       return true;
+    } else if (continuesIn(replica, prepare)) {
+      // A large commit must not be refused for the size of its own earlier parts.
+      return memory.freeBytes() > 0;
     }
     Set<Long> groups = groups(prepare.spans());
     long ofOtherGroups =
@@ -77,6 +80,11 @@ public final class IntentBudget {
             .mapToLong(Map.Entry::getValue)
             .sum();
     return Math.max(0, memory.usedBytes() - ofOtherGroups) < memory.freeBytes();
+  }
+
+  private static boolean continuesIn(Replica replica, Prepare prepare) {
+    return prepare.part() > 0
+        && replica.intents().stream().anyMatch(held -> held.attempt().equals(prepare.attempt()));
   }
 
   private static boolean isHalfFull(IntentMemory memory) {

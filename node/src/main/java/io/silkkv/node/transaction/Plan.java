@@ -9,23 +9,29 @@ import io.silkkv.raftsm.command.TransactionStep.Prepare;
 import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Condition;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Mutation;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.Session;
 import io.silkkv.v1.WriteRequest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a transaction, one for each shard of a map.
+ * The parts of a transaction, one for each shard of a map. A shard whose share does not fit into a log entry gets several parts, and joins their intents as it does after a merge.
  *
  * @param parts in key order
  * @param spans of the parts
@@ -51,19 +57,24 @@ record Plan(
    */
   private static final long MAX_SPAN_BYTES = 4 << 20;
 
+  /** A part ends before the key that would take it beyond this size. A log entry holds 3 MiB. */
+  private static final long PART_BYTES = 5 << 19;
+
   /**
    * What one shard is asked to prepare.
    *
    * @param mutations the indexes of its mutations in the whole request
    * @param conditions likewise
    * @param reads keys that are only to be locked
+   * @param sharesShard whether its shard has further parts
    */
   record Part(
       WriteRequest write,
       List<Integer> mutations,
       List<Integer> conditions,
       long counters,
-      List<Slice> reads) {
+      List<Slice> reads,
+      boolean sharesShard) {
 
     /** A failure of this part, in terms of the whole request. */
     CommandResult inWhole(CommandResult failure) {
@@ -77,7 +88,7 @@ record Plan(
   }
 
   static Plan ofCommit(ShardMap map, WriteRequest request) {
-    Drafts drafts = new Drafts(map);
+    Drafts drafts = new Drafts(map, cuts(map, request));
     long counter = 1;
     for (int i = 0; i < request.getMutationsCount(); i++) {
       Mutation mutation = request.getMutations(i);
@@ -103,8 +114,39 @@ record Plan(
     return drafts.plan(writes, session, homeKey);
   }
 
+  /** The keys at which a further part of the same shard begins. */
+  static NavigableSet<ByteString> cuts(ShardMap map, WriteRequest request) {
+    long items = (long) request.getMutationsCount() + request.getConditionsCount();
+    // Without the budget, a shard would refuse the last part for the size of the earlier ones.
+    if (request.getSerializedSize() + items * Limits.ITEM_BYTES <= PART_BYTES
+        || !map.allows(Feature.INTENT_BUDGET)) {
+      return Collections.emptyNavigableSet();
+    }
+    Map<ByteString, Integer> sizes = new TreeMap<>(KeyOrder::compare);
+    for (Mutation each : request.getMutationsList()) {
+      sizes.merge(Routing.key(each), each.getSerializedSize() + Limits.ITEM_BYTES, Integer::sum);
+    }
+    for (Condition each : request.getConditionsList()) {
+      sizes.merge(each.getKey(), each.getSerializedSize() + Limits.ITEM_BYTES, Integer::sum);
+    }
+    NavigableSet<ByteString> cuts = new TreeSet<>(KeyOrder::compare);
+    Shard shard = null;
+    long bytes = 0;
+    for (Map.Entry<ByteString, Integer> size : sizes.entrySet()) {
+      if (shard == null || !shard.contains(size.getKey())) {
+        shard = map.find(size.getKey());
+        bytes = 0;
+      } else if (bytes + size.getValue() > PART_BYTES) {
+        cuts.add(size.getKey());
+        bytes = 0;
+      }
+      bytes += size.getValue();
+    }
+    return cuts;
+  }
+
   static Plan ofReads(ShardMap map, List<ByteString> keys) {
-    Drafts drafts = new Drafts(map);
+    Drafts drafts = new Drafts(map, Collections.emptyNavigableSet());
     keys.stream().distinct().forEach(key -> drafts.of(key).reads.add(slice(key)));
     return drafts.plan(false, null, keys.get(0));
   }
@@ -127,6 +169,10 @@ record Plan(
 
   /** Why no part may be prepared; null when all is well. */
   @Nullable ErrorDetail refusal() {
+    if (parts.size() > Limits.TRANSACTION_SHARDS) {
+      return KvErrors.badField(
+          Reason.BATCH_TOO_LARGE, "mutations", "the commit is too large for this many shards: split it");
+    }
     long bytes =
         spans.stream().mapToLong(span -> span.first().length() + span.last().length()).sum();
     return bytes * spans.size() <= MAX_SPAN_BYTES
@@ -150,16 +196,20 @@ record Plan(
 
   private static final class Drafts {
     private final ShardMap map;
+    private final NavigableSet<ByteString> cuts;
     private final NavigableMap<ByteString, Draft> byStart = new TreeMap<>(KeyOrder::compare);
 
-    Drafts(ShardMap map) {
+    Drafts(ShardMap map, NavigableSet<ByteString> cuts) {
+      this.cuts = cuts;
       this.map = map;
     }
 
     /** The part of a key, which spans it from now on. */
     Draft of(ByteString key) {
       Shard shard = map.find(key);
-      Draft part = byStart.computeIfAbsent(shard.start(), start -> new Draft(shard, key));
+      ByteString cut = cuts.floor(key);
+      ByteString start = cut != null && shard.contains(cut) ? cut : shard.start();
+      Draft part = byStart.computeIfAbsent(start, unused -> new Draft(shard, key));
       if (KeyOrder.compare(key, part.first) < 0) {
         part.first = key;
       } else if (KeyOrder.compare(key, part.last) > 0) {
@@ -174,7 +224,7 @@ record Plan(
       for (Draft each : byStart.values()) {
         parts.add(
             new Part(
-                each.write.build(), each.mutations, each.conditions, each.counters, each.reads));
+                each.write.build(), each.mutations, each.conditions, each.counters, each.reads, cuts.stream().anyMatch(each.shard::contains)));
         spans.add(each.span());
       }
       int[] counting =

@@ -63,7 +63,7 @@ final class Transaction {
   private final Plan plan;
   private final @Nullable Supplier<CompletableFuture<Answer>> read;
 
-  /** The parts that have met a lock. */
+  /** The parts that are asked one by one: those that have met a lock, and those that share a shard, which the {@link IntentBudget} must see in order. */
   private final BitSet contended = new BitSet();
 
   private int attempts;
@@ -83,6 +83,9 @@ final class Transaction {
     this.calls = calls;
     this.plan = plan;
     this.read = read;
+    for (int part = 0; part < plan.parts().size(); part++) {
+      contended.set(part, plan.parts().get(part).sharesShard());
+    }
   }
 
   /** Completes with the outcome, with {@code Moved} when the plan is outdated, or with an error. */

@@ -73,6 +73,11 @@ public final class Transactions {
         "transactions", Finisher.PERIOD, new Finisher(this, replicas, loop.nanoTime())::step);
   }
 
+  /** Whether a commit is so large that it needs two phases even within one shard. */
+  public static boolean needsSeveralEntries(ShardMap map, WriteRequest request) {
+    return !Plan.cuts(map, request).isEmpty();
+  }
+
   /**
    * Coordinates a commit that has passed its checks; on the call's event loop.
    *

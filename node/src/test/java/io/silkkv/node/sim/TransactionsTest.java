@@ -85,12 +85,13 @@ class TransactionsTest extends TransactionFixture {
     WriteRequest.Builder many = write();
     IntStream.rangeClosed(0, Limits.TRANSACTION_KEYS)
         .forEach(i -> many.addMutations(put("a" + i, "")));
+    Mutation.Builder third = put("a", "x".repeat(Limits.TRANSACTION_BYTES / 3));
 
     assertRefused(commit(write(put("a", "1"), add("z", 1))), Reason.NOT_A_NUMBER, "mutations[1]");
     assertRefused(commit(write()), Reason.INVALID_ARGUMENT, "mutations");
     assertRefused(commit(many), Reason.BATCH_TOO_LARGE, "mutations");
     assertRefused(
-        commit(write(put("a", "x".repeat(Limits.TRANSACTION_BYTES)))),
+        commit(write(third, third, third)),
         Reason.BATCH_TOO_LARGE,
         "mutations");
     assertRefused(

@@ -51,6 +51,7 @@
     <jraft.version>1.3.14</jraft.version>
     <jspecify.version>1.0.1</jspecify.version>
     <logback.version>1.6.6</logback.version>
+    <luajava.version>4.0.2</luajava.version>
     <lz4.version>1.14.0</lz4.version>
     <metrics-core.version>4.0.2</metrics-core.version>
     <micrometer.version>1.17.2</micrometer.version>
@@ -239,6 +240,24 @@
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
         <version>${lz4.version}</version>
+      </dependency>
+      <!-- Lua 5.1 for the scripts of Redis clients. Only the gateway's child processes load it. -->
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua51</artifactId>
+        <version>${luajava.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>org.jetbrains</groupId>
+            <artifactId>annotations</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>party.iroiro.luajava</groupId>
+        <artifactId>lua51-platform</artifactId>
+        <version>${luajava.version}</version>
+        <classifier>natives-desktop</classifier>
       </dependency>
       <!-- Block compression of the last level. -->
       <dependency>

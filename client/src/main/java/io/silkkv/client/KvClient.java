@@ -206,8 +206,8 @@ public final class KvClient implements AutoCloseable {
 
   /**
    * Makes all changes of a batch at one moment if all its conditions hold, else none, wherever its
-   * keys lie. It may have 10,000 keys and 5 MiB, in 64 shards, and needs feature level 6. Within one
-   * shard, and up to 2 MiB, it costs what {@link #write} does.
+   * keys lie. It may have 10,000 keys and 5 MiB, in 64 shards, and needs feature level 6. Within
+   * one shard, and up to 2 MiB, it costs what {@link #write} does.
    */
   public CommitResult commit(KvBatch batch) {
     return core.call(Requests.commit(batch, deadline()));

@@ -1,5 +1,6 @@
 package io.silkkv.ops;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
 import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
@@ -10,16 +11,21 @@ import io.silkkv.client.micrometer.KvMetrics;
 import io.silkkv.resp.RespServer;
 import io.silkkv.resp.RespServerBuilder;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
-/** The gateway's page for Prometheus, and its health check. One thread serves them. */
+/** The gateway's page for Prometheus, and its health check. */
 final class MetricsPage implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final HttpServer server;
+
+  /** Null until the gateway has started. */
+  private volatile @Nullable RespServer gateway;
 
   MetricsPage(InetSocketAddress address) throws IOException {
     new JvmMemoryMetrics().bindTo(registry);
@@ -34,22 +40,44 @@ final class MetricsPage implements AutoCloseable {
             "5")
         .forEach(System.getProperties()::putIfAbsent);
     server = HttpServer.create(address, 0);
-    serve("/metrics", registry::scrape);
-    serve("/readyz", () -> "ok\n");
+    server.createContext("/metrics", exchange -> answer(exchange, 200, registry.scrape()));
+    server.createContext("/readyz", this::answerReadiness);
     server.start();
   }
 
-  private void serve(String path, Supplier<String> text) {
-    server.createContext(
-        path,
-        exchange -> {
-          try (exchange) {
-            byte[] body = text.get().getBytes(StandardCharsets.UTF_8);
-            exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
-            exchange.sendResponseHeaders(200, body.length);
-            exchange.getResponseBody().write(body);
-          }
-        });
+  void reportReadinessOf(RespServer started) {
+    gateway = started;
+  }
+
+  /** The server has one thread, and scrapes must not wait for a cluster that is away. */
+  private void answerReadiness(HttpExchange exchange) {
+    RespServer started = gateway;
+    if (started == null) {
+      answer(exchange, 503, "the gateway is starting\n");
+      return;
+    }
+    var unused =
+        started
+            .isReady()
+            .thenAcceptAsync(
+                ready ->
+                    answer(
+                        exchange,
+                        ready ? 200 : 503,
+                        ready
+                            ? "ok\n"
+                            : "the gateway cannot read from the cluster, or is stopping\n"));
+  }
+
+  private static void answer(HttpExchange exchange, int status, String text) {
+    try (exchange) {
+      byte[] body = text.getBytes(StandardCharsets.UTF_8);
+      exchange.getResponseHeaders().set("Content-Type", "text/plain; version=0.0.4");
+      exchange.sendResponseHeaders(status, body.length);
+      exchange.getResponseBody().write(body);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** A gateway that reports here, as do its clients of the cluster. */

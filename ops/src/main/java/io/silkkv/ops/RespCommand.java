@@ -82,12 +82,12 @@ final class RespCommand implements Callable<Integer> {
   @Option(
       names = "--serial",
       description =
-          "Run the pipelined commands of a connection one by one, also on different keys.")
+          "Run the pipelined commands of a connection one by one, even consecutive reads.")
   private boolean serial;
 
   @Option(
       names = "--allow-flush",
-      description = "Let FLUSHDB and FLUSHALL delete all keys of the prefix.")
+      description = "Let FLUSHDB and FLUSHALL delete the keys of one or all databases.")
   private boolean allowFlush;
 
   @Option(
@@ -117,6 +117,9 @@ final class RespCommand implements Callable<Integer> {
     try (MetricsPage page = metrics == null ? null : serveMetrics(address("--metrics", metrics));
         RespServer server = start(address, login, page)) {
       awaitCluster(login);
+      if (page != null) {
+        page.reportReadinessOf(server);
+      }
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server), "stop-gateway"));
       console.out().println("ready listen=" + address + " prefix=" + prefix);
       console.out().flush();

@@ -53,7 +53,10 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
   /** Different keys of one commit or snapshot get. */
   public static final int TRANSACTION_KEYS = 10_000;
 
-  /** Of one commit, counted like {@link #batchBytes}. If that is lowered below 2 MiB, it limits commits too. */
+  /**
+   * Of one commit, counted like {@link #batchBytes}. If that is lowered below 2 MiB, it limits
+   * commits too.
+   */
   public static final int TRANSACTION_BYTES = 5 << 20;
 
   /** What a cluster accepts unless it is told less. */
@@ -180,7 +183,8 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
             field + " is not allowed in a commit: delete single keys, or send a write");
       }
     }
-    ErrorDetail fault = checkItems(request, batchBytes < MAX_VALUE_BYTES ? batchBytes : TRANSACTION_BYTES);
+    ErrorDetail fault =
+        checkItems(request, batchBytes < MAX_VALUE_BYTES ? batchBytes : TRANSACTION_BYTES);
     return fault != null || items <= TRANSACTION_KEYS
         ? fault
         : checkKeyCount("mutations", Routing.keys(request));
@@ -340,8 +344,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
 
   private static @Nullable ErrorDetail checkBatch(String field, long bytes, int limit) {
     if (bytes > limit) {
-      return tooLarge(
-          Reason.BATCH_TOO_LARGE, field, bytes, limit, "split it into smaller batches");
+      return tooLarge(Reason.BATCH_TOO_LARGE, field, bytes, limit, "split it into smaller batches");
     }
     return null;
   }

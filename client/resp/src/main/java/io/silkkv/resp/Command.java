@@ -18,6 +18,9 @@ record Command(String name, int arity, Action action) {
   /** A function of its keys, which may run several times. */
   record OnKeys(Job.Kind kind, Keys keys, BiFunction<Draft, Args, Reply> body) implements Action {}
 
+  /** Runs a script. It is bound to the session once, on the event loop, which never fails. */
+  record Prepared(BiFunction<Session, Args, OnKeys> bind) implements Action {}
+
   /** Needs no cluster. Within a transaction it may run several times. */
   record Local(BiFunction<Session, Args, Reply> body) implements Action {}
 
@@ -38,8 +41,16 @@ record Command(String name, int arity, Action action) {
     static final Keys ALL = new Keys(-1, 1);
     static final Keys PAIRS = new Keys(-1, 2);
 
+    /** Word 2 says how many keys follow it. If it is wrong, there are none. */
+    static final Keys COUNTED = new Keys(0, 0);
+
     List<String> of(Args args) {
-      if (step == 1) {
+      if (equals(COUNTED)) {
+        long count = Args.parse(args.get(2)).orElse(0);
+        return count < 0 || count > args.size() - 3
+            ? List.of()
+            : args.words().subList(3, 3 + (int) count);
+      } else if (step == 1) {
         return args.words().subList(1, last < 0 ? args.size() : last + 1);
       }
       return IntStream.iterate(1, i -> i < args.size(), i -> i + step).mapToObj(args::get).toList();

@@ -17,6 +17,7 @@ final class Commands {
               StringCommands.ALL,
               KeyCommands.ALL,
               HashCommands.ALL,
+              ScriptCommands.ALL,
               Scans.ALL)
           .flatMap(List::stream)
           .collect(Collectors.toUnmodifiableMap(Command::name, command -> command));
@@ -43,7 +44,12 @@ final class Commands {
     if (name.contains("|")) {
       return null;
     }
-    return named(args.size() > 1 && CONTAINERS.contains(name) ? name + "|" + args.option(1) : name);
+    return named(fullName(name, args));
+  }
+
+  /** The name of a request's command, with its subcommand if the gateway knows of any. */
+  static String fullName(String name, Args args) {
+    return args.size() > 1 && CONTAINERS.contains(name) ? name + "|" + args.option(1) : name;
   }
 
   /** Why {@link #find} found nothing. */

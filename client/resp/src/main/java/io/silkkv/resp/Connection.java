@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * One client's socket. It starts commands as far ahead as its limits allow, and writes their
  * replies in order: each command has a slot that is filled exactly once. While it can start
- * nothing, it does not read. Confined to the event loop.
+ * nothing, it does not read. If the client goes away, the commands that have arrived still run.
+ * Confined to the event loop.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
   /** How long a client may leave the limit of unsent replies reached, and read nothing. */
@@ -65,6 +66,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** The size of a reply is known only when it is here, so recent ones stand in for it. */
   private long expectedReplyBytes = 256 << 10;
 
+  /** The client can get no more replies, so they are dropped. */
+  private boolean outputEnded;
+
   private boolean inputEnded;
   private boolean scheduled;
   private boolean closed;
@@ -106,7 +110,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    if (!all.add(this)) {
+    if (all.add(this)) {
+      around.metrics().totals.accepted++;
+    } else {
+      around.metrics().totals.rejected++;
       around.metrics().evicted(RespMetrics.Eviction.CONNECTIONS);
       answer(Reply.error("ERR max number of clients reached"));
       finish();
@@ -116,6 +123,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf more = (ByteBuf) message;
+    around.metrics().totals.inputBytes += more.readableBytes();
     if (session.over) {
       more.release();
     } else {
@@ -139,16 +147,23 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    close();
+    inputEnded = true;
+    outputEnded = true;
+    wake();
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
     if (failure instanceof IOException || failure.getCause() instanceof IOException) {
       LOG.debug("The connection of {} failed", channel.remoteAddress(), failure);
+      var unused = channel.close();
     } else {
-      LOG.error("The connection of {} failed", channel.remoteAddress(), failure);
+      fail(failure);
     }
+  }
+
+  private void fail(Throwable failure) {
+    LOG.error("The connection of {} failed", channel.remoteAddress(), failure);
     close();
   }
 
@@ -164,8 +179,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 try {
                   advance();
                 } catch (RuntimeException | OutOfMemoryError failure) {
-                  channel.pipeline().fireExceptionCaught(failure);
-                  close();
+                  fail(failure);
                 }
               });
     }
@@ -218,20 +232,20 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private void start(Request request) {
     if (request instanceof Request.TooLarge large) {
-      answer(session.reject(null, large.error()));
+      answer(session.reject(large.error()));
     } else if (request instanceof Request.Malformed malformed) {
       answer(Reply.error(malformed.error()));
       endForProtocol();
     } else if (request instanceof Args args) {
       Command command = Commands.find(args);
-      alone = session.runsAlone(command, args);
+      alone = session.runsAlone(command);
       if (command == null && (args.name().equals("post") || args.name().equals("host:"))) {
         // A web page can make a browser send this, with commands as its body.
         endForProtocol();
       } else if (alone && !slots.isEmpty()) {
         waiting = args;
       } else if (all.isFull()) {
-        answer(session.reject(command, "TRYAGAIN the gateway's buffers are full"));
+        answer(session.reject(command, args, "TRYAGAIN the gateway's buffers are full"));
       } else {
         run(command, args);
       }
@@ -284,6 +298,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Whatever changes the protocol runs alone, so the current one is that of all slots. */
   private void write() {
+    while (outputEnded && !slots.isEmpty() && slots.element().reply != null) {
+      slotBytes -= slots.remove().bytes;
+    }
     while (!slots.isEmpty() && slots.element().reply != null && !isClogged()) {
       ByteBuf out = channel.alloc().buffer();
       for (Slot slot = slots.peek();
@@ -292,6 +309,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         slot.reply.write(out.ensureWritable((int) slot.bytes), session.resp3);
         slotBytes -= slots.remove().bytes;
       }
+      around.metrics().totals.outputBytes += out.readableBytes();
       int bytes = out.capacity();
       unsentBytes += bytes;
       var unused =
@@ -301,7 +319,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
                   written -> {
                     unsentBytes -= bytes;
                     if (!written.isSuccess()) {
-                      session.over = true;
+                      outputEnded = true;
+                      // After any other failure the client may still be there, waiting for replies.
+                      session.over |= !(written.cause() instanceof IOException);
                     }
                     wake();
                   });

@@ -62,8 +62,16 @@ final class ConnectionCommands {
     return args.size() == 1 ? Reply.status("PONG") : Reply.bulk(args.get(1));
   }
 
+  /** Only the reply: the {@link Session} switches, because it must also notice refusals. */
   private static Reply select(Args args) {
-    if (args.integer(1) != 0) {
+    long number = args.integer(1);
+    if (number != (int) number) {
+      throw new Refusal(
+          "ERR value is out of range, value must between "
+              + Integer.MIN_VALUE
+              + " and "
+              + Integer.MAX_VALUE);
+    } else if (number < 0 || number >= Databases.COUNT) {
       throw new Refusal("ERR DB index is out of range");
     }
     return Reply.OK;

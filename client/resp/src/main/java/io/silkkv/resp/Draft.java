@@ -2,19 +2,26 @@ package io.silkkv.resp;
 
 import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvEntry;
+import io.silkkv.resp.Databases.Database;
+import io.silkkv.router.Limits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.OptionalLong;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Some keys as commands see and change them, at one moment. It notes what they have learnt of each
  * key, and so yields the weakest conditions under which their replies are true. A command checks
- * all before it changes anything. Not thread-safe.
+ * all before it changes anything.
+ *
+ * <p>Commands name keys as their client does, within the database of the last {@link #in}. All
+ * other keys here are stored keys. Not thread-safe.
  */
 final class Draft {
   /** As a time left: the key has no lifetime. */
@@ -25,6 +32,9 @@ final class Draft {
 
   /** The version of every present key in a cluster that keeps no versions. */
   static final long UNVERSIONED = 0;
+
+  /** Short commands can build large values, so a play must stop once its changes exceed this. */
+  static final long MAX_CHANGED_BYTES = 2L * Limits.TRANSACTION_BYTES;
 
   private static final long CHANGED = -1;
 
@@ -41,10 +51,20 @@ final class Draft {
     /** Null while absent, and until somebody needs what was found. */
     @Nullable Value value;
 
+    long changedBytes;
     long millisLeft;
     boolean newValue;
     boolean newLifetime;
     Seen seen = Seen.NOTHING;
+
+    /**
+     * Whether the key was not read, and commands have only added to it and set its TTL. The cluster
+     * can do both without a condition.
+     */
+    boolean counter;
+
+    /** What was added to a {@link #counter}. */
+    long sum;
 
     Slot(@Nullable KvEntry found) {
       this.found = found;
@@ -58,20 +78,27 @@ final class Draft {
     }
   }
 
-  private final Map<String, KvEntry> found;
+  private final Map<String, Optional<KvEntry>> read;
   private final long now;
   private final Map<String, Slot> slots = new LinkedHashMap<>();
-  private boolean looked;
-  private boolean onlyAdds = true;
-  private long sum;
+  private Database database;
+  private long changedBytes;
+  private boolean watched;
 
   /**
-   * @param found the keys that are present
+   * @param read the keys that were read; all others seem absent
    * @param now of the wall clock, in milliseconds
    */
-  Draft(Map<String, KvEntry> found, long now) {
-    this.found = found;
+  Draft(Map<String, Optional<KvEntry>> read, long now, Database database) {
+    this.read = read;
     this.now = now;
+    this.database = database;
+  }
+
+  /** Selects the database of the commands that follow, and returns this draft. */
+  Draft in(Database selected) {
+    database = selected;
+    return this;
   }
 
   long now() {
@@ -112,8 +139,9 @@ final class Draft {
   }
 
   /** Once the key has changed here, none that the cluster gives. */
-  long version(String key) {
-    Slot slot = look(key, Seen.VERSION);
+  long version(String storedKey) {
+    watched = true;
+    Slot slot = look(slot(storedKey), Seen.VERSION);
     return slot.isChanged() ? CHANGED : slot.found == null ? ABSENT : slot.found.version();
   }
 
@@ -128,10 +156,7 @@ final class Draft {
 
   /** Replaces the value and keeps the lifetime. */
   void update(String key, Value value) {
-    Slot slot = look(key, Seen.VERSION);
-    slot.present = true;
-    slot.value = value;
-    slot.newValue = true;
+    setValue(look(key, Seen.VERSION), value);
   }
 
   /** Ends the life of a present key at a time of the wall clock, which may have passed. */
@@ -156,14 +181,17 @@ final class Draft {
 
   /** Adds to a counter, and returns its new value. */
   long add(String key, long delta) {
-    boolean only = onlyAdds;
+    String stored = database.stored(key);
+    boolean untouched = !slots.containsKey(stored) && !read.containsKey(stored);
+    Slot slot = slot(stored);
+    boolean counter = untouched || slot.counter;
     String text = string(key);
     long before = text == null ? 0 : Args.integer(text, Args.NO_INTEGER);
-    sum = sum(before, delta);
-    update(key, new Value.Text(Long.toString(sum)));
+    slot.sum = sum(before, delta);
+    update(key, new Value.Text(Long.toString(slot.sum)));
     // With mixed signs, one addition could overflow although their sum does not.
-    onlyAdds = only && slots.size() == 1 && Long.signum(before) * Long.signum(delta) >= 0;
-    return sum;
+    slot.counter = counter && Long.signum(before) * Long.signum(delta) >= 0;
+    return slot.sum;
   }
 
   static long sum(long number, long delta) {
@@ -174,41 +202,74 @@ final class Draft {
     }
   }
 
-  /** Whether any reply or change depends on what was found. */
-  boolean hasLooked() {
-    return looked;
+  /** The size of all new values. */
+  long changedBytes() {
+    return changedBytes;
   }
 
-  /**
-   * Of a draft that found nothing: the sum, if commands did nothing but {@link #add} to one key.
-   */
-  OptionalLong onlyAdded() {
-    return onlyAdds && looked ? OptionalLong.of(sum) : OptionalLong.empty();
+  boolean hasRead() {
+    return !read.isEmpty();
+  }
+
+  /** The keys on which a reply or a change depends, although they were not read. */
+  List<String> keysToRead() {
+    // Counters need a second play after the write, and by then a watch may have broken.
+    boolean clusterAdds = !watched && keys(slot -> slot.counter).size() <= Limits.MAX_INCREMENTS;
+    List<String> keys = keys(slot -> slot.seen != Seen.NOTHING && !(slot.counter && clusterAdds));
+    keys.removeIf(read::containsKey);
+    return keys;
   }
 
   List<String> changedKeys() {
+    return keys(Slot::isChanged);
+  }
+
+  private List<String> keys(Predicate<Slot> wanted) {
     List<String> keys = new ArrayList<>();
     slots.forEach(
         (key, slot) -> {
-          if (slot.isChanged()) {
+          if (wanted.test(slot)) {
             keys.add(key);
           }
         });
     return keys;
   }
 
-  /** All changes, on the condition that what was seen still holds. */
-  KvBatch batch(String prefix) {
+  /** All changes, on the condition that what was seen still holds. No key may be left to read. */
+  KvBatch batch() {
     KvBatch batch = KvBatch.create();
     slots.forEach(
         (key, slot) -> {
-          byte[] stored = Bytes.of(prefix + key);
-          condition(batch, stored, slot);
-          if (slot.isChanged()) {
-            change(batch, stored, slot);
+          byte[] stored = Bytes.of(key);
+          if (slot.counter) {
+            batch.increment(stored, slot.sum);
+            if (slot.newLifetime) {
+              batch.touch(stored, Duration.ofMillis(slot.millisLeft));
+            }
+          } else {
+            condition(batch, stored, slot);
+            if (slot.isChanged()) {
+              change(batch, stored, slot);
+            }
           }
         });
     return batch;
+  }
+
+  /**
+   * A new draft of the keys as they were just before the {@link #batch} was applied.
+   *
+   * @param counters the results of the batch's increments
+   */
+  Draft rewound(List<Long> counters) {
+    Map<String, Optional<KvEntry>> before = new HashMap<>(read);
+    List<String> keys = keys(slot -> slot.counter);
+    for (int i = 0; i < keys.size(); i++) {
+      String key = keys.get(i);
+      byte[] value = Bytes.of(Long.toString(counters.get(i) - slot(key).sum));
+      before.put(key, Optional.of(new KvEntry(Bytes.of(key), value, UNVERSIONED)));
+    }
+    return new Draft(before, now, database);
   }
 
   private static void condition(KvBatch batch, byte[] key, Slot slot) {
@@ -240,25 +301,37 @@ final class Draft {
   }
 
   private Slot replace(String key, @Nullable Value value) {
-    Slot slot = slot(key);
-    slot.present = value != null;
-    slot.value = value;
-    slot.newValue = true;
+    Slot slot = slot(database.stored(key));
+    slot.counter = false;
+    setValue(slot, value);
     slot.newLifetime = true;
     return slot;
   }
 
+  private void setValue(Slot slot, @Nullable Value value) {
+    slot.present = value != null;
+    slot.value = value;
+    slot.newValue = true;
+    changedBytes -= slot.changedBytes;
+    slot.changedBytes = value == null ? 0 : value.bytes();
+    changedBytes += slot.changedBytes;
+  }
+
   private Slot look(String key, Seen depth) {
-    Slot slot = slot(key);
+    return look(slot(database.stored(key)), depth);
+  }
+
+  private static Slot look(Slot slot, Seen depth) {
+    // A counter is present after an addition, whatever it was before.
+    slot.counter &= depth == Seen.PRESENCE;
     if (!(slot.newValue && slot.newLifetime) && slot.seen != Seen.VERSION) {
       slot.seen = depth;
-      looked = true;
     }
     return slot;
   }
 
-  private Slot slot(String key) {
-    onlyAdds = false;
-    return slots.computeIfAbsent(key, unused -> new Slot(found.get(key)));
+  private Slot slot(String stored) {
+    return slots.computeIfAbsent(
+        stored, key -> new Slot(read.getOrDefault(key, Optional.empty()).orElse(null)));
   }
 }

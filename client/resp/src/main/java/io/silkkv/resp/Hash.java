@@ -34,6 +34,11 @@ final class Hash implements Value {
   }
 
   @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
   public byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate((int) bytes).put(Bytes.of(HEADER + "h"));
     fields.forEach(

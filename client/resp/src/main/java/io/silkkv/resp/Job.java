@@ -13,6 +13,8 @@ final class Job {
     /** Need not wait for other connections. */
     READ,
     WRITE,
+    /** A write that runs a script, and so is played off the event loop. */
+    SCRIPT,
     /** Deletes its keys, and may do so in pieces. */
     DELETE,
     /** Needs versions, which keys have only in the cluster: it shares no round. */
@@ -22,25 +24,33 @@ final class Job {
   final Object connection;
   final Kind kind;
 
-  /** Distinct. */
+  /** As stored, and distinct. */
   final List<String> keys;
+
+  /** Of its request. */
+  final long bytes;
 
   /** Completed exactly once, and never with a failure. */
   final CompletableFuture<Reply> reply = new CompletableFuture<>();
 
   private final Function<Draft, Reply> body;
 
-  // Both belong to KeyQueues.
-  long arrivalNanos;
-  boolean started;
+  /** Set by the {@link Pipeline}. */
+  long waitingSinceNanos;
 
   /**
    * @param body runs several times, and the last run counts
    */
-  Job(Object connection, Kind kind, Collection<String> keys, Function<Draft, Reply> body) {
+  Job(
+      Object connection,
+      Kind kind,
+      Collection<String> keys,
+      long bytes,
+      Function<Draft, Reply> body) {
     this.connection = connection;
     this.kind = kind;
     this.keys = List.copyOf(keys.size() == 1 ? keys : new LinkedHashSet<>(keys));
+    this.bytes = bytes;
     this.body = body;
   }
 

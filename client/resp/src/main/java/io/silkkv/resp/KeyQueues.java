@@ -4,53 +4,64 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when jobs run. Each key has a queue, and a job starts when it is first in all of its own.
- * It takes along the jobs right behind it that have the same keys, so a hot key costs one round for
- * all who wait. A read starts at once if only other connections are ahead of it, and keeps its
- * place for the jobs behind it.
+ * Decides when the batches of all {@link Pipeline}s run. Each key has a queue, and a batch starts
+ * when it is first in all of its own. It takes along the batches that wait for it, so a hot key
+ * costs one round for all who wait. A read queues only behind its own connection's reads of the
+ * same key, so that it never returns an older value than they do.
  *
- * <p>The queues only keep order and avoid conflicts: {@link Rounds} is atomic without them, as it
- * must be beside other gateways. They are bounded by {@link Connections}. Confined to the event
- * loop.
+ * <p>The queues of writes only avoid conflicts: {@link Rounds} is atomic without them, as it must
+ * be beside other gateways. They are bounded by {@link Connections}. Confined to the event loop.
  */
 final class KeyQueues {
-  /** Rounds in flight. */
-  static final int MAX_ROUNDS = 2048;
+  /** No round starts while those in flight may have this many calls to the cluster. */
+  static final int MAX_CALLS = 2048;
 
-  private static final int MAX_FOLD = 1024;
+  private record ReadQueue(Object connection, String key) {}
 
-  private static final class Line {
-    final Set<Job> jobs = new LinkedHashSet<>(2);
-    final Map<Object, Integer> perConnection = new HashMap<>(2);
+  private static final class Batch {
+    final List<Job> jobs;
+    final Runnable ended;
 
-    Job first() {
-      return jobs.iterator().next();
+    /** The names of its queues: keys, or {@link ReadQueue}s. */
+    final List<Object> queues = new ArrayList<>(1);
+
+    // Its direct neighbours in those queues.
+    final List<Batch> ahead = new ArrayList<>();
+    final List<Batch> behind = new ArrayList<>();
+
+    /** The first batch of its round; null until it starts. */
+    @Nullable Batch leader;
+
+    Batch(List<Job> jobs, Runnable ended) {
+      this.jobs = jobs;
+      this.ended = ended;
+    }
+
+    boolean isReady() {
+      return leader == null && ahead.isEmpty();
     }
   }
 
   private final Function<List<Job>, CompletableFuture<Void>> rounds;
   private final Executor loop;
   private final LongSupplier nanos;
-  private final Map<String, Line> lines = new HashMap<>();
-  private final Deque<Job> ready = new ArrayDeque<>();
-  private int running;
+  private final Map<Object, Batch> lastInQueue = new HashMap<>();
+  private final Deque<Batch> ready = new ArrayDeque<>();
+  private int calls;
   private boolean scheduled;
 
   /**
-   * @param rounds answers jobs that have the same keys
+   * @param rounds answers jobs as if they ran in the order of the list
    */
   KeyQueues(
       Function<List<Job>, CompletableFuture<Void>> rounds, Executor loop, LongSupplier nanos) {
@@ -59,39 +70,33 @@ final class KeyQueues {
     this.nanos = nanos;
   }
 
-  void submit(Job job) {
-    job.arrivalNanos = nanos.getAsLong();
-    boolean overtakes = job.kind == Job.Kind.READ;
-    for (String key : job.keys) {
-      Line line = lines.computeIfAbsent(key, unused -> new Line());
-      line.jobs.add(job);
-      overtakes &= line.perConnection.merge(job.connection, 1, Integer::sum) == 1;
+  /**
+   * @param jobs one read, or a {@link Fold} that begins with another kind of job
+   * @param ended runs when they all have their replies, and never within this call
+   */
+  void submit(List<Job> jobs, Runnable ended) {
+    var batch = new Batch(jobs, ended);
+    Job first = jobs.get(0);
+    for (String key : Fold.keysOf(jobs)) {
+      Object queue = first.kind == Job.Kind.READ ? new ReadQueue(first.connection, key) : key;
+      batch.queues.add(queue);
+      Batch last = lastInQueue.put(queue, batch);
+      if (last != null && !batch.ahead.contains(last)) {
+        batch.ahead.add(last);
+        last.behind.add(batch);
+      }
     }
-    if (overtakes || isFirst(job)) {
-      admit(job);
+    if (batch.isReady()) {
+      ready.add(batch);
+      schedule();
     }
   }
 
   boolean isIdle() {
-    return lines.isEmpty();
+    return lastInQueue.isEmpty();
   }
 
-  private boolean isFirst(Job job) {
-    for (String key : job.keys) {
-      if (line(key).first() != job) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private void admit(Job job) {
-    job.started = true;
-    ready.add(job);
-    schedule();
-  }
-
-  /** Not at once: the rest of a pipeline may join the job. */
+  /** Not at once: other batches may join the round. */
   private void schedule() {
     if (!scheduled && !ready.isEmpty()) {
       scheduled = true;
@@ -101,88 +106,80 @@ final class KeyQueues {
 
   private void startReady() {
     long now = nanos.getAsLong();
-    while (running < MAX_ROUNDS && !ready.isEmpty()) {
-      Job first = ready.remove();
-      if (now - first.arrivalNanos > Rounds.PATIENCE_NANOS) {
-        first.reply.complete(
-            Reply.error("TRYAGAIN the command waited too long for earlier ones, and was not run"));
-        leave(List.of(first));
-      } else {
-        List<Job> fold = fold(first);
-        running++;
-        var unused =
-            rounds
-                .apply(fold)
-                .whenComplete(
-                    (done, failure) -> {
-                      running--;
-                      leave(fold);
-                      schedule();
-                    });
+    while (calls < MAX_CALLS && !ready.isEmpty()) {
+      Batch first = ready.remove();
+      if (first.isReady()) {
+        first.leader = first;
+        start(first.behind.isEmpty() ? List.of(first) : gather(first), now);
       }
     }
     scheduled = false;
   }
 
-  private List<Job> fold(Job first) {
-    if (first.keys.isEmpty()
-        || first.kind == Job.Kind.WATCH
-        || line(first.keys.get(0)).jobs.size() == 1
-        || !isFirst(first)) {
-      return List.of(first);
-    }
-    List<Iterator<Job>> queues = first.keys.stream().map(key -> line(key).jobs.iterator()).toList();
-    queues.forEach(Iterator::next);
-    List<Job> fold = new ArrayList<>(List.of(first));
-    while (fold.size() < MAX_FOLD) {
-      Job next = nextInAll(queues);
-      if (next == null
-          || next.started
-          || next.kind == Job.Kind.WATCH
-          || next.keys.size() != queues.size()) {
-        break;
+  /**
+   * A batch joins the round once all batches ahead of it have. Those that are ready join for it.
+   */
+  private static List<Batch> gather(Batch first) {
+    var fold = new Fold();
+    List<Batch> round = new ArrayList<>();
+    Consumer<Batch> join =
+        batch -> {
+          if (batch.ahead.stream().allMatch(other -> other.leader == first)
+              && fold.add(batch.jobs)) {
+            batch.leader = first;
+            round.add(batch);
+          }
+        };
+    join.accept(first);
+    for (int i = 0; i < round.size(); i++) {
+      for (Batch next : round.get(i).behind) {
+        if (next.leader == null
+            && next.ahead.stream().allMatch(other -> other.leader == first || other.isReady())) {
+          next.ahead.stream().filter(Batch::isReady).forEach(join);
+          join.accept(next);
+        }
       }
-      next.started = true;
-      fold.add(next);
     }
-    return fold;
+    return round;
   }
 
-  private static @Nullable Job nextInAll(List<Iterator<Job>> queues) {
-    Job common = null;
-    for (Iterator<Job> queue : queues) {
-      Job next = queue.hasNext() ? queue.next() : null;
-      if (next == null || (common != null && next != common)) {
-        return null;
+  private void start(List<Batch> round, long now) {
+    List<Job> jobs = new ArrayList<>(round.size());
+    for (Batch batch : round) {
+      for (Job job : batch.jobs) {
+        if (now - job.waitingSinceNanos > Rounds.PATIENCE_NANOS) {
+          job.reply.complete(Rounds.WAITED_TOO_LONG);
+        } else {
+          jobs.add(job);
+        }
       }
-      common = next;
     }
-    return common;
+    if (jobs.isEmpty()) {
+      round.forEach(this::leave);
+      return;
+    }
+    int keys = round.size() == 1 ? round.get(0).queues.size() : Fold.keysOf(jobs).size();
+    int weight = Math.min(keys, Fold.MAX_KEYS);
+    calls += weight;
+    var unused =
+        rounds
+            .apply(jobs)
+            .whenComplete(
+                (done, failure) -> {
+                  calls -= weight;
+                  round.forEach(this::leave);
+                  schedule();
+                });
   }
 
-  private void leave(List<Job> fold) {
-    List<Job> heirs = new ArrayList<>();
-    for (String key : fold.get(0).keys) {
-      Line line = line(key);
-      for (Job job : fold) {
-        line.jobs.remove(job);
-        line.perConnection.computeIfPresent(
-            job.connection, (same, count) -> count == 1 ? null : count - 1);
-      }
-      if (line.jobs.isEmpty()) {
-        lines.remove(key);
-      } else {
-        heirs.add(line.first());
+  private void leave(Batch batch) {
+    batch.queues.forEach(queue -> lastInQueue.remove(queue, batch));
+    for (Batch next : batch.behind) {
+      next.ahead.remove(batch);
+      if (next.isReady()) {
+        ready.add(next);
       }
     }
-    for (Job heir : heirs) {
-      if (!heir.started && isFirst(heir)) {
-        admit(heir);
-      }
-    }
-  }
-
-  private Line line(String key) {
-    return Objects.requireNonNull(lines.get(key), "a key of a job that has not ended");
+    batch.ended.run();
   }
 }

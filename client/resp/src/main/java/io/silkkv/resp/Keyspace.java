@@ -1,11 +1,10 @@
 package io.silkkv.resp;
 
+import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
-import io.silkkv.router.Limits;
-import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,7 +12,8 @@ import java.util.concurrent.CompletableFuture;
 final class Keyspace implements AutoCloseable {
   private final KvClient client;
   private final Watches watches = new Watches();
-  private final Rounds rounds;
+  private final Surroundings around;
+  private final Census census;
   private final KeyQueues queues;
   private final Scans scans;
 
@@ -22,24 +22,27 @@ final class Keyspace implements AutoCloseable {
         cluster
             .callbackExecutor(around.loop())
             .waitForRoom(false)
-            .maxInFlightCalls(2 * KeyQueues.MAX_ROUNDS)
+            .maxInFlightCalls(2 * KeyQueues.MAX_CALLS)
             .build();
-    rounds = new Rounds(client.async(), watches, around);
+    this.around = around;
+    var random = new SplittableRandom();
+    var rounds =
+        new Rounds(client.async(), watches, new Turns(client.async(), around, random), around);
     queues = new KeyQueues(rounds::run, around.loop(), around::nanos);
-    scans =
-        new Scans(client.async(), around.settings().prefix(), new Cursors(new SplittableRandom()));
+    scans = new Scans(client.async(), new Cursors(random));
+    census = new Census(client.async(), around);
   }
 
-  /**
-   * A job with more keys than a transaction has joins no queues: run it alone on its connection.
-   */
-  CompletableFuture<Reply> submit(Job job) {
-    if (job.keys.size() > Limits.TRANSACTION_KEYS) {
-      var unused = rounds.run(List.of(job));
-    } else {
-      queues.submit(job);
-    }
-    return job.reply;
+  AsyncKvClient client() {
+    return client.async();
+  }
+
+  Pipeline newPipeline() {
+    return new Pipeline(queues, around.loop(), around::nanos);
+  }
+
+  Census census() {
+    return census;
   }
 
   Watches.Watch newWatch() {

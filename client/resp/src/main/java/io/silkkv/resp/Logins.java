@@ -1,7 +1,9 @@
 package io.silkkv.resp;
 
+import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 final class Logins {
   /** Tokens at a time. Each client has threads, and a connection to each node. */
   static final int MAX_TOKENS = 64;
+
+  private static final Duration PROBE_DEADLINE = Duration.ofSeconds(2);
 
   /** A token's client. */
   static final class Entry {
@@ -41,6 +46,9 @@ final class Logins {
 
   /** At most {@link #MAX_TOKENS}, while new ones come. */
   private final Map<Keyspace, CompletableFuture<Void>> closing = new HashMap<>();
+
+  /** Probes the cluster while there is no other client. Created on demand. */
+  private @Nullable Keyspace anonymous;
 
   Logins(Supplier<KvClientBuilder> cluster, Surroundings around) {
     this.cluster = cluster;
@@ -80,11 +88,57 @@ final class Logins {
     }
   }
 
+  /**
+   * Reads a key, and fails if commands would. A denial counts as an answer, unless it shows that
+   * the only credentials in use are invalid.
+   */
+  CompletableFuture<Void> probe() {
+    List<Keyspace> clients =
+        Stream.concat(
+                byToken.values().stream()
+                    .filter(entry -> entry.accepted)
+                    .map(entry -> entry.keyspace),
+                Stream.ofNullable(own))
+            .toList();
+    if (!clients.isEmpty()) {
+      return probe(clients);
+    } else if (anonymous == null) {
+      anonymous = new Keyspace(cluster.get(), around);
+    }
+    return probe(List.of(anonymous));
+  }
+
+  /** A node can deny a read even if the shard has no leader, so then the next client tries. */
+  private CompletableFuture<Void> probe(List<Keyspace> clients) {
+    return clients
+        .get(0)
+        .client()
+        .withDeadline(PROBE_DEADLINE)
+        .get(Bytes.of(around.settings().databases().first().stored("?")))
+        .thenAccept(any -> {})
+        .exceptionallyCompose(
+            failure -> {
+              boolean denied =
+                  Refusal.has(failure, ErrorReason.PERMISSION_DENIED)
+                      || (Refusal.has(failure, ErrorReason.UNAUTHENTICATED)
+                          && around.settings().login() != Login.OFF);
+              if (!denied) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              return clients.size() == 1
+                  ? CompletableFuture.completedFuture(null)
+                  : probe(clients.subList(1, clients.size()));
+            });
+  }
+
   /** Ends when all clients are closed. */
   CompletableFuture<Void> close() {
     List.copyOf(byToken.values()).forEach(this::retire);
     if (own != null) {
       close(own);
+    }
+    if (anonymous != null) {
+      close(anonymous);
     }
     return CompletableFuture.allOf(closing.values().toArray(CompletableFuture<?>[]::new));
   }

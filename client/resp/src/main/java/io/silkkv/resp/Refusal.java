@@ -1,5 +1,6 @@
 package io.silkkv.resp;
 
+import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvException;
 import io.silkkv.router.Limits;
 import java.util.concurrent.CompletionException;
@@ -13,9 +14,17 @@ final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final Logger LOG = LoggerFactory.getLogger(Refusal.class);
 
+  /** Whether the command would work with fewer keys. */
+  private final boolean tooLarge;
+
   /** The text begins with the error's code. */
   Refusal(String text) {
+    this(text, false);
+  }
+
+  private Refusal(String text, boolean tooLarge) {
     super(text, null, false, false);
+    this.tooLarge = tooLarge;
   }
 
   static Refusal syntax() {
@@ -46,7 +55,41 @@ final class Refusal extends RuntimeException {
     return new Refusal(
         "ERR a command or transaction may have at most "
             + Limits.TRANSACTION_KEYS
-            + " keys: split it");
+            + " keys: split it",
+        true);
+  }
+
+  static Refusal tooMuchToRead(long limit) {
+    return new Refusal(
+        "ERR the values of the command's keys exceed "
+            + limit
+            + " bytes: name fewer keys at a time",
+        true);
+  }
+
+  static Refusal tooMuchToWrite() {
+    return new Refusal(
+        "ERR a command or transaction may write at most "
+            + Limits.TRANSACTION_BYTES
+            + " bytes: split it");
+  }
+
+  static Refusal noDatabase() {
+    return new Refusal(
+        "ERR the last SELECT was refused: select a database from 0 to " + (Databases.COUNT - 1));
+  }
+
+  /** Whether a failure is due to the number or the total size of the keys. */
+  static boolean isTooLarge(Throwable failure) {
+    return (cause(failure) instanceof Refusal refusal && refusal.tooLarge)
+        || has(failure, ErrorReason.BATCH_TOO_LARGE);
+  }
+
+  /** Whether the cluster has changed nothing, for this reason. */
+  static boolean has(Throwable failure, ErrorReason reason) {
+    return cause(failure) instanceof KvException call
+        && call.reason() == reason
+        && !call.maybeApplied();
   }
 
   /** The reply for any failure. Only {@code UNKNOWN} leaves open whether data has changed. */
@@ -59,6 +102,14 @@ final class Refusal extends RuntimeException {
     }
     LOG.error("A command failed", cause);
     return Reply.error("UNKNOWN the gateway has a fault, see its log");
+  }
+
+  /** The reply to a deletion whose later piece has ended with an error. */
+  static Reply partlyDeleted(Reply error) {
+    String text = ((Reply.Line) error).text();
+    return text.startsWith("UNKNOWN")
+        ? error
+        : Reply.error("UNKNOWN only some keys were deleted: " + text);
   }
 
   static Throwable cause(Throwable failure) {

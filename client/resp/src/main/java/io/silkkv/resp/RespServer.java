@@ -51,6 +51,8 @@ public final class RespServer implements AutoCloseable {
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
             .childOption(ChannelOption.ALLOW_HALF_CLOSURE, true)
+            // A failed reply must not discard the commands that are still unread.
+            .childOption(ChannelOption.AUTO_CLOSE, false)
             .childHandler(
                 new ChannelInitializer<Channel>() {
                   @Override
@@ -120,6 +122,15 @@ public final class RespServer implements AutoCloseable {
     return (InetSocketAddress) listening.channel().localAddress();
   }
 
+  /** Whether the gateway is open and the cluster answers a read. Completes within about 2 s. */
+  public CompletableFuture<Boolean> isReady() {
+    return CompletableFuture.completedFuture(logins)
+        .thenComposeAsync(
+            all -> closed.get() ? CompletableFuture.<Void>completedFuture(null) : all.probe(),
+            around.loop())
+        .handle((answered, failure) -> failure == null && !closed.get());
+  }
+
   /** Answers the commands under way, for up to five seconds, and closes its clients. Idempotent. */
   @Override
   public void close() {
@@ -133,6 +144,7 @@ public final class RespServer implements AutoCloseable {
         .completeOnTimeout(null, DRAIN_SECONDS, TimeUnit.SECONDS)
         .thenComposeAsync(drained -> logins.close(), loop)
         .join();
+    around.scripts().close();
     stop(loop);
   }
 

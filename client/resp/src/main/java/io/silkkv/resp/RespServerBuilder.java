@@ -71,15 +71,15 @@ public final class RespServerBuilder {
   }
 
   /**
-   * Whether a command waits for all earlier ones of its connection; default false, and it waits
-   * only for those that share a key with it.
+   * Whether the commands of a connection run one by one; default false. Then consecutive reads run
+   * concurrently, and consecutive writes share a commit.
    */
   public RespServerBuilder serial(boolean oneByOne) {
     serial = oneByOne;
     return this;
   }
 
-  /** Whether {@code FLUSHDB} and {@code FLUSHALL} delete all keys of the prefix; default false. */
+  /** Whether {@code FLUSHDB} and {@code FLUSHALL} are allowed; default false. */
   public RespServerBuilder allowFlush(boolean allowed) {
     flush = allowed;
     return this;
@@ -130,7 +130,8 @@ public final class RespServerBuilder {
             : SslContextBuilder.forServer(ServerKey.following(cert, key))
                 .protocols(NodeTls.PROTOCOLS)
                 .build();
-    var settings = new Settings(prefix, login, serial, flush, maxConnections, bufferBytes);
+    var settings =
+        new Settings(new Databases(prefix), login, serial, flush, maxConnections, bufferBytes);
     return RespServer.start(address, tls, settings, cluster, registry);
   }
 }

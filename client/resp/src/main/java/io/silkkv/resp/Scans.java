@@ -2,26 +2,31 @@ package io.silkkv.resp;
 
 import static io.silkkv.resp.Command.alone;
 
-import com.google.protobuf.ByteString;
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvEntry;
 import io.silkkv.client.ScanOptions;
-import io.silkkv.router.KeyOrder;
+import io.silkkv.resp.Databases.Database;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on all keys. They see each shard at its own moment. Confined to the event loop. */
 final class Scans {
   static final List<Command> ALL =
       List.of(
-          alone("scan", -2, (session, args) -> session.keyspace().scans().scan(args)),
           alone(
-              "keys", 2, (session, args) -> session.keyspace().scans().keys(new Glob(args.get(1)))),
-          alone("dbsize", 1, (session, args) -> session.keyspace().scans().count()),
+              "scan",
+              -2,
+              (session, args) -> session.keyspace().scans().scan(session.database(), args)),
+          alone(
+              "keys",
+              2,
+              (session, args) ->
+                  session.keyspace().scans().keys(session.database(), new Glob(args.get(1)))),
+          alone(
+              "dbsize", 1, (session, args) -> session.keyspace().scans().count(session.database())),
           alone("flushdb", -1, Scans::flush),
           alone("flushall", -1, Scans::flush),
           Command.local(
@@ -60,12 +65,10 @@ final class Scans {
   }
 
   private final AsyncKvClient client;
-  private final String prefix;
   private final Cursors cursors;
 
-  Scans(AsyncKvClient client, String prefix, Cursors cursors) {
+  Scans(AsyncKvClient client, Cursors cursors) {
     this.client = client;
-    this.prefix = prefix;
     this.cursors = cursors;
   }
 
@@ -79,46 +82,52 @@ final class Scans {
     }
   }
 
-  private CompletableFuture<Reply> scan(Args args) {
+  private CompletableFuture<Reply> scan(Database database, Args args) {
     long cursor = cursor(args.get(1));
     Filter filter = Filter.parse(args, 2);
-    String common = filter.glob().prefix();
-    String from = cursor == 0 ? common : cursors.key(cursor);
-    if (!from.startsWith(common) && from.compareTo(common) > 0) {
-      return CompletableFuture.completedFuture(Reply.array(Reply.bulk("0"), Reply.array()));
-    }
-    ScanOptions range =
-        range(common)
-            .from(Bytes.of(prefix + (from.startsWith(common) ? from : common)))
-            .limit(filter.count() + 1L);
-    var page = new Page(filter, filter.count());
-    client.scan(filter.type() == null ? range.keysOnly() : range).subscribe(page);
-    return page.done.thenApply(
-        keys ->
-            Reply.array(
-                Reply.bulk(Long.toString(page.next == null ? 0 : cursors.remember(page.next))),
-                keys));
+    var page = new Page(database, filter, filter.count());
+    return page.read(cursor == 0 ? "" : cursors.key(cursor))
+        .thenApply(
+            keys ->
+                Reply.array(
+                    Reply.bulk(Long.toString(page.next == null ? 0 : cursors.remember(page.next))),
+                    keys));
   }
 
-  private CompletableFuture<Reply> keys(Glob glob) {
-    var all = new Page(new Filter(glob, 0, null), Long.MAX_VALUE);
-    client.scan(range(glob.prefix()).keysOnly()).subscribe(all);
-    return all.done;
+  private CompletableFuture<Reply> keys(Database database, Glob glob) {
+    return new Page(database, new Filter(glob, 0, null), Long.MAX_VALUE).read("");
   }
 
-  private CompletableFuture<Reply> count() {
-    return client.count(range("")).thenApply(Reply::of);
+  private CompletableFuture<Reply> count(Database database) {
+    return database.ranges("", "").stream()
+        .map(range -> client.count(range.scan()))
+        .reduce(
+            CompletableFuture.completedFuture(0L), (sum, more) -> sum.thenCombine(more, Long::sum))
+        .thenApply(Reply::of);
   }
 
   private static CompletableFuture<Reply> flush(Session session, Args args) {
     checkFlush(session, args, 1);
-    Scans scans = session.keyspace().scans();
-    byte[] start = Bytes.of(scans.prefix);
-    ByteString end = KeyOrder.endOfPrefix(ByteString.copyFrom(start));
-    return scans
-        .client
-        .deleteRange(start, end == null ? new byte[0] : end.toByteArray())
-        .thenApply(done -> Reply.OK);
+    Database database = session.database();
+    return session
+        .keyspace()
+        .scans()
+        .delete(
+            args.name().equals("flushall")
+                ? session.around().settings().databases().ranges()
+                : database.ranges("", ""));
+  }
+
+  private CompletableFuture<Reply> delete(List<KeyRange> ranges) {
+    if (ranges.isEmpty()) {
+      return CompletableFuture.completedFuture(Reply.OK);
+    }
+    return client
+        .deleteRange(Bytes.of(ranges.get(0).start()), Bytes.of(ranges.get(0).end()))
+        .thenCompose(
+            done ->
+                delete(ranges.subList(1, ranges.size()))
+                    .exceptionally(failure -> Refusal.partlyDeleted(Refusal.replyTo(failure))));
   }
 
   private static void checkFlush(Session session, Args args, int from) {
@@ -130,53 +139,47 @@ final class Scans {
     }
   }
 
-  private ScanOptions range(String common) {
-    return ScanOptions.prefix(Bytes.of(prefix + common));
-  }
-
   /** Collects the wanted keys among the first of a scan, and notes the one behind those. */
-  private final class Page implements Flow.Subscriber<KvEntry> {
-    final CompletableFuture<Reply> done = new CompletableFuture<>();
+  private final class Page {
     @Nullable String next;
+    private final Database database;
     private final Filter filter;
     private final List<Reply> keys = new ArrayList<>();
     private long left;
     private long bytes = 4L * Reply.ELEMENT_BYTES;
 
-    Page(Filter filter, long entries) {
+    Page(Database database, Filter filter, long entries) {
+      this.database = database;
       this.filter = filter;
       this.left = entries;
     }
 
-    @Override
-    public void onSubscribe(Flow.Subscription subscription) {
-      var unused = done.whenComplete((reply, failure) -> subscription.cancel());
-      subscription.request(Long.MAX_VALUE);
+    CompletableFuture<Reply> read(String from) {
+      List<ScanOptions> scans =
+          database.ranges(filter.glob().prefix(), from).stream()
+              .map(range -> filter.type() == null ? range.scan().keysOnly() : range.scan())
+              .map(scan -> left == Long.MAX_VALUE ? scan : scan.limit(left + 1))
+              .toList();
+      return ScanReader.read(client, scans, this::add)
+          .thenApply(
+              whole -> {
+                if (bytes > Reply.MAX_BYTES) {
+                  throw Refusal.replyTooLarge();
+                }
+                return Reply.array(keys);
+              });
     }
 
-    @Override
-    public void onNext(KvEntry entry) {
-      String key = Bytes.text(entry.key()).substring(prefix.length());
+    private boolean add(KvEntry entry) {
+      String key = database.key(Bytes.text(entry.key()));
       if (left-- == 0) {
         next = key;
       } else if (filter.glob().matches(key)
           && (filter.type() == null || filter.type().equals(Value.typeOf(entry.value())))) {
         keys.add(Reply.bulk(key));
         bytes += Reply.ELEMENT_BYTES + (long) key.length();
-        if (bytes > Reply.MAX_BYTES) {
-          done.completeExceptionally(Refusal.replyTooLarge());
-        }
       }
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      done.completeExceptionally(failure);
-    }
-
-    @Override
-    public void onComplete() {
-      done.complete(Reply.array(keys));
+      return next == null && bytes <= Reply.MAX_BYTES;
     }
   }
 }

@@ -5,10 +5,8 @@ import static io.silkkv.resp.Command.local;
 import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,7 +18,7 @@ final class ServerCommands {
   static final List<Command> ALL =
       List.of(
           local("time", 1, (session, args) -> time(session.around().clock().instant())),
-          local("info", -1, ServerCommands::info),
+          local("info", -1, Info::reply),
           local("config|get", -3, ServerCommands::config),
           local("command", -1, (session, args) -> describeAll()),
           local("command|count", 2, (session, args) -> Reply.of(topNames().size())),
@@ -46,35 +44,6 @@ final class ServerCommands {
             Integer.toString(now.get(ChronoField.MICRO_OF_SECOND))));
   }
 
-  /** Only what is true of a gateway. Its figures are among the metrics. */
-  private static Reply info(Session session, Args args) {
-    Surroundings around = session.around();
-    List<List<String>> sections =
-        List.of(
-            List.of(
-                "Server",
-                "redis_version:" + REDIS_VERSION,
-                "server_name:silkkv",
-                "redis_mode:standalone",
-                "process_id:" + ProcessHandle.current().pid()),
-            List.of(
-                "Clients",
-                "connected_clients:" + around.metrics().connections(),
-                "maxclients:" + around.settings().maxConnections()),
-            List.of("Memory", "maxmemory:0", "maxmemory_policy:noeviction"),
-            List.of("Persistence", "loading:0"),
-            List.of("Replication", "role:master", "connected_slaves:0"),
-            List.of("Cluster", "cluster_enabled:0"));
-    List<String> asked = asked(args, 1);
-    boolean all =
-        asked.isEmpty() || Stream.of("all", "default", "everything").anyMatch(asked::contains);
-    return Reply.verbatim(
-        sections.stream()
-            .filter(lines -> all || asked.contains(lines.get(0).toLowerCase(Locale.ROOT)))
-            .map(lines -> "# " + String.join("\r\n", lines) + "\r\n")
-            .collect(Collectors.joining("\r\n")));
-  }
-
   private static Reply config(Session session, Args args) {
     var settings =
         new TreeMap<>(
@@ -86,7 +55,7 @@ final class ServerCommands {
                 "save",
                 "",
                 "databases",
-                "1",
+                Integer.toString(Databases.COUNT),
                 "maxmemory",
                 "0",
                 "maxmemory-policy",
@@ -110,7 +79,7 @@ final class ServerCommands {
             .toList());
   }
 
-  private static List<String> asked(Args args, int from) {
+  static List<String> asked(Args args, int from) {
     if (args.size() - from > MAX_ASKED) {
       throw new Refusal("ERR ask for at most " + MAX_ASKED + " names at a time");
     }

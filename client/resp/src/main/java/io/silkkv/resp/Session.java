@@ -1,6 +1,6 @@
 package io.silkkv.resp;
 
-import io.silkkv.router.Limits;
+import io.silkkv.resp.Databases.Database;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -28,6 +28,15 @@ final class Session {
   private Watches.@Nullable Watch watch;
   private boolean closed;
 
+  /**
+   * Null after a refused {@code SELECT}. Some libraries ignore that error, and would go on with the
+   * keys of another database.
+   */
+  private @Nullable Database database;
+
+  /** Of the current login; created on demand. */
+  private @Nullable Pipeline pipeline;
+
   /** Of transactions under way. */
   private long committingBytes;
 
@@ -35,6 +44,7 @@ final class Session {
     this.id = id;
     this.logins = logins;
     this.around = around;
+    this.database = around.settings().databases().first();
   }
 
   Surroundings around() {
@@ -49,6 +59,13 @@ final class Session {
     return login != null ? login.keyspace : Objects.requireNonNull(logins.own(), "a login");
   }
 
+  Database database() {
+    if (database == null) {
+      throw Refusal.noDatabase();
+    }
+    return database;
+  }
+
   long heldBytes() {
     return committingBytes
         + (transaction == null ? 0 : transaction.heldBytes())
@@ -56,19 +73,23 @@ final class Session {
   }
 
   /** Whether the command must wait for the earlier replies, and the later commands for its own. */
-  boolean runsAlone(@Nullable Command command, Args args) {
+  boolean runsAlone(@Nullable Command command) {
     return around.settings().serial()
         || (command != null
             && (command.action() instanceof Command.Alone
                 || command.name().equals("reset")
-                || (command.action() instanceof Command.OnKeys data
-                    && data.kind() == Job.Kind.DELETE
-                    && args.size() - 1 > Limits.TRANSACTION_KEYS)));
+                // Only its outcome tells which database the later commands use.
+                || (command.name().equals("exec")
+                    && transaction != null
+                    && transaction.database() != database)));
   }
 
   CompletableFuture<Reply> execute(@Nullable Command command, Args args) {
     try {
       if (command == null) {
+        if (isAdmitted()) {
+          around.metrics().unsupported(args);
+        }
         throw Commands.unknown(args);
       } else if (!command.accepts(args)) {
         throw Refusal.arity(command.name());
@@ -79,49 +100,67 @@ final class Session {
       }
     } catch (Refusal refusal) {
       return CompletableFuture.completedFuture(
-          reject(command, String.valueOf(refusal.getMessage())));
+          reject(command, args, String.valueOf(refusal.getMessage())));
     }
     try {
+      if (command.name().equals("select")) {
+        database = selectedBy(args);
+      } else if (command.name().equals("info") && Info.countsKeys(args)) {
+        return keyspace().census().refresh().thenCompose(counted -> run(command.action(), args));
+      }
       return run(command.action(), args);
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }
   }
 
+  private @Nullable Database selectedBy(Args select) {
+    return select.size() == 2 ? around.settings().databases().named(select.get(1)) : null;
+  }
+
   /** The reply to a command that is neither run nor queued. */
-  Reply reject(@Nullable Command command, String error) {
+  Reply reject(@Nullable Command command, Args args, String error) {
     if (command != null && command.name().equals("exec")) {
       discard();
       return Reply.error(
           "EXECABORT Transaction discarded because of: " + error.replaceFirst("^ERR ", ""));
-    } else if (transaction != null) {
+    } else if (transaction == null
+        && args.name().equals("select")
+        && selectedBy(args) != database) {
+      database = null;
+    }
+    return reject(error);
+  }
+
+  /** The same for a request that was not parsed. */
+  Reply reject(String error) {
+    if (transaction != null) {
       transaction.fail();
     }
     return Reply.error(error);
   }
 
-  private static Reply queue(Transaction transaction, Command command, Args args) {
+  private Reply queue(Transaction open, Command command, Args args) {
     if (command.action() instanceof Command.Alone) {
       throw new Refusal("ERR Command not allowed inside a transaction");
     }
     // EXEC has ended the watch by then, and a later one must stay.
-    transaction.add(
+    open.add(
         command.name().equals("unwatch")
             ? Command.local("unwatch", 1, (session, none) -> Reply.OK)
             : command,
         args);
+    if (command.name().equals("select")) {
+      open.select(selectedBy(args));
+    }
     return QUEUED;
   }
 
   private CompletableFuture<Reply> run(Command.Action action, Args args) {
     if (action instanceof Command.OnKeys data) {
-      return keyspace()
-          .submit(
-              new Job(
-                  this,
-                  data.kind(),
-                  data.keys().of(args),
-                  draft -> data.body().apply(draft, args)));
+      return submit(data.kind(), data, args);
+    } else if (action instanceof Command.Prepared script) {
+      return submit(Job.Kind.SCRIPT, script.bind().apply(this, args), args);
     } else if (action instanceof Command.Local local) {
       return CompletableFuture.completedFuture(local.body().apply(this, args));
     } else if (action instanceof Command.Control control) {
@@ -130,11 +169,29 @@ final class Session {
     return ((Command.Alone) action).body().apply(this, args);
   }
 
+  private CompletableFuture<Reply> submit(Job.Kind kind, Command.OnKeys data, Args args) {
+    Database selected = database();
+    return submit(
+        new Job(
+            this,
+            kind,
+            selected.stored(data.keys().of(args)),
+            args.bytes(),
+            draft -> data.body().apply(draft.in(selected), args)));
+  }
+
+  private CompletableFuture<Reply> submit(Job job) {
+    if (pipeline == null) {
+      pipeline = keyspace().newPipeline();
+    }
+    return pipeline.submit(job);
+  }
+
   void multi() {
     if (transaction != null) {
       throw new Refusal("ERR MULTI calls can not be nested");
     }
-    transaction = new Transaction();
+    transaction = new Transaction(database);
   }
 
   CompletableFuture<Reply> exec() {
@@ -146,16 +203,22 @@ final class Session {
       job = ending.job(this, guard);
     } catch (Refusal failed) {
       unwatch();
+      if (ending.database() == null) {
+        database = null;
+      }
       throw failed;
     }
     watch = null;
     long bytes = ending.heldBytes() + (guard == null ? 0 : guard.heldBytes());
     committingBytes += bytes;
-    return keyspace()
-        .submit(job)
+    boolean selects = ending.database() != database;
+    return submit(job)
         .thenApply(
             reply -> {
               committingBytes -= bytes;
+              if (selects && !reply.equals(Reply.NIL_ARRAY)) {
+                database = reply.isError() ? null : ending.database();
+              }
               if (guard != null) {
                 guard.end();
               }
@@ -181,7 +244,7 @@ final class Session {
     } else if (watch == null) {
       watch = keyspace().newWatch();
     }
-    return keyspace().submit(watch.add(this, keys));
+    return submit(watch.add(this, database().stored(keys)));
   }
 
   void unwatch() {
@@ -206,6 +269,7 @@ final class Session {
   }
 
   private void logOut() {
+    pipeline = null;
     if (login != null) {
       logins.leave(login);
       login = null;
@@ -215,6 +279,7 @@ final class Session {
   void reset() {
     discard();
     logOut();
+    database = around.settings().databases().first();
     resp3 = false;
     name = null;
   }

@@ -1,12 +1,8 @@
 package io.silkkv.resp;
 
-/**
- * What the commands need to know of the gateway's configuration.
- *
- * @param prefix of all keys in the cluster, as {@link Bytes}
- */
+/** What the commands need to know of the gateway's configuration. */
 record Settings(
-    String prefix,
+    Databases databases,
     Login login,
     boolean serial,
     boolean flush,

@@ -1,27 +1,47 @@
 package io.silkkv.resp;
 
+import io.silkkv.resp.Databases.Database;
+import io.silkkv.router.Limits;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The commands between {@code MULTI} and {@code EXEC}. Confined to the event loop. */
 final class Transaction {
-  static final int MAX_COMMANDS = 10_000;
+  static final int MAX_COMMANDS = 3 * Limits.TRANSACTION_KEYS;
 
-  private record Queued(Command command, Args args) {}
+  private record Queued(Command command, Args args, @Nullable Database database) {}
 
   private final List<Queued> queued = new ArrayList<>();
   private long bytes;
   private boolean failed;
+
+  /** Of the next command; null after a {@code SELECT} that is refused. */
+  private @Nullable Database database;
+
+  Transaction(@Nullable Database database) {
+    this.database = database;
+  }
+
+  @Nullable Database database() {
+    return database;
+  }
+
+  void select(@Nullable Database selected) {
+    database = selected;
+  }
 
   long heldBytes() {
     return bytes;
   }
 
   void add(Command command, Args args) {
-    if (failed) {
+    if (database == null && !(command.action() instanceof Command.Local)) {
+      throw Refusal.noDatabase();
+    } else if (failed) {
       return;
     } else if (queued.size() == MAX_COMMANDS
         || bytes + args.bytes() > RequestParser.MAX_REQUEST_BYTES) {
@@ -32,7 +52,7 @@ final class Transaction {
               + RequestParser.MAX_REQUEST_BYTES
               + " bytes: split it");
     }
-    queued.add(new Queued(command, args));
+    queued.add(new Queued(command, args, database));
     bytes += args.bytes();
   }
 
@@ -49,26 +69,42 @@ final class Transaction {
     }
     List<String> keys = new ArrayList<>(watch == null ? Set.of() : watch.keys());
     List<Function<Draft, Reply>> bodies = new ArrayList<>();
+    Scripts scripts = session.around().scripts();
+    Job.Kind kind = Job.Kind.WRITE;
     for (Queued next : queued) {
-      if (next.command().action() instanceof Command.OnKeys data) {
-        keys.addAll(data.keys().of(next.args()));
-        bodies.add(draft -> data.body().apply(draft, next.args()));
-      } else if (next.command().action() instanceof Command.Local local) {
-        bodies.add(draft -> local.body().apply(session, next.args()));
+      Command.Action action = next.command().action();
+      if (action instanceof Command.Prepared script) {
+        kind = Job.Kind.SCRIPT;
+        action = script.bind().apply(session, next.args());
+      }
+      if (action instanceof Command.OnKeys data) {
+        Database selected = Objects.requireNonNull(next.database());
+        keys.addAll(selected.stored(data.keys().of(next.args())));
+        bodies.add(draft -> data.body().apply(draft.in(selected), next.args()));
+      } else if (action instanceof Command.Local local) {
+        bodies.add(draft -> scripts.onLoop(() -> local.body().apply(session, next.args())));
       }
     }
     return new Job(
         session,
-        Job.Kind.WRITE,
+        kind,
         keys,
-        draft -> watch == null || watch.holds(draft) ? play(bodies, draft) : Reply.NIL_ARRAY);
+        bytes,
+        draft ->
+            watch == null || scripts.onLoop(() -> watch.holds(draft))
+                ? play(bodies, draft)
+                : Reply.NIL_ARRAY);
   }
 
   private static Reply play(List<Function<Draft, Reply>> bodies, Draft draft) {
     List<Reply> replies = new ArrayList<>();
     long size = 0;
-    // A reply that is too large fails the whole round, so its rest is of no use.
-    for (int i = 0; i < bodies.size() && size <= Reply.MAX_BYTES; i++) {
+    // A reply or a change that is too large fails the whole round, so its rest is of no use.
+    for (int i = 0;
+        i < bodies.size()
+            && size <= Reply.MAX_BYTES
+            && draft.changedBytes() <= Draft.MAX_CHANGED_BYTES;
+        i++) {
       replies.add(Job.run(bodies.get(i), draft));
       size += replies.get(i).size();
     }

@@ -24,6 +24,9 @@ sealed interface Value permits Value.Text, Hash {
 
   byte[] encode();
 
+  /** About the length of {@link #encode}. */
+  long bytes();
+
   static Value decode(byte[] stored) {
     String text = Bytes.text(stored);
     if (!text.startsWith(HEADER)) {
@@ -57,6 +60,11 @@ sealed interface Value permits Value.Text, Hash {
       if (bytes > MAX_BYTES) {
         throw new Refusal("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
       }
+    }
+
+    @Override
+    public long bytes() {
+      return text.length();
     }
 
     @Override

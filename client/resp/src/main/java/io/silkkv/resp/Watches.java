@@ -36,7 +36,7 @@ final class Watches {
       return bytes;
     }
 
-    /** The job that reads the versions of more keys. */
+    /** The job that reads the versions of more stored keys. */
     Job add(Object connection, List<String> more) {
       Set<String> added = new LinkedHashSet<>(more);
       added.removeAll(keys);
@@ -52,6 +52,7 @@ final class Watches {
               connection,
               Job.Kind.WATCH,
               added,
+              0,
               draft -> {
                 added.forEach(key -> seen.put(key, draft.version(key)));
                 if (seen.containsValue(Draft.UNVERSIONED)) {

@@ -11,6 +11,7 @@ import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.silkkv.client.KvClient;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.ArrayDeque;
@@ -33,7 +34,7 @@ class ConnectionTest {
   @BeforeEach
   void connect() {
     channel.freezeTime();
-    var settings = new Settings("", Login.REQUIRED, false, false, 1, BUFFER_BYTES);
+    var settings = new Settings(new Databases(""), Login.REQUIRED, false, false, 1, BUFFER_BYTES);
     var around =
         new Surroundings(settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));
     var session = new Session(1, new Logins(KvClient::builder, around), around);
@@ -102,5 +103,20 @@ class ConnectionTest {
     send("quit\r\n");
     pass(61);
     assertThat(channel.isOpen()).isFalse();
+  }
+
+  @Test
+  void commandsThatHaveArrivedRunAfterTheClientIsGone() {
+    send("ping\r\n".repeat(CLOGGING));
+
+    channel.pipeline().fireExceptionCaught(new IOException("Connection reset"));
+    while (!unread.isEmpty()) {
+      unread.remove().tryFailure(new IOException("Broken pipe"));
+    }
+    pass(1);
+
+    assertThat(meters.get("silkkv.resp.commands").timer().count()).isEqualTo(CLOGGING);
+    assertThat(meters.get("silkkv.resp.connections").gauge().value()).isZero();
+    assertThat(meters.get("silkkv.resp.buffer").gauge().value()).isZero();
   }
 }

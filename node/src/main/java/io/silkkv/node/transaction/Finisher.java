@@ -25,7 +25,10 @@ final class Finisher {
 
   private static final long LOCK_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** For marks, which hold up nobody, for attempts whose coordinator is known to live, and for large intents, whose further parts take long to arrive. */
+  /**
+   * For marks, which hold up nobody, for attempts whose coordinator is known to live, and for large
+   * intents, whose further parts take long to arrive.
+   */
   private static final long LONG_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long LARGE_INTENT_BYTES = 2 << 20;
@@ -93,7 +96,9 @@ final class Finisher {
   }
 
   private long patienceNanos(Intent intent) {
-    return intent.committed() || node.attempts().isOwn(intent.attempt()) || intent.heapBytes() > LARGE_INTENT_BYTES
+    return intent.committed()
+            || node.attempts().isOwn(intent.attempt())
+            || intent.heapBytes() > LARGE_INTENT_BYTES
         ? LONG_PATIENCE_NANOS
         : LOCK_PATIENCE_NANOS;
   }

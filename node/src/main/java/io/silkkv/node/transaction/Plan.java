@@ -31,7 +31,8 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parts of a transaction, one for each shard of a map. A shard whose share does not fit into a log entry gets several parts, and joins their intents as it does after a merge.
+ * The parts of a transaction, one for each shard of a map. A shard whose share does not fit into a
+ * log entry gets several parts, and joins their intents as it does after a merge.
  *
  * @param parts in key order
  * @param spans of the parts
@@ -171,7 +172,9 @@ record Plan(
   @Nullable ErrorDetail refusal() {
     if (parts.size() > Limits.TRANSACTION_SHARDS) {
       return KvErrors.badField(
-          Reason.BATCH_TOO_LARGE, "mutations", "the commit is too large for this many shards: split it");
+          Reason.BATCH_TOO_LARGE,
+          "mutations",
+          "the commit is too large for this many shards: split it");
     }
     long bytes =
         spans.stream().mapToLong(span -> span.first().length() + span.last().length()).sum();
@@ -224,7 +227,12 @@ record Plan(
       for (Draft each : byStart.values()) {
         parts.add(
             new Part(
-                each.write.build(), each.mutations, each.conditions, each.counters, each.reads, cuts.stream().anyMatch(each.shard::contains)));
+                each.write.build(),
+                each.mutations,
+                each.conditions,
+                each.counters,
+                each.reads,
+                cuts.stream().anyMatch(each.shard::contains)));
         spans.add(each.span());
       }
       int[] counting =

@@ -63,7 +63,10 @@ final class Transaction {
   private final Plan plan;
   private final @Nullable Supplier<CompletableFuture<Answer>> read;
 
-  /** The parts that are asked one by one: those that have met a lock, and those that share a shard, which the {@link IntentBudget} must see in order. */
+  /**
+   * The parts that are asked one by one: those that have met a lock, and those that share a shard,
+   * which the {@link IntentBudget} must see in order.
+   */
   private final BitSet contended = new BitSet();
 
   private int attempts;

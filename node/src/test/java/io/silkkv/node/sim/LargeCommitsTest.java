@@ -16,7 +16,8 @@ class LargeCommitsTest extends TransactionFixture {
 
   /** Three parts in one shard. */
   private static WriteRequest.Builder large(long sequence) {
-    return write(put("c", VALUE), put("a", VALUE), put("b", VALUE), add("d", 1)).setSession(session(sequence));
+    return write(put("c", VALUE), put("a", VALUE), put("b", VALUE), add("d", 1))
+        .setSession(session(sequence));
   }
 
   @Test
@@ -31,6 +32,8 @@ class LargeCommitsTest extends TransactionFixture {
       var applied = call(commit(large(2)));
       assertThat(applied.getWrite().getCountersList()).as("%s", applied).containsExactly(1L);
     }
-    assertThat(snapshot("a", "c", "d")).map(String::length).containsExactly(VALUE.length(), VALUE.length(), 1);
+    assertThat(snapshot("a", "c", "d"))
+        .map(String::length)
+        .containsExactly(VALUE.length(), VALUE.length(), 1);
   }
 }

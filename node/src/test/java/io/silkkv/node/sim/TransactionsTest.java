@@ -90,10 +90,7 @@ class TransactionsTest extends TransactionFixture {
     assertRefused(commit(write(put("a", "1"), add("z", 1))), Reason.NOT_A_NUMBER, "mutations[1]");
     assertRefused(commit(write()), Reason.INVALID_ARGUMENT, "mutations");
     assertRefused(commit(many), Reason.BATCH_TOO_LARGE, "mutations");
-    assertRefused(
-        commit(write(third, third, third)),
-        Reason.BATCH_TOO_LARGE,
-        "mutations");
+    assertRefused(commit(write(third, third, third)), Reason.BATCH_TOO_LARGE, "mutations");
     assertRefused(
         commit(
             write(Mutation.newBuilder().setDeleteRange(Mutation.DeleteRange.getDefaultInstance()))),

@@ -108,6 +108,38 @@ class RespIT {
   }
 
   @Test
+  void theManualsRecipeMovesAllDatabasesFromRedis() throws Exception {
+    String port = Integer.toString(TestPorts.inARow(1));
+    Process redis =
+        new ProcessBuilder(
+                "redis-server",
+                "--bind",
+                "127.0.0.1",
+                "--port",
+                port,
+                "--repl-diskless-sync-delay",
+                "0")
+            .directory(dir.toFile())
+            .redirectOutput(dir.resolve("redis.log").toFile())
+            .start();
+    try {
+      String source = "redis-cli -p " + port;
+      shell("until " + source + " ping; do sleep 0.1; done");
+      shell(source + " set moved zero ex 6000; " + source + " -n 1 hset moved $(seq 400)");
+
+      String recipe = Manual.example("redis.md", "Move data from Redis");
+      assertThat(shell(recipe.replace("-p 6379", "-p " + plain).replace("-p 6380", "-p " + port)))
+          .contains("errors: 0");
+    } finally {
+      redis.destroyForcibly().waitFor();
+    }
+
+    assertThat(cli("get moved")).isEqualTo("zero");
+    assertThat(cli("ttl moved")).matches("[56]\\d{3}");
+    assertThat(cli("-n 1 hlen moved")).isEqualTo("200");
+  }
+
+  @Test
   void benchmarksFinishAndAScanFindsTheirKeysInAllShards() throws Exception {
     String figures =
         shell("redis-benchmark --csv -n 2000 -r 1000 -t ping,set,get,incr,hset,mset -p " + plain);
@@ -152,6 +184,9 @@ class RespIT {
   void thePromisedMetricsAreServed() throws Exception {
     assertThat(cli("set measured 1")).isEqualTo("OK");
     assertThat(cli("flushall")).startsWith("ERR");
+    assertThat(cli("lpush list 1")).startsWith("ERR");
+    assertThat(cli("lpush list 2")).startsWith("ERR");
+    assertThat(dir.resolve("resp.out")).content().containsOnlyOnce("unsupported command LPUSH");
 
     assertThat(shell(Checkout.file("ops/bin/silkkv-ready") + " " + metrics)).isEmpty();
     try (InputStream page =

@@ -1,15 +1,19 @@
 package io.silkkv.ops.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvEntry;
+import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.engine.testkit.Together;
 import io.silkkv.ops.OpsMain;
 import io.silkkv.ops.base.Console;
 import io.silkkv.resp.Login;
@@ -21,6 +25,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +35,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -97,6 +107,178 @@ class GatewayIT {
     }
   }
 
+  private static String[] command(String name, int keys, IntFunction<List<String>> words) {
+    return Stream.concat(Stream.of(name), times(keys, words).stream().flatMap(List::stream))
+        .toArray(String[]::new);
+  }
+
+  @Test
+  void aRoundThatKeepsLosingTakesATurnAndCountersNeverConflict() throws Exception {
+    try (RespServer one = node.gateway().metrics(meters).start();
+        RespServer two = node.gateway().metrics(meters).start();
+        Wire first = connect(one);
+        Wire second = connect(two)) {
+      for (int i = 0; i < 20; i++) {
+        for (Wire wire : List.of(first, second)) {
+          wire.send("multi\r\nincr a-limit\r\nexpire a-limit 6000\r\nexec\r\nincr z-limit\r\n");
+        }
+        assertThat(List.of(first.read(5).get(3), second.read(5).get(3)))
+            .containsOnly(
+                List.of("*", ":" + (2 * i + 1), ":1"), List.of("*", ":" + (2 * i + 2), ":1"));
+      }
+      assertThat(first.call("ttl", "a-limit")).asString().matches(":[56]\\d{3}");
+      assertThat(count("conflicts")).isZero();
+
+      var calls = new AtomicLong();
+      Together.forEach(
+          List.of(first, second),
+          wire -> {
+            while (count("turns") < 10) {
+              assertThatCode(() -> wire.call("hincrby", "fair", "n", "1"))
+                  .doesNotThrowAnyException();
+              calls.incrementAndGet();
+            }
+          });
+      assertThat(first.call("hget", "fair", "n")).isEqualTo("$" + calls);
+    }
+  }
+
+  @Test
+  void aWriteWaitsForAnotherGatewaysTicketButNotForEver() throws Exception {
+    try (RespServer gateway = node.gateway().prefix("turns/").metrics(meters).start();
+        Wire wire = connect(gateway);
+        KvClient client = node.client().build()) {
+      client.put(
+          "turns/~silkkv/turn/9999999999/other/1".getBytes(StandardCharsets.UTF_8),
+          ByteBuffer.allocate(5).put((byte) 1).putInt("turns/hot".hashCode()).array());
+
+      while (count("turns") == 0) {
+        assertThat(wire.call("set", "hot", "1")).isEqualTo("+OK");
+      }
+
+      assertThat(meters.get("silkkv.resp.commands").timer().totalTime(TimeUnit.SECONDS))
+          .isGreaterThanOrEqualTo(1);
+      assertThat(wire.call("keys", "*")).isEqualTo(List.of("*", "$hot"));
+    }
+  }
+
+  @Test
+  void databasesAreApartAndARefusedSelectLeavesNone() throws Exception {
+    try (RespServer gateway = node.gateway().prefix("dbs/").allowFlush(true).start();
+        Wire wire = connect(gateway)) {
+      wire.send(
+          "mset k zero \377 last\r\nselect 1\r\nset k one ex 6000\r\nselect 2\r\nset k two\r\nflushdb\r\n");
+      assertThat(wire.read(6)).containsOnly("+OK");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertThat(wire.call("info"))
+                      .asString()
+                      .contains(
+                          "db0:keys=2,expires=0,avg_ttl=0",
+                          "db1:keys=1,expires=1,",
+                          "total_connections_received:1")
+                      .doesNotContain("db2"));
+
+      assertThat(wire.call("select", "16")).isEqualTo("-ERR DB index is out of range");
+      wire.send("get k\r\nflushdb\r\nflushall\r\nscan 0\r\nwatch k\r\n");
+      assertThat(wire.read(5)).allMatch(reply -> reply.toString().contains("SELECT was refused"));
+      wire.send("reset\r\nmulti\r\nselect 16\r\ndel k\r\nexec\r\n");
+      assertThat(wire.read(5)).last().asString().startsWith("-EXECABORT");
+      assertThat(wire.call("flushdb")).asString().contains("SELECT was refused");
+      assertThat(wire.call("select", "0")).isEqualTo("+OK");
+
+      wire.send("dbsize\r\nflushdb\r\ndbsize\r\nselect 1\r\nget k\r\nflushall\r\ndbsize\r\n");
+      assertThat(wire.read(7)).containsExactly(":2", "+OK", ":0", "+OK", "$one", "+OK", ":0");
+    }
+  }
+
+  @Test
+  void bulkCallsAreAtomicBesideAWriter() throws Exception {
+    String value = "v".repeat(1700);
+    try (RespServer gateway = node.gateway().prefix("bulk/").start();
+        Wire wire = connect(gateway);
+        KvClient client = node.client().build()) {
+      String half = value.substring(850);
+      assertThat(wire.call(command("msetnx", 5000, i -> List.of("k" + i, half)))).isEqualTo(":1");
+      assertThat(wire.pipeline(times(9999, i -> List.of("set", "k" + i, value))))
+          .containsOnly("+OK");
+      assertThat(wire.call(command("mset", 6, i -> List.of("k" + i, MEBIBYTE))))
+          .asString()
+          .contains("5242880");
+      wire.send("multi\r\n");
+      wire.send(times(1000, i -> List.of("setrange", "k" + i, "2000000", "x")));
+      wire.send("exec\r\n");
+      assertThat(wire.read(1002)).last().asString().contains("5242880");
+
+      var done = new AtomicBoolean();
+      var writer =
+          CompletableFuture.runAsync(
+              () -> {
+                for (int i = 0; !done.get(); i++) {
+                  client.commit(
+                      KvBatch.create().put("bulk/k0", "v" + i).put("bulk/k9998", "v" + i));
+                }
+              });
+      Object values;
+      try {
+        do {
+          values = wire.call(command("mget", 10_000, i -> List.of("k" + i)));
+        } while (values instanceof String error && error.startsWith("-TRYAGAIN"));
+      } finally {
+        done.set(true);
+        writer.join();
+      }
+      List<?> all = (List<?>) values;
+      assertThat(all.get(1)).isEqualTo(all.get(9999));
+      assertThat(Set.<Object>copyOf(all.subList(2, 9999))).containsExactly("$" + value);
+      assertThat(all.get(10_000)).isEqualTo("nil");
+    }
+  }
+
+  @Test
+  void aFaultyCommandDoesNotFailItsNeighbours() throws Exception {
+    try (RespServer gateway = node.gateway().prefix("faulty/").start();
+        Wire wire = connect(gateway)) {
+      assertThat(wire.call("set", "text", "x")).isEqualTo("+OK");
+      wire.send("incr n\r\nincr text\r\nset " + "k".repeat(20_000) + " v\r\nincr n\r\n");
+      assertThat(wire.read(4))
+          .extracting(reply -> reply.toString().split(" ", 2)[0])
+          .containsExactly(":1", "-ERR", "-ERR", ":2");
+    }
+  }
+
+  @Test
+  void unsupportedCommandsAreCountedUnderALimitedNumberOfNames() throws Exception {
+    try (RespServer gateway = node.gateway().metrics(meters).start();
+        Wire wire = connect(gateway)) {
+      wire.send("LPUSH k v\r\nlpush k v\r\nconfig set a b\r\n");
+      wire.send(times(300, i -> List.of("nosuch" + i)));
+      assertThat(wire.read(303)).allMatch(reply -> reply.toString().startsWith("-ERR unknown"));
+
+      assertThat(count("unsupported", "command", "lpush")).isEqualTo(2);
+      assertThat(count("unsupported", "command", "config|set")).isEqualTo(1);
+      assertThat(count("unsupported", "command", "other")).isEqualTo(302 - 256);
+    }
+  }
+
+  @Test
+  void aGatewayIsReadyOnlyWhileItIsOpenAndHasACluster() throws Exception {
+    String nobody = "127.0.0.1:" + TestPorts.inARow(1);
+    try (RespServer alone =
+        RespServer.builder(() -> KvClient.builder().endpoint(nobody))
+            .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .start()) {
+      assertThat(alone.isReady().join()).isFalse();
+    }
+    RespServer gateway = node.gateway().start();
+    try (gateway) {
+      await().atMost(Duration.ofMinutes(1)).until(() -> gateway.isReady().join());
+    }
+    assertThat(gateway.isReady().join()).isFalse();
+  }
+
   @Test
   void inSerialModeEachCommandHasItsOwnRound() throws Exception {
     try (RespServer gateway = node.gateway().serial(true).metrics(meters).start();
@@ -124,7 +306,7 @@ class GatewayIT {
     try (RespServer gateway = node.gateway().start();
         Wire wire = connect(gateway)) {
       List<String> keys =
-          IntStream.range(0, 2500).mapToObj(i -> "ahpz".charAt(i % 4) + "-many-" + i).toList();
+          IntStream.range(0, 10_001).mapToObj(i -> "ahpz".charAt(i % 4) + "-many-" + i).toList();
       assertThat(wire.pipeline(times(keys.size(), i -> List.of("set", keys.get(i), "v"))))
           .containsOnly("+OK");
       List<String> seen = new ArrayList<>();
@@ -145,8 +327,8 @@ class GatewayIT {
               Stream.of("mget", "del", "del")
                   .map(name -> Stream.concat(Stream.of(name), keys.stream()).toList())
                   .toList());
-      assertThat(replies.get(0)).asString().contains("at most 1000 keys");
-      assertThat(replies.subList(1, 3)).containsExactly(":2500", ":0");
+      assertThat(replies.get(0)).asString().contains("at most 10000 keys");
+      assertThat(replies.subList(1, 3)).containsExactly(":10001", ":0");
     }
   }
 

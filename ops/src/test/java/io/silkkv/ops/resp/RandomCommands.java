@@ -6,8 +6,8 @@ import java.util.Locale;
 import java.util.random.RandomGenerator;
 
 /**
- * Commands, right and wrong, on a few keys of one connection. Lifetimes are over at once, or differ
- * by half an hour at least, so that time decides no reply.
+ * Commands, right and wrong, on a few keys of one connection, in three databases. Lifetimes are
+ * over at once, or differ by half an hour at least, so that time decides no reply.
  */
 final class RandomCommands {
   /** A capital letter stands for a random word, and a question mark for half of the time. */
@@ -22,7 +22,7 @@ final class RandomCommands {
       renamenx K K, persist K, expire K S C? C?, pexpire K M C?, expireat K A C?, pexpireat K P C?,
       hset K F V, hset K F N F D, hmset K F V F N, hsetnx K F V, hget K F, hmget K F F?, hgetall K,
       hdel K F F?, hexists K F, hlen K, hkeys K, hvals K, hstrlen K F, hincrby K F N, hincrbyfloat K F D,
-      hscan K 0, hscan K 0 match G, hscan K x, hscan K 0 count I, ping V?, echo V, select 0, select 1,
+      hscan K 0, hscan K 0 match G, hscan K x, hscan K 0 count I, ping V?, echo V, select B,
       unwatch, client getname, nosuch V? V?""");
 
   private static final List<String> OUTSIDE =
@@ -86,6 +86,9 @@ final class RandomCommands {
     if (special) {
       inTransaction =
           words.get(0).equals("multi") || (inTransaction && words.get(0).equals("watch"));
+    } else if (words.get(0).equals("select")) {
+      // Always valid: after a refused one, the gateway deliberately differs from Redis.
+      return words;
     } else if (random.nextInt(40) == 0 && words.size() > 1) {
       words.remove(words.size() - 1);
     } else if (random.nextInt(40) == 0) {
@@ -94,13 +97,21 @@ final class RandomCommands {
     if (random.nextBoolean()) {
       words.set(0, words.get(0).toUpperCase(Locale.ROOT));
     }
-    return words;
+    return special || random.nextInt(10) > 0 ? words : script(words);
+  }
+
+  private List<String> script(List<String> command) {
+    List<String> keys = command.stream().filter(word -> word.contains(suffix)).toList();
+    return keys.isEmpty() || random.nextInt(8) == 0
+        ? RandomScripts.pure(random)
+        : RandomScripts.around(command, keys, random);
   }
 
   private String word(char kind) {
     return switch (kind) {
-      case 'K' -> any(List.of("a", "h", "p", "z")) + suffix + random.nextInt(3);
-      case 'W' -> any(List.of("a", "z")) + suffix + any(GLOBS);
+      case 'K' -> any(List.of("a", "h", "p", "z", "~silkkv/01/a")) + suffix + random.nextInt(3);
+      case 'W' -> any(List.of("a", "z", "~silkkv/01/a")) + suffix + any(GLOBS);
+      case 'B' -> any(List.of("0", "0", "1", "15"));
       case 'F' -> any(List.of("f1", "f2", "g1", "f", "a b"));
       case 'V' -> any(random.nextInt(3) == 0 ? NUMBERS : TEXTS);
       case 'N' -> any(NUMBERS);

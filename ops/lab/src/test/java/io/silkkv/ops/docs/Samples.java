@@ -31,6 +31,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("getting-started.md#The release archive", "ManualIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),
               entry("grpc.md#Its calls", "NodeJsIT"),
+              entry("redis.md#Move data from Redis", "RespIT"),
               entry("runbooks.md#Survivors on one machine", "RunbooksIT"),
               entry("runbooks.md#Survivors on several machines", "RunbooksIT"),
               entry("runbooks.md#Move a node", "RunbooksIT"),

@@ -1,0 +1,198 @@
+package io.silkkv.resp;
+
+import io.silkkv.client.AsyncKvClient;
+import io.silkkv.client.CommitResult;
+import io.silkkv.client.ErrorReason;
+import io.silkkv.client.KvBatch;
+import io.silkkv.client.KvEntry;
+import io.silkkv.router.Limits;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One try to run jobs as an atomic step in the cluster. They are first played on a {@link Draft}
+ * without any keys, which shows what they need:
+ *
+ * <ul>
+ *   <li>A key that they did not look at is simply written.
+ *   <li>If they only added to a counter, the cluster adds the sum, which cannot conflict.
+ *   <li>The other keys are read, the jobs are played again, and all changes are written on the
+ *       condition that what they saw still holds.
+ * </ul>
+ *
+ * <p>Confined to the event loop, except that scripts are played on another thread.
+ */
+final class Attempt {
+  /** What all attempts of one keyspace use. */
+  record Context(AsyncKvClient client, Reads reads, Watches watches, Surroundings around) {}
+
+  private final Context context;
+  private final List<Job> jobs;
+  private final List<String> keys;
+  private final long deadline;
+  private @Nullable Job script;
+  private boolean conditional;
+
+  /** Whether the last read saw its keys at different moments. */
+  private boolean readApart;
+
+  /**
+   * @param keys those of all jobs
+   */
+  Attempt(Context context, List<Job> jobs, List<String> keys, long deadline) {
+    this.context = context;
+    this.jobs = jobs;
+    this.keys = keys;
+    this.deadline = deadline;
+    for (Job job : jobs) {
+      if (script == null && job.kind == Job.Kind.SCRIPT) {
+        script = job;
+      }
+    }
+  }
+
+  /**
+   * Completes with the replies, or with nothing if another client has changed a key meanwhile. If
+   * scripts are slow, only the first jobs run and have a reply.
+   */
+  CompletableFuture<Optional<List<Reply>>> run() {
+    try {
+      if (keys.size() > Limits.TRANSACTION_KEYS) {
+        throw Refusal.tooManyKeys();
+      }
+      // A read is bound to look at its keys, and a script may act on a counter's value.
+      boolean looks = script != null || (jobs.size() == 1 && jobs.get(0).kind == Job.Kind.READ);
+      return looks ? read(keys) : playOn(Map.of());
+    } catch (RuntimeException failure) {
+      return CompletableFuture.failedFuture(failure);
+    }
+  }
+
+  /** Whether it has sent a write that depends on what it read. */
+  boolean wasConditional() {
+    return conditional;
+  }
+
+  private CompletableFuture<Optional<List<Reply>>> read(List<String> wanted) {
+    return read(wanted, needsSnapshot(wanted));
+  }
+
+  private CompletableFuture<Optional<List<Reply>>> read(List<String> wanted, boolean snapshot) {
+    Reads reads = context.reads();
+    readApart = !snapshot && wanted.size() > 1;
+    return (snapshot ? reads.snapshot(wanted, deadline) : reads.each(wanted))
+        .thenCompose(this::playOn);
+  }
+
+  /** A snapshot may take locks, so it is avoided unless one job sees several of the keys. */
+  private boolean needsSnapshot(List<String> wanted) {
+    if (wanted.size() < 2) {
+      return false;
+    }
+    Set<String> read = new HashSet<>(wanted);
+    return wanted.size() > Fold.MAX_KEYS
+        || jobs.stream().anyMatch(job -> job.keys.stream().filter(read::contains).count() > 1);
+  }
+
+  private CompletableFuture<Optional<List<Reply>>> playOn(Map<String, Optional<KvEntry>> read) {
+    if (script != null) {
+      record Played(Draft draft, List<Reply> replies) {}
+      long bytes =
+          read.values().stream()
+              .flatMap(Optional::stream)
+              .mapToLong(entry -> entry.value().length)
+              .sum();
+      return context
+          .around()
+          .scripts()
+          .play(
+              script.connection,
+              bytes,
+              () -> {
+                Draft draft = draft(read);
+                return new Played(draft, play(draft));
+              })
+          .thenCompose(played -> write(played.draft(), played.replies()));
+    }
+    Draft draft = draft(read);
+    List<Reply> replies = play(draft);
+    List<String> missing = read.size() == keys.size() ? List.of() : draft.keysToRead();
+    return missing.isEmpty() ? write(draft, replies) : read(read.isEmpty() ? missing : keys);
+  }
+
+  private Draft draft(Map<String, Optional<KvEntry>> read) {
+    Surroundings around = context.around();
+    return new Draft(read, around.clock().millis(), around.settings().databases().first());
+  }
+
+  private List<Reply> play(Draft draft) {
+    List<Reply> replies = new ArrayList<>(jobs.size());
+    long bytes = 0;
+    for (Job job : jobs) {
+      Reply reply = job.run(draft);
+      bytes += reply.size();
+      if (bytes > Reply.MAX_BYTES) {
+        throw Refusal.replyTooLarge();
+      } else if (draft.changedBytes() > Draft.MAX_CHANGED_BYTES) {
+        throw Refusal.tooMuchToWrite();
+      }
+      replies.add(reply);
+      if (script != null && Scripts.worker().isSliceOver()) {
+        break;
+      }
+    }
+    return replies;
+  }
+
+  private CompletableFuture<Optional<List<Reply>>> write(Draft draft, List<Reply> replies) {
+    List<String> changed = draft.changedKeys();
+    if (changed.isEmpty()) {
+      // No commit will confirm that the jobs saw one moment, and only reads may pass each other.
+      return readApart && !Fold.onlyRead(jobs)
+          ? read(keys, true)
+          : CompletableFuture.completedFuture(Optional.of(replies));
+    }
+    conditional = draft.hasRead();
+    return send(draft.batch())
+        .thenApply(
+            result -> {
+              if (!result.applied()) {
+                return Optional.<List<Reply>>empty();
+              }
+              changed.forEach(context.watches()::changed);
+              if (result.counters().isEmpty()) {
+                return Optional.of(replies);
+              }
+              Draft counted = draft.rewound(result.counters());
+              return Optional.of(jobs.stream().map(job -> job.run(counted)).toList());
+            })
+        .exceptionallyCompose(
+            failure ->
+                Refusal.has(failure, ErrorReason.NOT_A_NUMBER)
+                        || Refusal.has(failure, ErrorReason.COUNTER_OVERFLOW)
+                    ? read(keys)
+                    : CompletableFuture.failedFuture(failure));
+  }
+
+  /** A plain write works at any feature level. */
+  private CompletableFuture<CommitResult> send(KvBatch batch) {
+    return keys.size() > 1
+        ? context.client().commit(batch)
+        : context
+            .client()
+            .write(batch)
+            .thenApply(
+                write ->
+                    new CommitResult(
+                        write.applied(),
+                        write.failedCondition(),
+                        write.foundVersion(),
+                        write.counters()));
+  }
+}

@@ -1,0 +1,151 @@
+package io.silkkv.resp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.silkkv.engine.testkit.Seeded;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+/** Pipelines and key queues, with rounds that end when the test says so. */
+class PipelineTest {
+  private record Round(List<Job> jobs, CompletableFuture<Void> done) {}
+
+  @RegisterExtension final Seeded seeded = new Seeded();
+
+  private final Deque<Runnable> loop = new ArrayDeque<>();
+  private final List<Round> running = new ArrayList<>();
+  private final List<Job> unanswered = new ArrayList<>();
+  private long nanos;
+  private final KeyQueues queues = new KeyQueues(this::start, loop::add, () -> nanos);
+
+  private Pipeline connect() {
+    return new Pipeline(queues, loop::add, () -> nanos);
+  }
+
+  private void send(Pipeline connection, Job.Kind kind, String... keys) {
+    var job = new Job(connection, kind, List.of(keys), 100, draft -> Reply.OK);
+    unanswered.add(job);
+    var unused = connection.submit(job).thenRun(() -> unanswered.remove(job));
+  }
+
+  /** Checks that no job overtakes an earlier one of its connection, except reads of other keys. */
+  private CompletableFuture<Void> start(List<Job> jobs) {
+    for (Job job : jobs) {
+      assertThat(job.kind != Job.Kind.WATCH || jobs.size() == 1).isTrue();
+      for (Job earlier : unanswered.subList(0, unanswered.indexOf(job))) {
+        boolean independent =
+            job.kind == Job.Kind.READ
+                && earlier.kind == Job.Kind.READ
+                && Collections.disjoint(job.keys, earlier.keys);
+        if (earlier.connection == job.connection && !independent) {
+          assertThat(jobs.indexOf(earlier)).isBetween(0, jobs.indexOf(job));
+        }
+      }
+    }
+    var round = new Round(jobs, new CompletableFuture<>());
+    running.add(round);
+    return round.done();
+  }
+
+  /** Runs the event loop, and returns the number of jobs of each round in flight. */
+  private List<Integer> rounds() {
+    while (!loop.isEmpty()) {
+      loop.remove().run();
+    }
+    return running.stream().map(round -> round.jobs().size()).toList();
+  }
+
+  private void end(int index) {
+    end(index, Reply.OK);
+  }
+
+  private void end(int index, Reply reply) {
+    Round round = running.remove(index);
+    round.jobs().forEach(job -> assertThat(job.reply.complete(reply)).isTrue());
+    round.done().complete(null);
+  }
+
+  @Test
+  void writesShareARoundWithTheReadsBetweenThem() {
+    Pipeline connection = connect();
+    String kinds = "rrwrwwrr";
+    for (int i = 0; i < kinds.length(); i++) {
+      send(connection, kinds.charAt(i) == 'r' ? Job.Kind.READ : Job.Kind.WRITE, "k" + i);
+    }
+
+    assertThat(rounds()).containsExactly(1, 1);
+    end(1);
+    end(0);
+    assertThat(rounds()).containsExactly(4);
+    end(0);
+    assertThat(rounds()).containsExactly(1, 1);
+  }
+
+  @Test
+  void connectionsShareARoundOnlyIfTheyShareKeys() {
+    send(connect(), Job.Kind.WRITE, "a");
+    send(connect(), Job.Kind.WRITE, "b");
+    send(connect(), Job.Kind.WRITE, "a", "b");
+    send(connect(), Job.Kind.WRITE, "c");
+    assertThat(rounds()).containsExactly(3, 1);
+
+    send(connect(), Job.Kind.WRITE, "a", "c");
+    send(connect(), Job.Kind.READ, "a");
+    assertThat(rounds()).containsExactly(3, 1, 1);
+  }
+
+  @Test
+  void onlyTheJobsThatWaitedTooLongAreRefused() {
+    Pipeline connection = connect();
+    IntStream.rangeClosed(0, Fold.MAX_KEYS).forEach(i -> send(connection, Job.Kind.WRITE, "k" + i));
+    Job late = unanswered.get(Fold.MAX_KEYS);
+    assertThat(rounds()).containsExactly(Fold.MAX_KEYS);
+
+    nanos += Rounds.PATIENCE_NANOS + 1;
+    send(connection, Job.Kind.WRITE, "new");
+    end(0, Reply.error("TRYAGAIN"));
+
+    assertThat(rounds()).containsExactly(1);
+    assertThat(late.reply).isCompletedWithValueMatching(Reply::isError);
+  }
+
+  @Test
+  void aSlowPipelineThatMakesProgressIsNotRefused() {
+    Pipeline connection = connect();
+    IntStream.range(0, 4).forEach(i -> send(connection, Job.Kind.WATCH, "k"));
+    for (int i = 0; i < 4; i++) {
+      assertThat(rounds()).containsExactly(1);
+      nanos += Rounds.PATIENCE_NANOS;
+      end(0);
+    }
+  }
+
+  @Test
+  void randomJobsKeepTheirOrderAndAllEnd() {
+    var random = new SplittableRandom(seeded.seed());
+    List<Job.Kind> kinds = List.of(Job.Kind.values());
+    List<Pipeline> connections = Stream.generate(this::connect).limit(6).toList();
+    for (int step = 0; step < 2000 || !rounds().isEmpty(); step++) {
+      if (step < 2000 && random.nextBoolean()) {
+        send(
+            connections.get(random.nextInt(connections.size())),
+            kinds.get(random.nextInt(kinds.size())),
+            random.ints(random.nextInt(3), 0, 8).mapToObj(i -> "k" + i).toArray(String[]::new));
+      } else if (!rounds().isEmpty()) {
+        end(random.nextInt(running.size()));
+      }
+    }
+
+    assertThat(unanswered).isEmpty();
+    assertThat(queues.isIdle()).isTrue();
+  }
+}

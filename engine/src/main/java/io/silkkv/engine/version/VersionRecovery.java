@@ -61,6 +61,7 @@ public final class VersionRecovery {
   }
 
   private VersionSet open(LongSupplier rollBytes) throws IOException {
+    // Also makes the name of a directory durable that its owner has just renamed.
     files.createDirectories(directory);
     List<String> names = files.list(directory);
     Manifest.State state;

@@ -70,7 +70,7 @@ final class CheckpointSwap {
 
   /** A name that is free, for files that are of no use after a crash. */
   Path scratch(String name) throws IOException {
-    files.createDirectories(directory);
+    createIfNeeded();
     deleteDirectory(directory.resolve(name));
     return directory.resolve(name);
   }
@@ -143,7 +143,7 @@ final class CheckpointSwap {
   }
 
   /**
-   * Makes the first engine of a new shard by one rename, which {@link #syncNames} must follow.
+   * Makes the first engine of a new shard by one rename. Opening the engine makes that durable.
    *
    * @return false when the checkpoint needs {@link #commit} and {@link #finish} instead
    */
@@ -201,17 +201,12 @@ final class CheckpointSwap {
     deleteDirectory(damaged());
   }
 
-  /** Makes the name of the engine's directory durable, after the engine created it. */
-  void syncNames() throws IOException {
-    files.syncDirectory(directory);
-  }
-
   /**
    * The names of this directory and its parent are synced at every start, because a process that
    * ended right after creating them may not have come so far.
    */
   void createDirectory() throws IOException {
-    files.createDirectories(directory);
+    createIfNeeded();
     if (named) {
       return;
     }
@@ -221,6 +216,13 @@ final class CheckpointSwap {
       parent = parent.getParent();
     }
     named = true;
+  }
+
+  /** Creating a directory costs an fsync even if it exists. */
+  private void createIfNeeded() throws IOException {
+    if (!named || !files.exists(directory)) {
+      files.createDirectories(directory);
+    }
   }
 
   /** Engines and checkpoints are flat, so one level is enough. */

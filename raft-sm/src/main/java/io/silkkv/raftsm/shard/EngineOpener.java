@@ -10,7 +10,7 @@ import java.nio.file.Path;
 @FunctionalInterface
 public interface EngineOpener {
   /**
-   * @param directory the engine's own directory
+   * @param directory the engine's own directory; its name is durable when this returns
    * @param listener told about flushes and faults of this engine
    * @throws io.silkkv.engine.api.EngineException when the directory cannot be used
    */

@@ -44,7 +44,7 @@ public final class NewShards {
 
   /** Opens an early child from what its parent has flushed. The parent goes on meanwhile. */
   public void prepareSplit(ReplicaStore parent, Slice at, ReplicaStore child) throws IOException {
-    CheckpointSwap directories = setup.directories(child.shardId());
+    CheckpointSwap directories = child.directories();
     synchronized (child.copying) {
       Path made = directories.scratch(MADE);
       try {
@@ -91,7 +91,7 @@ public final class NewShards {
         child.shardId(),
         parent.shardId());
     synchronized (child.copying) {
-      Path made = setup.directories(child.shardId()).scratch(MADE);
+      Path made = child.directories().scratch(MADE);
       if (parent.copyAt(index, engine -> engine.checkpoint(made)) != null) {
         child.replace(made, index, false);
         // Both have the same files. The parent must keep its keys until the child can open them.
@@ -120,7 +120,7 @@ public final class NewShards {
 
   /** Does those fsyncs of a merge that do not depend on its parents. */
   public void prepareMerge(ReplicaStore child) throws IOException {
-    child.createDirectory();
+    child.directories().createDirectory();
   }
 
   /** Gives a store the keys and sessions of two, if both are just at their indexes and sound. */
@@ -139,7 +139,7 @@ public final class NewShards {
     } catch (EngineClosedException replaced) {
       LOG.info("shard {} is left to the repair: {}", child.shardId(), replaced.getMessage());
     } finally {
-      setup.directories(child.shardId()).deleteMergeFiles();
+      child.directories().deleteMergeFiles();
     }
     if (!child.reaches(index)) {
       // If no replica could merge them, a rebuild finds out which parent is damaged.
@@ -158,7 +158,7 @@ public final class NewShards {
     left.store().retire(left.copy, end);
     right.store().retire(right.copy, end);
     ShardState state = ShardState.merged(left.copy.state(), right.copy.state());
-    Path made = setup.directories(child.shardId()).scratch(MADE);
+    Path made = child.directories().scratch(MADE);
     setup
         .merger()
         .merge(

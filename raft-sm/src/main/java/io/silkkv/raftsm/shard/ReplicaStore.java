@@ -301,9 +301,8 @@ public final class ReplicaStore implements AutoCloseable {
     return reaches(index) || flushed().index() >= index;
   }
 
-  /** Makes its directory durable ahead of its first engine. */
-  void createDirectory() throws IOException {
-    swap.createDirectory();
+  CheckpointSwap directories() {
+    return swap;
   }
 
   /**
@@ -1012,7 +1011,6 @@ public final class ReplicaStore implements AutoCloseable {
     StorageEngine engine = setup.opener().open(swap.engine(), new Callbacks());
     ShardState state;
     try {
-      swap.syncNames();
       early = earlyMark().exists();
       state = ShardState.decode(engine.attachment(), setup.sessions());
     } catch (IOException | RuntimeException | Error failure) {

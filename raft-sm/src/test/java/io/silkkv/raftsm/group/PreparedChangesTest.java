@@ -310,6 +310,15 @@ class PreparedChangesTest {
   }
 
   @Test
+  void aMergedShardIsDurableOnceItServes() throws IOException {
+    history.split(10);
+    history.prepareMerge(10);
+    history.merge(10);
+    assertThat(disk.crashCloneLosingAll().exists(SimulatedNode.SHARDS.resolve("6/engine/CURRENT")))
+        .isTrue();
+  }
+
+  @Test
   void theParentsOfAMergeFlushTogether() throws IOException {
     history.put(4, 24);
     // Neither flush ends unless the other has begun.
@@ -386,7 +395,7 @@ class PreparedChangesTest {
     List<Call> calls = new CopyOnWriteArrayList<>();
     files.failWhen(
         call -> {
-          if (Thread.currentThread().equals(own) && !changesNothing(call)) {
+          if (Thread.currentThread().equals(own)) {
             calls.add(call);
           }
           return false;
@@ -394,11 +403,7 @@ class PreparedChangesTest {
     return calls;
   }
 
-  private boolean changesNothing(Call call) {
-    return call.operation() == Operation.CREATE_DIRECTORIES && disk.exists(call.path());
-  }
-
-  /** A new directory is synced into its parent. */
+  /** Creating a directory syncs its parent, even if it exists. */
   private static boolean isSync(Call call) {
     return List.of(Operation.SYNC, Operation.SYNC_DIRECTORY, Operation.CREATE_DIRECTORIES)
         .contains(call.operation());

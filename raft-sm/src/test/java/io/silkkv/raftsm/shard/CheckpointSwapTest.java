@@ -99,7 +99,6 @@ class CheckpointSwapTest {
     CheckpointSwap swap = new CheckpointSwap(disk, SHARD);
     swap.finish();
     fill(SHARD.resolve("engine"), "first");
-    swap.syncNames();
 
     assertThat(content(disk.crashCloneLosingAll())).isEqualTo("first");
   }

@@ -12,7 +12,7 @@ sealed interface Preparation extends AutoCloseable permits SplitPreparation, Mer
   /** Whether this replica has the parents, and has not applied the change. */
   boolean isAhead();
 
-  /** Starts the work of every replica. */
+  /** Starts the work of every replica. May be called again after it has failed. */
   CompletableFuture<?> start();
 
   /** Starts what the leader does last, right before it proposes. */

@@ -30,6 +30,12 @@ public final class Preparations implements AutoCloseable {
   /** Followers get this long after the leader is prepared, plus twice the time that it took. */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
+  /** After that many failures, the replica does the work when it applies the entry. */
+  private static final int ATTEMPTS = 3;
+
+  /** About a second, so that a follower's attempts fit into the leader's {@link #GRACE}. */
+  private static final int RETRY_TICKS = 10;
+
   private final GroupState state;
   private final ShardStores stores;
   private final GroupMember member;
@@ -98,12 +104,16 @@ public final class Preparations implements AutoCloseable {
     return pending.isEmpty();
   }
 
-  /** Forgets the changes that are applied. Call it every 100 ms or so. */
+  /** Forgets applied changes, and retries failed work. Call it every 100 ms or so. */
   public void tick() {
     pending.forEach(
         (shardId, each) -> {
-          if ((closed || !each.work.isAhead()) && pending.remove(shardId, each)) {
-            var unused = each.deadline.thenRun(each.work::close);
+          if (closed || !each.work.isAhead()) {
+            if (pending.remove(shardId, each)) {
+              each.abandon();
+            }
+          } else if (each.countDownToRetry()) {
+            each.start();
           }
         });
   }
@@ -128,6 +138,13 @@ public final class Preparations implements AutoCloseable {
     @GuardedBy("this")
     private @Nullable CompletableFuture<?> finishing;
 
+    @GuardedBy("this")
+    private int retriesLeft = ATTEMPTS - 1;
+
+    /** Positive only between two attempts. */
+    @GuardedBy("this")
+    private int ticksToRetry;
+
     Pending(Preparation work, Runnable askAgain) {
       this.work = work;
       this.askAgain = askAgain;
@@ -144,11 +161,42 @@ public final class Preparations implements AutoCloseable {
                           "shard {} cannot be prepared: {}",
                           work.newShardId(),
                           failure.getMessage());
+                      if (scheduleRetry()) {
+                        return;
+                      }
                     }
                     long now = nanoTime.getAsLong();
                     deadline.complete(now + 2 * (now - began) + GRACE.toNanos());
                     askAgain.run();
                   });
+    }
+
+    private synchronized boolean scheduleRetry() {
+      if (retriesLeft == 0) {
+        return false;
+      }
+      retriesLeft--;
+      ticksToRetry = RETRY_TICKS;
+      return true;
+    }
+
+    synchronized boolean countDownToRetry() {
+      return ticksToRetry > 0 && --ticksToRetry == 0;
+    }
+
+    /** Closes the work as soon as no attempt runs. */
+    void abandon() {
+      boolean betweenAttempts;
+      synchronized (this) {
+        betweenAttempts = ticksToRetry > 0;
+        ticksToRetry = 0;
+        retriesLeft = 0;
+      }
+      if (betweenAttempts) {
+        work.close();
+      } else {
+        var unused = deadline.thenRun(work::close);
+      }
     }
 
     synchronized boolean isReady() {

@@ -215,6 +215,28 @@ class PreparedChangesTest {
     history.verify(history.leader);
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"CREATE", "RENAME"})
+  void aPreparationThatFailsTwiceStillSparesTheApplyThread(Operation failing) throws IOException {
+    AtomicInteger faults = new AtomicInteger(2);
+    files.failWhen(
+        call ->
+            call.operation() == failing
+                && call.path().startsWith(CHILD)
+                && faults.getAndDecrement() > 0);
+    history.prepareSplit(10, () -> {});
+    assertThat(faults).hasNegativeValue();
+    history.put(14);
+    blockSyncsIn(SimulatedNode.SHARDS);
+    List<Call> calls = recordOwnCalls();
+
+    history.split(10);
+
+    assertThat(calls).isEmpty();
+    unblocked.complete(null);
+    history.verify(history.leader);
+  }
+
   @Test
   void theReplayOfAnOlderSplitKeepsTheEarlyChildCurrent() throws IOException {
     Roster before = history.leader.group(2).copy();

@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.group;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineResources;
@@ -37,6 +36,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.random.RandomGenerator;
 
@@ -141,6 +141,7 @@ final class SimulatedNode implements AutoCloseable, GroupListener, PeerCopies {
     Preparations own = preparations(group);
     while (!own.prepare(change, () -> {}) && !own.prepared().contains(newShardId)) {
       if (steps.isEmpty()) {
+        own.tick();
         LockSupport.parkNanos(100_000);
       } else {
         meanwhile.run();

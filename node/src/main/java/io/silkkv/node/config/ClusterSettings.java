@@ -45,7 +45,7 @@ public record ClusterSettings(Map<String, String> texts) {
 
   /** The value in force. */
   public <T> T get(Setting<T> setting) {
-    return given(setting).orElseGet(() -> setting.parse(setting.defaultText()));
+    return given(setting).orElseGet(setting::defaultValue);
   }
 
   /** A text that this release cannot read, because a newer one wrote it, counts as not given. */

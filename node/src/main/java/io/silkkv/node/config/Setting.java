@@ -19,6 +19,7 @@ import static io.silkkv.node.config.ValueType.texts;
 import static io.silkkv.node.config.ValueType.tlsMode;
 import static io.silkkv.node.config.ValueType.uuid;
 
+import com.google.common.base.Suppliers;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
@@ -38,6 +39,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -621,6 +623,7 @@ public final class Setting<T> {
   private final String key;
   private final ValueType<T> type;
   private final String defaultText;
+  private final Supplier<T> defaultValue;
   private final @Nullable Function<NodeConfig, T> auto;
   private final String meaning;
 
@@ -633,6 +636,7 @@ public final class Setting<T> {
     this.key = key;
     this.type = type;
     this.defaultText = defaultText;
+    this.defaultValue = Suppliers.memoize(() -> type.parser().apply(defaultText));
     this.auto = auto;
     this.meaning = meaning;
     ALL.add(this);
@@ -692,6 +696,11 @@ public final class Setting<T> {
 
   String defaultText() {
     return defaultText;
+  }
+
+  /** Not for a setting whose default is derived. */
+  T defaultValue() {
+    return defaultValue.get();
   }
 
   /** Whether a result of {@link #read} is derived from other settings. */

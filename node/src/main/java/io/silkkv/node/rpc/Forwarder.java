@@ -149,6 +149,9 @@ final class Forwarder implements AutoCloseable {
 
   /** Ends the calls that wait for an unreachable node, once a retry has a relay. Call it often. */
   void tick() {
+    if (streams.isEmpty()) {
+      return;
+    }
     streams.entrySet().stream()
         .filter(entry -> entry.getValue().isSilent())
         .sorted(

@@ -84,6 +84,9 @@ final class InFlight {
 
   /** Ends the calls whose deadline has passed, the oldest first. */
   void expire(long nowNanos) {
+    if (waiting.isEmpty()) {
+      return;
+    }
     waiting.stream()
         .filter(call -> call.deadlineNanos() - nowNanos <= 0)
         .sorted(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos))

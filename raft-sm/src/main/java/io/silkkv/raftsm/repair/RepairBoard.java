@@ -132,6 +132,9 @@ final class RepairBoard {
 
   /** Forgets the shards that have left the group. */
   synchronized void keepOnly(Predicate<Long> seated) {
+    if (statuses.isEmpty() && advice.isEmpty()) {
+      return;
+    }
     statuses.keySet().removeIf(seated.negate());
     advice.keySet().removeIf(seated.negate());
   }

@@ -100,7 +100,13 @@ public final class ShardStores implements AutoCloseable {
 
     /** Never waits. */
     public boolean anyWatched() {
-      return own.values().stream().anyMatch(ReplicaStore::isWatched);
+      // Asked after each commit, so it builds no stream.
+      for (ReplicaStore store : own.values()) {
+        if (store.isWatched()) {
+          return true;
+        }
+      }
+      return false;
     }
 
     public void release(long shardId) {

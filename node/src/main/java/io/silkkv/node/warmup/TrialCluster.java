@@ -4,7 +4,7 @@ import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.raftsm.runtime.Threads;
-import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -113,9 +113,8 @@ final class TrialCluster implements AutoCloseable {
     return addresses;
   }
 
-  /** The one that holds users' keys. */
-  Shard shard() {
-    return nodes.get(0).map().get().shards().get(0);
+  ShardMap map() {
+    return nodes.get(0).map().get();
   }
 
   /** All at once: one after the other, each would wait for the rest. */

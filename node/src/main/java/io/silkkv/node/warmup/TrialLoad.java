@@ -5,6 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
@@ -36,6 +37,11 @@ final class TrialLoad implements AutoCloseable {
    */
   private static final int BACKGROUND_PART = 65;
 
+  /** The JIT records the branches of a method only once it has run a few hundred times. */
+  private static final int MESSAGES_BEFORE_EVENTS = 128;
+
+  private static final int MESSAGES_PER_EVENT_STEP = 8;
+  private static final ByteString MIDDLE_KEY = ByteString.copyFromUtf8("key3");
   private static final int KEYS = 512;
   private static final int PACKED = 16;
   private static final int SMALL_BYTES = 1 << 10;
@@ -44,7 +50,7 @@ final class TrialLoad implements AutoCloseable {
   private static final int RETRY_MILLIS = 20;
   private static final ByteString CLIENT = ByteString.copyFromUtf8("silkkv's warm-up");
 
-  private final RequestHeader header;
+  private final TrialCluster cluster;
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final List<StreamObserver<StreamRequest>> streams = new ArrayList<>();
 
@@ -57,23 +63,28 @@ final class TrialLoad implements AutoCloseable {
   private long lastWrite;
   private int answered;
 
-  private TrialLoad(Shard shard) {
-    this.header =
-        RequestHeader.newBuilder()
-            .setShardId(shard.shardId())
-            .setEpoch(shard.epoch().toProto())
-            .setTimeoutMillis(TIMEOUT_MILLIS)
-            .build();
+  /** Renewed only after an error, so that calls with an old route are rehearsed too. */
+  private ShardMap routes;
+
+  /** How many calls succeeded, and how many {@link TrialEvents} were accepted. */
+  record Counts(int calls, int events) {}
+
+  private TrialLoad(TrialCluster cluster) {
+    this.cluster = cluster;
+    this.routes = cluster.map();
   }
 
-  /** Returns how many calls succeeded. */
-  static int run(TrialCluster cluster, BooleanSupplier over) throws InterruptedException {
-    try (TrialLoad load = new TrialLoad(cluster.shard())) {
+  static Counts run(TrialCluster cluster, BooleanSupplier over) throws InterruptedException {
+    try (TrialLoad load = new TrialLoad(cluster)) {
       cluster.addresses().forEach(load::connect);
+      TrialEvents events = new TrialEvents(load.channels, MIDDLE_KEY);
       for (int message = 0; message < MESSAGES && !over.getAsBoolean(); message++) {
+        if (message >= MESSAGES_BEFORE_EVENTS && message % MESSAGES_PER_EVENT_STEP == 0) {
+          events.advance(cluster.map());
+        }
         load.send(load.message(message));
       }
-      return load.answered;
+      return new Counts(load.answered, events.accepted());
     }
   }
 
@@ -92,10 +103,16 @@ final class TrialLoad implements AutoCloseable {
     boolean put = number % 2 == 0;
     int kind = number / 2 % 8;
     long acknowledged = lastWrite + 1;
-    RequestHeader sent = header.toBuilder().setBackground(number % BACKGROUND_PART == 0).build();
     StreamRequest.Builder message = StreamRequest.newBuilder();
     for (int i = 0; i < (kind == 0 ? PACKED : 1); i++) {
       ByteString key = ByteString.copyFromUtf8("key" + random.nextInt(KEYS));
+      Shard shard = routes.find(key);
+      RequestHeader.Builder sent =
+          RequestHeader.newBuilder()
+              .setShardId(shard.shardId())
+              .setEpoch(shard.epoch().toProto())
+              .setTimeoutMillis(TIMEOUT_MILLIS)
+              .setBackground(number % BACKGROUND_PART == 0);
       StreamCall.Builder call = message.addCallsBuilder().setCallId(++lastCall);
       if (put) {
         call.setWrite(put(key, kind > 5 ? LARGE_BYTES : SMALL_BYTES, acknowledged).setHeader(sent));
@@ -128,6 +145,7 @@ final class TrialLoad implements AutoCloseable {
     for (int i = 0; i < message.getCallsCount(); i++) {
       StreamReply reply = replies.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       if (reply == null || reply.hasError()) {
+        routes = cluster.map();
         leader = (leader + 1) % streams.size();
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
         return;

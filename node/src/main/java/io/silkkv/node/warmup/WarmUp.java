@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Rehearses puts, gets, flushes and elections. The node's own ports are still closed, so no client
- * and no leadership reaches it while it is cold. A failure costs speed only.
+ * Rehearses puts, gets, flushes, elections and planned events. The node's own ports are still
+ * closed, so no client and no leadership reaches it while it is cold. A failure costs speed only.
  */
 public final class WarmUp {
   private static final Logger LOG = LoggerFactory.getLogger(WarmUp.class);
@@ -64,10 +64,14 @@ public final class WarmUp {
     LOG.info("warming up, for up to {} ms", limitMillis);
     long end = began + TimeUnit.MILLISECONDS.toNanos(limitMillis);
     try {
-      int calls =
+      TrialLoad.Counts done =
           rehearse(() -> nanoTime.getAsLong() - end >= 0 || awaited.getAsBoolean(), starter);
       long millis = TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - began);
-      LOG.info("warmed up with {} calls in {} ms", calls, millis);
+      LOG.info(
+          "warmed up with {} calls in {} ms, and {} planned events",
+          done.calls(),
+          millis,
+          done.events());
     } catch (IOException | RuntimeException e) {
       LOG.warn("the warm-up failed, so the first calls may be slow", e);
     } catch (InterruptedException e) {
@@ -77,13 +81,15 @@ public final class WarmUp {
     collect();
   }
 
-  private int rehearse(BooleanSupplier over, Starter starter)
+  private TrialLoad.Counts rehearse(BooleanSupplier over, Starter starter)
       throws IOException, InterruptedException {
     // An operator would take the trial's nodes for real ones.
     QuietLog quiet = QuietLog.begin(nanoTime);
     try (quiet;
         TrialCluster cluster = new TrialCluster(Files.createDirectory(scratch))) {
-      return cluster.start(starter, over) ? TrialLoad.run(cluster, over) : 0;
+      return cluster.start(starter, over)
+          ? TrialLoad.run(cluster, over)
+          : new TrialLoad.Counts(0, 0);
     }
   }
 

@@ -59,6 +59,9 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
    */
   public static final int TRANSACTION_BYTES = 5 << 20;
 
+  /** Mutations and conditions of one commit. Each takes far more heap than {@link #ITEM_BYTES}. */
+  private static final int TRANSACTION_ITEMS = 65_536;
+
   /** What a cluster accepts unless it is told less. */
   public static final Limits DEFAULT = new Limits(MAX_KEY_BYTES, MAX_VALUE_BYTES, MAX_BATCH_BYTES);
 
@@ -173,6 +176,16 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
           Reason.INVALID_ARGUMENT,
           "mutations",
           "the commit is empty: give it a mutation or a condition");
+    }
+    if (items > TRANSACTION_ITEMS) {
+      return KvErrors.badField(
+          Reason.BATCH_TOO_LARGE,
+          "mutations",
+          "the commit has "
+              + items
+              + " mutations and conditions, the limit is "
+              + TRANSACTION_ITEMS
+              + ": split it");
     }
     for (int i = 0; i < request.getMutationsCount(); i++) {
       if (request.getMutations(i).hasDeleteRange()) {

@@ -18,6 +18,9 @@ final class Footprint {
   /** From this size on a collector may give an array regions of its own, and leave half unused. */
   private static final int HUMONGOUS_BYTES = 1 << 20;
 
+  /** The size of a log entry. A larger commit is cut into parts, and is never one array. */
+  private static final int ENTRY_BYTES = 3 << 20;
+
   private Footprint() {}
 
   static long ofBytes(long bytes) {
@@ -40,7 +43,8 @@ final class Footprint {
     }
     WriteRequest write = PendingCall.write(call);
     long items = (long) write.getMutationsCount() + write.getConditionsCount();
-    return CALL_BYTES + Math.max(3 * ofBytes(bytes), 2 * (bytes + items * ITEM_BYTES));
+    long copy = Math.min(ofBytes(bytes), bytes + ENTRY_BYTES);
+    return CALL_BYTES + Math.max(3 * copy, 2 * (bytes + items * ITEM_BYTES));
   }
 
   static long of(StreamReply reply) {

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * much as is still free. Those that wait for a group stop at half of the limit, and the rest serves
  * those that do not need that group.
  *
- * <p>Thread-safe. Concurrent callers may exceed a limit by one prepare each.
+ * <p>Thread-safe. Concurrent callers may exceed a limit by one prepare each, and a commit with
+ * several parts in a shard by its own size.
  */
 public final class IntentBudget {
   private static final int RETRY_MILLIS = 20;
@@ -69,9 +70,11 @@ public final class IntentBudget {
   private boolean admits(IntentMemory memory, Replica replica, Prepare prepare) {
     if (!isHalfFull(memory)) {
       return true;
-    } else if (continuesIn(replica, prepare)) {
+    }
+    long own = earlierPartsBytes(replica, prepare);
+    if (own > 0) {
       // A large commit must not be refused for the size of its own earlier parts.
-      return memory.freeBytes() > 0;
+      return memory.freeBytes() + own > 0;
     }
     Set<Long> groups = groups(prepare.spans());
     long ofOtherGroups =
@@ -82,9 +85,13 @@ public final class IntentBudget {
     return Math.max(0, memory.usedBytes() - ofOtherGroups) < memory.freeBytes();
   }
 
-  private static boolean continuesIn(Replica replica, Prepare prepare) {
-    return prepare.part() > 0
-        && replica.intents().stream().anyMatch(held -> held.attempt().equals(prepare.attempt()));
+  private static long earlierPartsBytes(Replica replica, Prepare prepare) {
+    return prepare.part() == 0
+        ? 0
+        : replica.intents().stream()
+            .filter(held -> held.attempt().equals(prepare.attempt()))
+            .mapToLong(Intent::heapBytes)
+            .sum();
   }
 
   private static boolean isHalfFull(IntentMemory memory) {

@@ -20,7 +20,7 @@ final class LuaMain {
   static final int OUT_OF_MEMORY = 75;
 
   private static final List<String> MODULES =
-      List.of("bit", "cjson", "main", "memory", "pipe", "redis", "sandbox");
+      List.of("bit", "cjson", "main", "memory", "pipe", "redis", "sandbox", "varargs");
 
   private LuaMain() {}
 

@@ -21,7 +21,7 @@ final class ScriptCall {
 
   /** Errors of a script that may well work on Redis. */
   private static final Pattern UNSUPPORTED =
-      Pattern.compile("nonexistent global|not allowed from script|RESP2 only");
+      Pattern.compile("nonexistent global|not allowed from script|RESP2 only|named parameters");
 
   private final Session session;
   private final boolean resp3;
@@ -73,7 +73,8 @@ final class ScriptCall {
         throw aborted;
       } else if (result.tag() == LuaPipe.SYNTAX_ERROR) {
         scripts.cache().remove(script);
-      } else if (result.value() instanceof Reply.Line line
+      }
+      if (result.value() instanceof Reply.Line line
           && line.isError()
           && UNSUPPORTED.matcher(line.text()).find()) {
         scripts.warnOnce(script, line.text());

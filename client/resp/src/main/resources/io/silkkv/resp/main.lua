@@ -1,5 +1,6 @@
 -- Runs the gateway's scripts one after another, until standard input ends.
 os.setlocale("C")
+local checkVarargs = require("varargs") -- Before the sandbox removes string.dump.
 local pipe, memory, newGlobals = require("pipe"), require("memory"), require("sandbox")
 
 local CHUNK = "@user_script"
@@ -13,11 +14,15 @@ local function compile(source)
   end
   -- After a space, bytecode is a syntax error. A first line of "#!lua" is the gateway's to read.
   local script, problem = memory.checked(loadstring(" " .. source:gsub("^#!", "--"), CHUNK))
+  problem = problem or source:find("...", 1, true) and checkVarargs(script)
+  if problem then
+    return nil, problem
+  end
   compiled[source], cachedBytes = script, cachedBytes + #source + ENTRY_BYTES
   if cachedBytes > CACHE_BYTES then
     compiled, cachedBytes = {}, 0
   end
-  return script, problem
+  return script
 end
 
 -- Nil if a tail call, such as "return redis.call(...)", has replaced the script's frame.

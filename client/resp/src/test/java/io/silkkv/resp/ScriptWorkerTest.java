@@ -72,6 +72,23 @@ class ScriptWorkerTest {
   }
 
   @Test
+  void aVarargFunctionMayHaveThreeNamedParameters() {
+    String safe =
+        """
+        local text = 'function(a, b, c, d, ...)'
+        local function fixed(a, b, c, d) return a == nil or b == true or c == 1.5 or text end
+        local function three(a, b, c, ...) return select('#', ...) end
+        """;
+    assertThat(run(safe + "return three(1, 2, 3, 4, 5)")).isEqualTo(Reply.of(2));
+    for (String unsafe :
+        List.of(
+            "return function() return function(a, b, c, d, --[[ ) ]] ...) end end",
+            "function KEYS:method(a, b, c, ...) end")) {
+      assertThat(run(safe + unsafe)).asString().contains("user_script:4:", "at most 3 named");
+    }
+  }
+
+  @Test
   void aScriptLeavesNothingForTheNext() {
     String meddler =
         """

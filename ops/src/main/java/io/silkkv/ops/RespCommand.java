@@ -91,6 +91,11 @@ final class RespCommand implements Callable<Integer> {
   private boolean allowFlush;
 
   @Option(
+      names = "--atomic-deletes",
+      description = "Refuse a DEL or UNLINK that exceeds a transaction, instead of splitting it.")
+  private boolean atomicDeletes;
+
+  @Option(
       names = "--max-connections",
       paramLabel = "N",
       defaultValue = "" + RespServerBuilder.DEFAULT_MAX_CONNECTIONS,
@@ -193,6 +198,7 @@ final class RespCommand implements Callable<Integer> {
               .login(login)
               .serial(serial)
               .allowFlush(allowFlush)
+              .atomicDeletes(atomicDeletes)
               .maxConnections(maxConnections);
       return (cert == null || key == null ? builder : builder.tls(cert, key)).start();
     } catch (IllegalArgumentException e) {

@@ -78,15 +78,13 @@ final class Census {
     awaited = wait;
     seen = 0;
     Map<Integer, Count> counts = new TreeMap<>();
-    List<ScanOptions> scans =
-        around.settings().databases().ranges().stream()
-            .map(range -> range.scan().keysOnly().pageBytes(PAGE_BYTES))
-            .toList();
+    Databases databases = around.settings().databases();
     var unused =
-        ScanReader.read(client, scans, entry -> count(entry, counts))
+        scan(List.of(databases.first().range("")), counts)
+            .thenCompose(whole -> Refusal.ifPermitted(scan(databases.otherRanges(), counts)))
             .whenComplete(
-                (whole, failure) -> {
-                  result = failure == null && whole ? new Result(counts, start) : null;
+                (permitted, failure) -> {
+                  result = failure == null && seen <= MAX_KEYS ? new Result(counts, start) : null;
                   long now = around.nanos();
                   long pause = seen > FEW_KEYS ? PAUSE_FACTOR * (now - start) : 0;
                   nextNanos = now + pause + (failure == null ? 0 : PAUSE_AFTER_FAILURE.toNanos());
@@ -94,6 +92,12 @@ final class Census {
                   wait.complete(null);
                 });
     return wait;
+  }
+
+  private CompletableFuture<Boolean> scan(List<KeyRange> ranges, Map<Integer, Count> counts) {
+    List<ScanOptions> scans =
+        ranges.stream().map(range -> range.scan().keysOnly().pageBytes(PAGE_BYTES)).toList();
+    return ScanReader.read(client, scans, entry -> count(entry, counts));
   }
 
   private boolean count(KvEntry entry, Map<Integer, Count> counts) {

@@ -18,7 +18,7 @@ final class ConnectionCommands {
           alone("auth", -2, ConnectionCommands::auth),
           local("ping", -1, (session, args) -> ping(args)),
           local("echo", 2, (session, args) -> Reply.bulk(args.get(1))),
-          local("select", 2, (session, args) -> select(args)),
+          local("select", 2, ConnectionCommands::select),
           local("client|id", 2, (session, args) -> Reply.of(session.id)),
           local("client|getname", 2, (session, args) -> Reply.bulk(session.name)),
           alone(
@@ -63,7 +63,7 @@ final class ConnectionCommands {
   }
 
   /** Only the reply: the {@link Session} switches, because it must also notice refusals. */
-  private static Reply select(Args args) {
+  private static Reply select(Session session, Args args) {
     long number = args.integer(1);
     if (number != (int) number) {
       throw new Refusal(
@@ -71,7 +71,7 @@ final class ConnectionCommands {
               + Integer.MIN_VALUE
               + " and "
               + Integer.MAX_VALUE);
-    } else if (number < 0 || number >= Databases.COUNT) {
+    } else if (number < 0 || number >= session.around().settings().databases().all().size()) {
       throw new Refusal("ERR DB index is out of range");
     }
     return Reply.OK;

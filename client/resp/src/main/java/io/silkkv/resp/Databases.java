@@ -1,36 +1,44 @@
 package io.silkkv.resp;
 
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Where the keys of Redis' numbered databases are stored in the cluster.
  *
  * <pre>
- * stored   := prefix key                      database 0, unless the key begins with reserved
- *           | prefix reserved "00/" key       database 0, if it does
- *           | prefix reserved number "/" key  number: "01" to "15"
- *           | prefix reserved name            the gateways' own data; name begins with a letter
- * reserved := "~silkkv/"
+ * stored := prefix key              database 0
+ *         | second number "/" key   number: "01" to "15"
+ *         | second name             the gateways' own data; name begins with a letter
+ * second := the prefix, with the byte 0xFF inserted before its last byte
  * </pre>
  *
- * <p>So a grant or a backup of the prefix covers all databases. Within a database, stored keys have
- * the same order as the client's keys. All strings are {@link Bytes}. Immutable.
+ * <p>Database 0 can have any key under the prefix, so all else needs a <em>second prefix</em>.
+ * Prefixes are UTF-8, which never contains 0xFF. So any other prefix that covers the second one
+ * covers the first too, and gateways with disjoint prefixes share no key. The empty prefix leaves
+ * no room for a second one, and has only database 0.
+ *
+ * <p>All strings are {@link Bytes}. Immutable.
  */
 final class Databases {
-  static final int COUNT = 16;
+  private static final int COUNT = 16;
 
-  private static final String RESERVED = "~silkkv/";
-
-  private final String prefix;
-  private final String reserved;
+  private final @Nullable String second;
   private final List<Database> all;
 
   Databases(String prefix) {
-    this.prefix = prefix;
-    this.reserved = prefix + RESERVED;
-    this.all = IntStream.range(0, COUNT).mapToObj(number -> new Database(number)).toList();
+    List<Database> databases = new ArrayList<>(List.of(new Database(0, prefix)));
+    int last = prefix.length() - 1;
+    second = last < 0 ? null : prefix.substring(0, last) + '\377' + prefix.charAt(last);
+    for (int number = 1; second != null && number < COUNT; number++) {
+      databases.add(new Database(number, second + (number < 10 ? "0" : "") + number + "/"));
+    }
+    all = List.copyOf(databases);
+  }
+
+  List<Database> all() {
+    return all;
   }
 
   Database first() {
@@ -40,48 +48,38 @@ final class Databases {
   /** The database that an argument of {@code SELECT} names; null if there is none. */
   @Nullable Database named(String number) {
     long index = Args.parse(number).orElse(-1);
-    return index >= 0 && index < COUNT ? all.get((int) index) : null;
+    return index >= 0 && index < all.size() ? all.get((int) index) : null;
   }
 
-  /** The database of a stored key within {@link #ranges}. */
+  /** The database that holds a stored key. */
   Database of(String stored) {
-    return stored.startsWith(reserved)
-        ? all.stream().filter(each -> stored.startsWith(each.start)).findAny().orElse(first())
-        : first();
+    return all.stream().filter(each -> stored.startsWith(each.start)).findAny().orElseThrow();
   }
 
-  /** A stored key that belongs to no database, and that no flush deletes. */
-  String internal(String name) {
-    return reserved + name;
+  /** A stored key that belongs to no database; null if the prefix is empty. */
+  @Nullable String internal(String name) {
+    return second == null ? null : second + name;
   }
 
-  /** The stored keys of all databases, in order. */
-  List<KeyRange> ranges() {
-    return rangesBelow(COUNT);
-  }
-
-  private List<KeyRange> rangesBelow(int number) {
-    return List.of(
-        new KeyRange(prefix, startOf(number)),
-        new KeyRange(KeyRange.ofPrefix(reserved).end(), KeyRange.ofPrefix(prefix).end()));
-  }
-
-  private String startOf(int number) {
-    return reserved + (number < 10 ? "0" : "") + number + "/";
+  /** The stored keys of all databases but 0; empty if there are no others. */
+  List<KeyRange> otherRanges() {
+    return all.size() == 1
+        ? List.of()
+        : List.of(new KeyRange(all.get(1).start, all.get(COUNT - 1).range("").end()));
   }
 
   /** Translates between a client's keys and stored keys. */
-  final class Database {
+  static final class Database {
     final int number;
     private final String start;
 
-    private Database(int number) {
+    private Database(int number, String start) {
       this.number = number;
-      this.start = startOf(number);
+      this.start = start;
     }
 
     String stored(String key) {
-      return (number == 0 && !key.startsWith(RESERVED) ? prefix : start) + key;
+      return start + key;
     }
 
     List<String> stored(List<String> keys) {
@@ -91,16 +89,12 @@ final class Databases {
     }
 
     String key(String stored) {
-      return stored.substring((stored.startsWith(start) ? start : prefix).length());
+      return stored.substring(start.length());
     }
 
-    /** Where the keys are stored that begin with {@code common} and are not below {@code from}. */
-    List<KeyRange> ranges(String common, String from) {
-      return (number == 0 ? rangesBelow(1) : List.of(KeyRange.ofPrefix(start)))
-          .stream()
-              .map(range -> range.within(KeyRange.ofPrefix(stored(common))).from(stored(from)))
-              .filter(range -> !range.isEmpty())
-              .toList();
+    /** Where the keys that begin with {@code common} are stored. */
+    KeyRange range(String common) {
+      return KeyRange.ofPrefix(stored(common));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.silkkv.resp;
 
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -21,9 +22,12 @@ final class Fold {
 
   /** The distinct keys of some jobs. */
   static List<String> keysOf(List<Job> jobs) {
-    return jobs.size() == 1
-        ? jobs.get(0).keys
-        : jobs.stream().flatMap(job -> job.keys.stream()).distinct().toList();
+    if (jobs.size() == 1) {
+      return jobs.get(0).keys;
+    }
+    Set<String> keys = new LinkedHashSet<>(2 * jobs.size());
+    jobs.forEach(job -> keys.addAll(job.keys));
+    return new ArrayList<>(keys);
   }
 
   static boolean onlyRead(List<Job> jobs) {

@@ -54,6 +54,13 @@ final class Job {
     this.body = body;
   }
 
+  /** Whether the finished job got a definite result. An error such as {@code WRONGTYPE} is one. */
+  boolean madeProgress() {
+    return !(reply.join() instanceof Reply.Line line
+        && line.isError()
+        && (line.text().startsWith("TRYAGAIN") || line.text().startsWith("UNKNOWN")));
+  }
+
   Reply run(Draft draft) {
     return run(body, draft);
   }

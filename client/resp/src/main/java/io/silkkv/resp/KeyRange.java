@@ -19,17 +19,8 @@ record KeyRange(String start, String end) {
     return first.compareTo(start) > 0 ? new KeyRange(first, end) : this;
   }
 
-  KeyRange within(KeyRange other) {
-    boolean endsFirst = !end.isEmpty() && other.endsAfter(end);
-    return new KeyRange(start, endsFirst ? end : other.end).from(other.start);
-  }
-
   boolean isEmpty() {
-    return !endsAfter(start);
-  }
-
-  private boolean endsAfter(String key) {
-    return end.isEmpty() || end.compareTo(key) > 0;
+    return !end.isEmpty() && end.compareTo(start) <= 0;
   }
 
   ScanOptions scan() {

@@ -1,10 +1,8 @@
 package io.silkkv.resp;
 
 import io.silkkv.client.AsyncKvClient;
-import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
-import io.silkkv.client.KvException;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 
@@ -59,16 +57,7 @@ final class Keyspace implements AutoCloseable {
 
   /** Fails unless the cluster knows the client's credentials. They need no right. */
   CompletableFuture<Boolean> greet() {
-    return client
-        .async()
-        .get("?")
-        .thenApply(any -> true)
-        .exceptionallyCompose(
-            failure ->
-                Refusal.cause(failure) instanceof KvException call
-                        && call.reason() == ErrorReason.PERMISSION_DENIED
-                    ? CompletableFuture.completedFuture(true)
-                    : CompletableFuture.failedFuture(failure));
+    return Refusal.ifPermitted(client.async().get("?"));
   }
 
   /** Blocks for up to three seconds. */

@@ -22,10 +22,14 @@ final class Pipeline {
   private int reading;
   private boolean writing;
 
+  /** When a job last made progress. A long pipeline must not time out in its middle. */
+  private long progressNanos;
+
   Pipeline(KeyQueues queues, Executor loop, LongSupplier nanos) {
     this.queues = queues;
     this.loop = loop;
     this.nanos = nanos;
+    this.progressNanos = nanos.getAsLong();
   }
 
   CompletableFuture<Reply> submit(Job job) {
@@ -38,12 +42,7 @@ final class Pipeline {
   private void advance() {
     while (!writing && !waiting.isEmpty() && waiting.element().kind == Job.Kind.READ) {
       reading++;
-      queues.submit(
-          List.of(waiting.remove()),
-          () -> {
-            reading--;
-            advance();
-          });
+      start(List.of(waiting.remove()));
     }
     if (!writing && reading == 0 && !waiting.isEmpty()) {
       writing = true;
@@ -63,16 +62,27 @@ final class Pipeline {
     while (jobs.get(end - 1).kind == Job.Kind.READ) {
       waiting.addFirst(jobs.get(--end));
     }
-    queues.submit(
-        jobs.subList(0, end),
-        () -> {
-          writing = false;
-          if (!jobs.get(0).reply.join().isError()) {
-            // A long pipeline that makes progress must not time out in its middle.
-            long now = nanos.getAsLong();
-            waiting.forEach(job -> job.waitingSinceNanos = now);
-          }
-          advance();
-        });
+    start(jobs.subList(0, end));
+  }
+
+  private void start(List<Job> jobs) {
+    for (Job job : jobs) {
+      if (progressNanos - job.waitingSinceNanos > 0) {
+        job.waitingSinceNanos = progressNanos;
+      }
+    }
+    queues.submit(jobs, () -> ended(jobs.get(jobs.size() - 1)));
+  }
+
+  private void ended(Job last) {
+    if (last.kind == Job.Kind.READ) {
+      reading--;
+    } else {
+      writing = false;
+    }
+    if (!waiting.isEmpty() && last.madeProgress()) {
+      progressNanos = nanos.getAsLong();
+    }
+    advance();
   }
 }

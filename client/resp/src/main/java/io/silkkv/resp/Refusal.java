@@ -3,6 +3,7 @@ package io.silkkv.resp;
 import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvException;
 import io.silkkv.router.Limits;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -75,8 +76,7 @@ final class Refusal extends RuntimeException {
   }
 
   static Refusal noDatabase() {
-    return new Refusal(
-        "ERR the last SELECT was refused: select a database from 0 to " + (Databases.COUNT - 1));
+    return new Refusal("ERR the last SELECT was refused: select a database that exists, such as 0");
   }
 
   /** Whether a failure is due to the number or the total size of the keys. */
@@ -90,6 +90,16 @@ final class Refusal extends RuntimeException {
     return cause(failure) instanceof KvException call
         && call.reason() == reason
         && !call.maybeApplied();
+  }
+
+  /** Completes with false instead of failing if the user lacks the permission for a call. */
+  static CompletableFuture<Boolean> ifPermitted(CompletableFuture<?> call) {
+    return call.thenApply(done -> true)
+        .exceptionallyCompose(
+            failure ->
+                has(failure, ErrorReason.PERMISSION_DENIED)
+                    ? CompletableFuture.completedFuture(false)
+                    : CompletableFuture.failedFuture(failure));
   }
 
   /** The reply for any failure. Only {@code UNKNOWN} leaves open whether data has changed. */

@@ -32,6 +32,7 @@ public final class RespServerBuilder {
   private Login login = Login.OFF;
   private boolean serial;
   private boolean flush;
+  private boolean atomicDeletes;
   private int maxConnections = DEFAULT_MAX_CONNECTIONS;
   private long bufferBytes = Math.max(MIN_BUFFER_BYTES, Runtime.getRuntime().maxMemory() / 4);
   private MeterRegistry registry = new CompositeMeterRegistry();
@@ -85,6 +86,15 @@ public final class RespServerBuilder {
     return this;
   }
 
+  /**
+   * Whether a {@code DEL} or {@code UNLINK} that exceeds a transaction is refused. By default it
+   * runs in several steps, with a warning in the log.
+   */
+  public RespServerBuilder atomicDeletes(boolean required) {
+    atomicDeletes = required;
+    return this;
+  }
+
   /** Most open connections; default 10,000. */
   public RespServerBuilder maxConnections(int connections) {
     if (connections < 1) {
@@ -131,7 +141,14 @@ public final class RespServerBuilder {
                 .protocols(NodeTls.PROTOCOLS)
                 .build();
     var settings =
-        new Settings(new Databases(prefix), login, serial, flush, maxConnections, bufferBytes);
+        new Settings(
+            new Databases(prefix),
+            login,
+            serial,
+            flush,
+            atomicDeletes,
+            maxConnections,
+            bufferBytes);
     return RespServer.start(address, tls, settings, cluster, registry);
   }
 }

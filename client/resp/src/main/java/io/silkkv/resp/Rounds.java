@@ -19,7 +19,9 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the event loop, on which the client must complete its futures.
  */
 final class Rounds {
-  /** How long a job may wait for its turn, and then for the end of conflicts. */
+  /**
+   * How long a job may wait while the jobs ahead make no progress, and then for conflicts to end.
+   */
   static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   static final Reply WAITED_TOO_LONG =
@@ -27,6 +29,7 @@ final class Rounds {
 
   private static final Logger LOG = LoggerFactory.getLogger(Rounds.class);
   private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(10);
+  private static final Duration WARNING_PAUSE = Duration.ofSeconds(1);
 
   /** After this many conflicts, a round asks other gateways to give way. */
   private static final int LOSSES_TO_QUEUE = 2;
@@ -37,18 +40,23 @@ final class Rounds {
   private final Attempt.Context context;
   private final Turns turns;
   private final Surroundings around;
-  private boolean warnedOfSplitDelete;
+  private long nextWarningNanos;
 
   Rounds(AsyncKvClient client, Watches watches, Turns turns, Surroundings around) {
     this.context = new Attempt.Context(client, new Reads(client, around::nanos), watches, around);
     this.turns = turns;
     this.around = around;
+    this.nextWarningNanos = around.nanos();
   }
 
   /** Ends when all jobs have their replies, and never with a failure. */
   CompletableFuture<Void> run(List<Job> jobs) {
     around.metrics().round();
-    return run(jobs, around.nanos() + PATIENCE_NANOS, 0);
+    return run(jobs, newDeadline(), 0);
+  }
+
+  private long newDeadline() {
+    return around.nanos() + PATIENCE_NANOS;
   }
 
   private CompletableFuture<Void> run(List<Job> jobs, long deadline, int losses) {
@@ -59,19 +67,18 @@ final class Rounds {
             replies ->
                 replies.isEmpty()
                     ? retry(jobs, keys, deadline, losses + 1)
-                    : answer(jobs, replies.get(), deadline))
+                    : answer(jobs, replies.get()))
         .exceptionallyCompose(failure -> recover(jobs, deadline, Refusal.cause(failure)));
   }
 
-  private CompletableFuture<Void> answer(List<Job> jobs, List<Reply> replies, long deadline) {
+  private CompletableFuture<Void> answer(List<Job> jobs, List<Reply> replies) {
     for (int i = 0; i < replies.size(); i++) {
       jobs.get(i).reply.complete(replies.get(i));
     }
     if (replies.size() == jobs.size()) {
       return CompletableFuture.completedFuture(null);
     }
-    List<Job> rest = jobs.subList(replies.size(), jobs.size());
-    return around.nanos() - deadline < 0 ? run(rest, deadline, 0) : fail(rest, WAITED_TOO_LONG);
+    return run(jobs.subList(replies.size(), jobs.size()), newDeadline(), 0);
   }
 
   private CompletableFuture<Optional<List<Reply>>> inTurn(
@@ -105,7 +112,12 @@ final class Rounds {
   private CompletableFuture<Void> inHalves(List<Job> jobs, long deadline, int losses) {
     int half = jobs.size() / 2;
     return run(jobs.subList(0, half), deadline, losses)
-        .thenCompose(done -> run(jobs.subList(half, jobs.size()), deadline, losses));
+        .thenCompose(
+            done ->
+                run(
+                    jobs.subList(half, jobs.size()),
+                    jobs.get(half - 1).madeProgress() ? newDeadline() : deadline,
+                    losses));
   }
 
   private CompletableFuture<Void> recover(List<Job> jobs, long deadline, Throwable failure) {
@@ -124,6 +136,7 @@ final class Rounds {
       return inTime ? inHalves(jobs, deadline, 0) : fail(jobs, WAITED_TOO_LONG);
     } else if (jobs.size() == 1
         && first.kind == Job.Kind.DELETE
+        && !around.settings().atomicDeletes()
         && first.keys.size() > 1
         && Refusal.isTooLarge(failure)) {
       return deleteInHalves(first);
@@ -137,10 +150,10 @@ final class Rounds {
   }
 
   private CompletableFuture<Void> deleteInHalves(Job whole) {
-    if (!warnedOfSplitDelete) {
-      warnedOfSplitDelete = true;
+    if (around.nanos() - nextWarningNanos >= 0) {
+      nextWarningNanos = around.nanos() + WARNING_PAUSE.toNanos();
       LOG.warn(
-          "A DEL or UNLINK of {} keys exceeds the limits of a transaction, and is not atomic. Further ones are only counted",
+          "A DEL or UNLINK of {} keys exceeds the limits of a transaction, and is not atomic. Use --atomic-deletes to refuse such commands",
           whole.keys.size());
     }
     around.metrics().splitDelete();

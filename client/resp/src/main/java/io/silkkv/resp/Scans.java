@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Commands on all keys. They see each shard at its own moment. Confined to the event loop. */
@@ -99,35 +100,34 @@ final class Scans {
   }
 
   private CompletableFuture<Reply> count(Database database) {
-    return database.ranges("", "").stream()
-        .map(range -> client.count(range.scan()))
-        .reduce(
-            CompletableFuture.completedFuture(0L), (sum, more) -> sum.thenCombine(more, Long::sum))
-        .thenApply(Reply::of);
+    return client.count(database.range("").scan()).thenApply(Reply::of);
   }
 
   private static CompletableFuture<Reply> flush(Session session, Args args) {
     checkFlush(session, args, 1);
-    Database database = session.database();
-    return session
-        .keyspace()
-        .scans()
-        .delete(
-            args.name().equals("flushall")
-                ? session.around().settings().databases().ranges()
-                : database.ranges("", ""));
+    Database selected = session.database();
+    Scans scans = session.keyspace().scans();
+    List<Database> others =
+        session.around().settings().databases().all().stream()
+            .filter(database -> database != selected && args.name().equals("flushall"))
+            .toList();
+    return scans.delete(selected).thenCompose(done -> scans.deletePermitted(others));
   }
 
-  private CompletableFuture<Reply> delete(List<KeyRange> ranges) {
-    if (ranges.isEmpty()) {
-      return CompletableFuture.completedFuture(Reply.OK);
-    }
-    return client
-        .deleteRange(Bytes.of(ranges.get(0).start()), Bytes.of(ranges.get(0).end()))
-        .thenCompose(
-            done ->
-                delete(ranges.subList(1, ranges.size()))
-                    .exceptionally(failure -> Refusal.partlyDeleted(Refusal.replyTo(failure))));
+  /** A user who has only some of the databases must still be able to flush those. */
+  private CompletableFuture<Reply> deletePermitted(List<Database> databases) {
+    return CompletableFuture.allOf(
+            databases.stream()
+                .map(database -> Refusal.ifPermitted(delete(database)))
+                .toArray(CompletableFuture<?>[]::new))
+        .handle(
+            (done, failure) ->
+                failure == null ? Reply.OK : Refusal.partlyDeleted(Refusal.replyTo(failure)));
+  }
+
+  private CompletableFuture<?> delete(Database database) {
+    KeyRange range = database.range("");
+    return client.deleteRange(Bytes.of(range.start()), Bytes.of(range.end()));
   }
 
   private static void checkFlush(Session session, Args args, int from) {
@@ -156,7 +156,8 @@ final class Scans {
 
     CompletableFuture<Reply> read(String from) {
       List<ScanOptions> scans =
-          database.ranges(filter.glob().prefix(), from).stream()
+          Stream.of(database.range(filter.glob().prefix()).from(database.stored(from)))
+              .filter(range -> !range.isEmpty())
               .map(range -> filter.type() == null ? range.scan().keysOnly() : range.scan())
               .map(scan -> left == Long.MAX_VALUE ? scan : scan.limit(left + 1))
               .toList();

@@ -1,7 +1,6 @@
 package io.silkkv.resp;
 
 import io.silkkv.client.AsyncKvClient;
-import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvEntry;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The scripts that one client can call by their SHA-1. Behind a load balancer, {@code SCRIPT LOAD}
@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
  * <p>That copy is only a cache, as clients answer {@code NOSCRIPT} by sending the source again. So
  * no script fails because of it, and users need no permission for it.
  *
- * @param prefix as {@link Bytes}
+ * @param prefix as {@link Bytes}; null if the cluster has no place for scripts
  */
-record ScriptStore(ScriptCache cache, AsyncKvClient client, String prefix) {
+record ScriptStore(ScriptCache cache, AsyncKvClient client, @Nullable String prefix) {
   private static final Duration TTL = Duration.ofDays(7);
   private static final int WAIT_SECONDS = 2;
   private static final Pattern SHA = Pattern.compile("[0-9a-f]{40}");
@@ -42,7 +42,7 @@ record ScriptStore(ScriptCache cache, AsyncKvClient client, String prefix) {
   CompletableFuture<Optional<Script>> find(String name) {
     String sha = name.toLowerCase(Locale.ROOT);
     Script cached = cache.get(sha);
-    if (cached != null || !SHA.matcher(sha).matches()) {
+    if (cached != null || prefix == null || !SHA.matcher(sha).matches()) {
       return CompletableFuture.completedFuture(Optional.ofNullable(cached));
     }
     return cache.lookUp(List.of(client, sha), () -> read(sha));
@@ -69,6 +69,9 @@ record ScriptStore(ScriptCache cache, AsyncKvClient client, String prefix) {
   /** Returns the script's SHA-1. May complete on any thread. */
   CompletableFuture<String> add(Script script) {
     cache.add(script);
+    if (prefix == null) {
+      return CompletableFuture.completedFuture(script.sha());
+    }
     return client
         .put(Bytes.of(prefix + script.sha()), Bytes.of(script.source()), TTL)
         .handle((version, failure) -> script.sha())
@@ -76,13 +79,10 @@ record ScriptStore(ScriptCache cache, AsyncKvClient client, String prefix) {
   }
 
   CompletableFuture<Void> clear() {
-    return client
-        .deletePrefix(Bytes.of(prefix))
-        .exceptionallyCompose(
-            failure ->
-                Refusal.has(failure, ErrorReason.PERMISSION_DENIED)
-                    ? CompletableFuture.<Void>completedFuture(null)
-                    : CompletableFuture.failedFuture(failure))
-        .thenRun(cache::clear);
+    CompletableFuture<Boolean> deleted =
+        prefix == null
+            ? CompletableFuture.completedFuture(false)
+            : Refusal.ifPermitted(client.deletePrefix(Bytes.of(prefix)));
+    return deleted.thenRun(cache::clear);
   }
 }

@@ -55,7 +55,7 @@ final class ServerCommands {
                 "save",
                 "",
                 "databases",
-                Integer.toString(Databases.COUNT),
+                Integer.toString(session.around().settings().databases().all().size()),
                 "maxmemory",
                 "0",
                 "maxmemory-policy",

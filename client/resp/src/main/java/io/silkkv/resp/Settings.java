@@ -6,5 +6,6 @@ record Settings(
     Login login,
     boolean serial,
     boolean flush,
+    boolean atomicDeletes,
     int maxConnections,
     long bufferBytes) {}

@@ -105,7 +105,10 @@ final class Turns {
 
   private final AsyncKvClient client;
   private final Surroundings around;
-  private final String directory;
+
+  /** Null if the cluster has no place for tickets. */
+  private final @Nullable String directory;
+
   private final String gateway;
   private final Set<Ticket> own = new LinkedHashSet<>();
 
@@ -193,7 +196,7 @@ final class Turns {
   }
 
   private void poll() {
-    if (polling) {
+    if (polling || directory == null) {
       return;
     }
     polling = true;
@@ -244,7 +247,9 @@ final class Turns {
   private void suspend(Throwable failure) {
     boolean denied = Refusal.cause(failure) instanceof KvException.AccessDenied;
     if (denied) {
-      LOG.info("Hot keys are fair between gateways only for users who may write {}", directory);
+      LOG.info(
+          "Hot keys are fair between gateways only for users with a grant on the second prefix: {}",
+          Refusal.cause(failure).getMessage());
     }
     available = false;
     nextPollNanos = around.nanos() + (denied ? POLL_WHEN_DENIED : TTL).toNanos();

@@ -34,7 +34,8 @@ class ConnectionTest {
   @BeforeEach
   void connect() {
     channel.freezeTime();
-    var settings = new Settings(new Databases(""), Login.REQUIRED, false, false, 1, BUFFER_BYTES);
+    var settings =
+        new Settings(new Databases(""), Login.REQUIRED, false, false, false, 1, BUFFER_BYTES);
     var around =
         new Surroundings(settings, channel.eventLoop(), Clock.systemUTC(), new RespMetrics(meters));
     var session = new Session(1, new Logins(KvClient::builder, around), around);

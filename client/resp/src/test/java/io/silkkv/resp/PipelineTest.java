@@ -121,11 +121,12 @@ class PipelineTest {
   @Test
   void aSlowPipelineThatMakesProgressIsNotRefused() {
     Pipeline connection = connect();
-    IntStream.range(0, 4).forEach(i -> send(connection, Job.Kind.WATCH, "k"));
+    IntStream.range(0, 4)
+        .forEach(i -> send(connection, i % 2 == 0 ? Job.Kind.READ : Job.Kind.WATCH, "k"));
     for (int i = 0; i < 4; i++) {
       assertThat(rounds()).containsExactly(1);
-      nanos += Rounds.PATIENCE_NANOS;
-      end(0);
+      nanos += Rounds.PATIENCE_NANOS + 1;
+      end(0, Reply.error("WRONGTYPE"));
     }
   }
 

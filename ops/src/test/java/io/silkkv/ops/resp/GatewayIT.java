@@ -149,7 +149,7 @@ class GatewayIT {
         Wire wire = connect(gateway);
         KvClient client = node.client().build()) {
       client.put(
-          "turns/~silkkv/turn/9999999999/other/1".getBytes(StandardCharsets.UTF_8),
+          "turns\377/turn/9999999999/other/1".getBytes(StandardCharsets.ISO_8859_1),
           ByteBuffer.allocate(5).put((byte) 1).putInt("turns/hot".hashCode()).array());
 
       while (count("turns") == 0) {
@@ -195,6 +195,46 @@ class GatewayIT {
   }
 
   @Test
+  void everyKeyUnderThePrefixBelongsToDatabaseZero() throws Exception {
+    List<String> keys = List.of("~silkkv/01/k", "~silkkv/script/x", "\377/01/k");
+    try (RespServer gateway = node.gateway().prefix("old/").allowFlush(true).start();
+        Wire wire = connect(gateway);
+        KvClient client = node.client().build()) {
+      for (String key : keys) {
+        client.put(("old/" + key).getBytes(StandardCharsets.ISO_8859_1), new byte[] {'v'});
+      }
+      wire.send(
+          "select 1\r\ndbsize\r\nflushdb\r\nset k one\r\nscript flush\r\nselect 0\r\ndbsize\r\n");
+      assertThat(wire.read(7)).containsExactly("+OK", ":0", "+OK", "+OK", "+OK", "+OK", ":3");
+      assertThat(wire.pipeline(times(3, i -> List.of("get", keys.get(i))))).containsOnly("$v");
+    }
+  }
+
+  @Test
+  void theEmptyPrefixHasOnlyDatabaseZero() throws Exception {
+    try (RespServer gateway = node.gateway().prefix("").start();
+        Wire wire = connect(gateway)) {
+      String sha =
+          wire.call("script", "load", "return redis.call('incr', KEYS[1])").toString().substring(1);
+      assertThat(wire.call("evalsha", sha, "1", "bare")).isEqualTo(":1");
+      assertThat(wire.call("keys", "*" + sha)).isEqualTo(List.of("*"));
+      assertThat(wire.call("select", "1")).isEqualTo("-ERR DB index is out of range");
+    }
+  }
+
+  @Test
+  void withAtomicDeletesAnOversizedOneDeletesNothing() throws Exception {
+    try (RespServer gateway = node.gateway().prefix("whole/").atomicDeletes(true).start();
+        Wire wire = connect(gateway)) {
+      assertThat(wire.call("set", "k0", "v")).isEqualTo("+OK");
+      assertThat(wire.call(command("del", 10_001, i -> List.of("k" + i))))
+          .asString()
+          .contains("at most 10000 keys");
+      assertThat(wire.call(command("del", 10_000, i -> List.of("k" + i)))).isEqualTo(":1");
+    }
+  }
+
+  @Test
   void bulkCallsAreAtomicBesideAWriter() throws Exception {
     String value = "v".repeat(1700);
     try (RespServer gateway = node.gateway().prefix("bulk/").start();
@@ -234,6 +274,17 @@ class GatewayIT {
       assertThat(all.get(1)).isEqualTo(all.get(9999));
       assertThat(Set.<Object>copyOf(all.subList(2, 9999))).containsExactly("$" + value);
       assertThat(all.get(10_000)).isEqualTo("nil");
+    }
+  }
+
+  @Test
+  void theLargestWriteFitsANodeWithTheLeastMemoryForCalls(@TempDir Path dir) throws Exception {
+    String value = "v".repeat(495);
+    try (OneNode small = OneNode.start(dir, "clients.call-bytes=32MiB");
+        RespServer gateway = small.gateway().start();
+        Wire wire = connect(gateway)) {
+      OneNode.awaitTransactions(small.client());
+      assertThat(wire.call(command("mset", 10_000, i -> List.of("k" + i, value)))).isEqualTo("+OK");
     }
   }
 
@@ -303,7 +354,7 @@ class GatewayIT {
 
   @Test
   void scansSeeEachKeyOnceAndALargeDeleteGoesInPieces() throws Exception {
-    try (RespServer gateway = node.gateway().start();
+    try (RespServer gateway = node.gateway().metrics(meters).start();
         Wire wire = connect(gateway)) {
       List<String> keys =
           IntStream.range(0, 10_001).mapToObj(i -> "ahpz".charAt(i % 4) + "-many-" + i).toList();
@@ -329,6 +380,7 @@ class GatewayIT {
                   .toList());
       assertThat(replies.get(0)).asString().contains("at most 10000 keys");
       assertThat(replies.subList(1, 3)).containsExactly(":10001", ":0");
+      assertThat(count("split.deletes")).isEqualTo(2);
     }
   }
 
@@ -447,6 +499,11 @@ class GatewayIT {
               "auth enable",
               "role add view",
               "role grant view read redis/",
+              "role add cache",
+              "role grant cache readwrite redis/",
+              "role grant cache readwrite --hex 7265646973ff2f30312f",
+              "user add web --role cache",
+              "token create web --out=" + dir.resolve("web"),
               "user add ann --role view",
               "token create ann --out=" + dir.resolve("ann"))) {
         run(command + target + " --token-file=" + dir.resolve("root"));
@@ -455,6 +512,7 @@ class GatewayIT {
               RespServer.builder(() -> secure.client().tls(authority.file()))
                   .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                   .tls(own.cert(), own.key())
+                  .allowFlush(true)
                   .login(Login.REQUIRED)
                   .start();
           Wire wire =
@@ -464,6 +522,7 @@ class GatewayIT {
                       .createSocket("127.0.0.1", gateway.address().getPort()))) {
         assertThat(wire.call("get", "k")).asString().startsWith("-NOAUTH");
         assertThat(wire.call("auth", "guessed")).asString().startsWith("-WRONGPASS");
+        aUserOfDatabasesZeroAndOneFlushesThose(wire, Files.readString(dir.resolve("web")).strip());
         assertThat(wire.call("auth", Files.readString(dir.resolve("root")).strip()))
             .isEqualTo("+OK");
         assertThat(wire.call("set", "k", "v")).isEqualTo("+OK");
@@ -486,6 +545,19 @@ class GatewayIT {
       }
       theLastTokenWaitsForAPlace(() -> secure.client().tls(authority.file()), tokens);
     }
+  }
+
+  private static void aUserOfDatabasesZeroAndOneFlushesThose(Wire wire, String token)
+      throws IOException {
+    wire.send("auth " + token + "\r\nset k v\r\nselect 1\r\nset k v\r\nselect 2\r\n");
+    assertThat(wire.read(5)).containsOnly("+OK");
+    assertThat(wire.call("set", "k", "v")).asString().startsWith("-NOPERM");
+    assertThat(wire.call("flushall")).asString().startsWith("-NOPERM");
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> wire.call("info").toString().contains("db0:keys=1"));
+    wire.send("select 1\r\nflushall\r\ndbsize\r\nselect 0\r\ndbsize\r\n");
+    assertThat(wire.read(5)).containsExactly("+OK", "+OK", ":0", "+OK", ":0");
   }
 
   private static void theLastTokenWaitsForAPlace(

@@ -109,8 +109,8 @@ final class RandomCommands {
 
   private String word(char kind) {
     return switch (kind) {
-      case 'K' -> any(List.of("a", "h", "p", "z", "~silkkv/01/a")) + suffix + random.nextInt(3);
-      case 'W' -> any(List.of("a", "z", "~silkkv/01/a")) + suffix + any(GLOBS);
+      case 'K' -> any(List.of("a", "h", "p", "z")) + suffix + random.nextInt(3);
+      case 'W' -> any(List.of("a", "z")) + suffix + any(GLOBS);
       case 'B' -> any(List.of("0", "0", "1", "15"));
       case 'F' -> any(List.of("f1", "f2", "g1", "f", "a b"));
       case 'V' -> any(random.nextInt(3) == 0 ? NUMBERS : TEXTS);

@@ -26,8 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The gateway and a real redis-server get the same commands, and must give the same replies. */
 @Tag("tools")
 class RedisComparisonIT {
-  private static final int CONNECTIONS = 10;
-  private static final int PIPELINES = 50;
+  private static final int CONNECTIONS = 50;
+  private static final int PIPELINES = 10;
   private static final int PIPELINE = 200;
   private static final long TOLERANCE_SECONDS = 300;
 

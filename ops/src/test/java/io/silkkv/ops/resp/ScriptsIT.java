@@ -80,7 +80,7 @@ class ScriptsIT {
   void aStoredScriptThatDoesNotMatchItsNameIsNotRun() throws IOException {
     String sha = one.call("script", "load", "return 2").toString().substring(1);
     try (KvClient client = node.client().build()) {
-      byte[] key = ("redis/~silkkv/script/" + sha).getBytes(StandardCharsets.ISO_8859_1);
+      byte[] key = ("redis\377/script/" + sha).getBytes(StandardCharsets.ISO_8859_1);
       assertThat(client.get(key).orElseThrow().value())
           .asString(StandardCharsets.UTF_8)
           .isEqualTo("return 2");

@@ -38,7 +38,8 @@ final class QuickAppends implements ServerInterceptor, ServerCallExecutorSupplie
   private final Executor pool;
 
   /**
-   * @param hasRoom whether {@link ApplyBacklog} lets the next request of a group pass at once
+   * @param hasRoom whether {@link ApplyBacklog} lets the next request of a group pass at once, and
+   *     no earlier one may be blocked
    */
   QuickAppends(
       Function<RaftGroupId, RaftServer.@Nullable Division> divisions,

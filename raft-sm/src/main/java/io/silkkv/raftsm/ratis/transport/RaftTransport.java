@@ -121,7 +121,10 @@ public final class RaftTransport {
             votes,
             streams,
             nanoTime);
-    QuickAppends quick = new QuickAppends(this::division, backlog::hasRoom, streams);
+    AppendLimit limit = new AppendLimit();
+    QuickAppends quick =
+        new QuickAppends(
+            this::division, group -> backlog.hasRoom(group) && limit.isIdle(group), streams);
     GrpcConfigKeys.Server.setServicesCustomizer(
         parameters,
         (builder, types) ->
@@ -129,6 +132,7 @@ public final class RaftTransport {
                 .guard(builder)
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new AckGuard(this::durableIndex))
+                .intercept(limit)
                 .intercept(guard)
                 .intercept(backlog)
                 .intercept(quick)

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Confined to the I/O thread.
  */
 final class NodeStream {
+  /** The most calls in a message. A node sends no reply until it has handled a whole message. */
+  private static final int PACKED_CALLS = 128;
+
   private final String address;
   private final ManagedChannel channel;
   private final ClientLoop loop;
@@ -242,7 +245,9 @@ final class NodeStream {
     }
     smallSent = true;
     int bytes = 0;
-    while (!pending.isEmpty() && bytes < Limits.PACKED_BYTES) {
+    while (!pending.isEmpty()
+        && bytes < Limits.PACKED_BYTES
+        && message.getCallsCount() < PACKED_CALLS) {
       Attempt next = pending.peek();
       int size = next.call().getSerializedSize();
       if (bytes > 0 && bytes + size > Limits.PACKED_BYTES) {

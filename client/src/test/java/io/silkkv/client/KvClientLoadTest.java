@@ -41,7 +41,7 @@ class KvClientLoadTest {
       CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)).join();
 
       assertThat(cluster.calls()).isEqualTo(2001);
-      assertThat(cluster.messages() - messagesBefore).isLessThan(1000);
+      assertThat(cluster.messages() - messagesBefore).isBetween(2000L / 128, 999L);
     }
   }
 

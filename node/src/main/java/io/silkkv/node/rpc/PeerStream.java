@@ -38,6 +38,9 @@ final class PeerStream implements AutoCloseable {
 
   private static final long SILENT_AFTER_NANOS = 500 * NANOS_PER_MILLI;
 
+  /** Limits the calls of a message: the peer sends no reply until it has handled them all. */
+  private static final int LEAST_CALL_BYTES = Limits.PACKED_BYTES / 128;
+
   private final String peerNode;
   private final Supplier<Channel> channel;
   private final LeaderHints leaders;
@@ -241,7 +244,7 @@ final class PeerStream implements AutoCloseable {
         new Outbox<>(
             threads.current(),
             this,
-            forwarded -> forwarded.message.getSerializedSize(),
+            forwarded -> Math.max(LEAST_CALL_BYTES, forwarded.message.getSerializedSize()),
             Limits.PACKED_BYTES,
             Limits.ALONE_BYTES);
 

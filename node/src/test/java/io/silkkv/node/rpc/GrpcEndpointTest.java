@@ -1,0 +1,99 @@
+package io.silkkv.node.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.node.admission.ClientLimits;
+import io.silkkv.node.admission.Connections;
+import io.silkkv.node.runtime.GrpcThreads;
+import io.silkkv.router.tls.NodeTls;
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.StreamRequest;
+import io.silkkv.v1.StreamResponse;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class GrpcEndpointTest {
+  @Test
+  void aBacklogOnOneConnectionDoesNotHoldUpTheTasksOfItsLoop() throws Exception {
+    try (GrpcThreads threads = new GrpcThreads(1)) {
+      SlowService service = new SlowService(threads.loops());
+      try (GrpcEndpoint endpoint =
+          GrpcEndpoint.start(
+              new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+              threads,
+              List.of(service),
+              new Connections(ClientLimits.auto(1 << 28, 1 << 28, 4096)),
+              NodeTls.OFF)) {
+        ManagedChannel channel =
+            NettyChannelBuilder.forAddress("127.0.0.1", endpoint.port()).usePlaintext().build();
+        try {
+          sendMessagesOfOneKib(channel, 1000);
+          // One read of 64 KiB, and the HTTP/2 frame that the read before it began.
+          assertThat(service.mostInOneTurn.get()).isBetween(1, 100);
+        } finally {
+          channel.shutdownNow();
+        }
+      }
+    }
+  }
+
+  private static void sendMessagesOfOneKib(ManagedChannel channel, int count) {
+    StreamRequest.Builder message = StreamRequest.newBuilder();
+    message.addCallsBuilder().getGetBuilder().setKey(ByteString.copyFrom(new byte[1024]));
+    var call = channel.newCall(KvGrpc.getStreamMethod(), CallOptions.DEFAULT);
+    call.start(new ClientCall.Listener<>() {}, new Metadata());
+    for (int i = 0; i < count; i++) {
+      call.sendMessage(message.build());
+    }
+    call.halfClose();
+  }
+
+  /** Counts the messages between two tasks of the loop, to which it is confined. */
+  private static final class SlowService extends KvGrpc.KvImplBase
+      implements StreamObserver<StreamRequest> {
+    final CompletableFuture<Integer> mostInOneTurn = new CompletableFuture<>();
+    private final Executor loop;
+    private int inThisTurn;
+    private int most;
+
+    SlowService(Executor loop) {
+      this.loop = loop;
+    }
+
+    @Override
+    public StreamObserver<StreamRequest> stream(StreamObserver<StreamResponse> replies) {
+      return this;
+    }
+
+    @Override
+    public void onNext(StreamRequest message) {
+      most = Math.max(most, ++inThisTurn);
+      loop.execute(() -> inThisTurn = 0);
+      LockSupport.parkNanos(500_000);
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      mostInOneTurn.completeExceptionally(failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      mostInOneTurn.complete(most);
+    }
+  }
+}

@@ -33,7 +33,7 @@ final class BenchAllCommand extends BenchmarkCommand {
       paramLabel = "SECTION",
       split = ",",
       description =
-          "Measure only these, and keep the figures of the others: eventful, peaks, "
+          "Measure only these, and keep the figures of the others: eventful, faults, peaks, "
               + "scheduler-16k, scheduler-1k, followers, catch-up, checkpoint, orders, throughput,"
               + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();

@@ -161,6 +161,21 @@ class BenchAllCommandTest {
   }
 
   @Test
+  void aFaultShowsHowLatencyRecovers() throws IOException {
+    Path own = Files.move(dir.resolve("results/eventful"), dir.resolve("results/faults"));
+    Files.writeString(
+        own.resolve("report.json"),
+        """
+        {"samples": [{"system": "silkkv", "event": "stalled-disk", "seconds": 8.1, "slowestMillis": 950,
+          "invalid": [], "p99Micros": [11e3, 12e3, 13e3, 9e5, 9e4, 9e4, 40e3, 30e3, 21e3, 22e3, 23e3, 9e4]}]}
+        """);
+    assertThat(written("docs/benchmarks.md"))
+        .contains(
+            "| the leader's disk stalls | SilkKV | 12 | 950 | 40 | 22 | 23 | 0 |",
+            "| the leader's disk stalls | etcd | – | – | – | – | – | – |");
+  }
+
+  @Test
   void aPlotHasADotForEachValidFigure() throws Exception {
     assertThat(written("docs/worst-windows.svg")).contains(">6,410<", ">†<");
     var parser = DocumentBuilderFactory.newInstance().newDocumentBuilder();

@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.all;
 
 import io.silkkv.ops.bench.eventful.Event;
+import io.silkkv.ops.bench.eventful.FaultRows;
 import io.silkkv.ops.bench.eventful.Sample;
 import io.silkkv.ops.bench.eventful.Samples;
 import java.nio.file.Path;
@@ -73,6 +74,29 @@ record Events(List<Sample> samples) {
     }
     return sheet.note(
         "Figures are worst windows. One without a range is a single sample. " + comparison());
+  }
+
+  Sheet faultTable() {
+    Sheet sheet =
+        new Sheet(
+            "Fault",
+            "System",
+            "p99 before, ms",
+            "Slowest call",
+            "p99 at 3–5 s",
+            "p99 from 5 s",
+            "Worst second from 5 s",
+            "Failed");
+    for (Event event : events()) {
+      for (String system : List.of(OURS, THEIRS)) {
+        Samples own = new Samples(samples).of(system, event);
+        List<Object> cells = new ArrayList<>(List.of(title(event), Sheet.name(system)));
+        FaultRows.millis(own).forEach(millis -> cells.add(Cell.of(millis, own.invalid())));
+        cells.add(own.all().isEmpty() ? Cell.NONE : Cell.count((double) own.failed()));
+        sheet.row(cells.toArray());
+      }
+    }
+    return sheet;
   }
 
   /** The highest of all valid samples. */

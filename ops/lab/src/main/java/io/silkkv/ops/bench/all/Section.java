@@ -14,6 +14,12 @@ public enum Section {
           + " --seconds 5 --warm-up-seconds 30",
       "--events transfer,kill --repeats 1 --reruns 0 --keys 1000 --seconds 1 --warm-up-seconds 2",
       file -> Events.read(file).table()),
+  FAULTS(
+      8,
+      "cluster --workload eventful --events faults --systems silkkv,etcd --rounds 1 --reruns 0"
+          + " --rate 200 --keys 2000 --seconds 10 --warm-up-seconds 10",
+      "--events stalled-disk --rate 50 --keys 100 --warm-up-seconds 2",
+      file -> Events.read(file).faultTable()),
   PEAKS(
       8,
       "cluster --workload burst --systems silkkv,etcd --rate 500 --value 16384 --device-limit 40MB/s"
@@ -26,7 +32,7 @@ public enum Section {
           + " --value 16384 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
           + " --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60"),
   SCHEDULER_1K(
-      24,
+      16,
       "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 300"
           + " --value 1024 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
           + " --memtable 4MiB --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3"
@@ -127,7 +133,7 @@ public enum Section {
   }
 
   boolean needsRoot() {
-    return command.contains("--device-limit");
+    return this == FAULTS || command.contains("--device-limit");
   }
 
   /** What follows {@code silkkv bench}. */

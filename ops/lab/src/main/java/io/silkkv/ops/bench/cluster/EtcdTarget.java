@@ -1,99 +1,130 @@
 package io.silkkv.ops.bench.cluster;
 
+import com.google.common.util.concurrent.Futures;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;
-import io.etcd.jetcd.maintenance.StatusResponse;
+import io.etcd.jetcd.Response;
+import io.etcd.jetcd.api.MaintenanceGrpc;
+import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.options.GetOption;
+import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.EntrySink;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * etcd through jetcd, one connection, to the leader as long as it lives: that spares etcd the step
- * from a follower to the leader, as SilkKV's and RheaKV's clients spare it to theirs. When that
- * connection breaks, jetcd goes on to the next member of the list.
+ * etcd through jetcd, with a client for each member. {@link EtcdRoutes} prefers the leader: that
+ * spares etcd the step from a follower, as SilkKV's and RheaKV's clients spare it to theirs.
  */
 final class EtcdTarget implements ClusterTarget {
   private static final Duration STATUS_LIMIT = Duration.ofSeconds(1);
+  private static final long TICK_MILLIS = 20;
 
   /** The end of the key space in etcd's range requests. */
   private static final ByteSequence NO_END = ByteSequence.from(new byte[] {0});
 
   private final List<String> endpoints;
   private final Retries retries = Retries.inRealTime();
+  private final ScheduledExecutorService ticker = Executors.newSingleThreadScheduledExecutor();
+  private final Runnable writeRepeated;
+  private final List<Client> clients;
+  private final EtcdRoutes routes;
 
-  private final Client client;
-  private final KV kv;
+  /** Has the channels for probes. jetcd would open a connection for each. */
+  private final AdminClient probes;
 
-  EtcdTarget(List<String> endpoints, LongSupplier nanoClock) throws InterruptedException {
+  /**
+   * @param writeRepeated runs before a put is sent again, which etcd may then apply twice
+   */
+  EtcdTarget(List<String> endpoints, LongSupplier nanoClock, Runnable writeRepeated)
+      throws InterruptedException {
     this.endpoints = List.copyOf(endpoints);
+    this.writeRepeated = writeRepeated;
+    this.probes = new AdminClient(endpoints, STATUS_LIMIT);
+    int leader = endpoints.indexOf(ClusterTarget.awaitLeader(this::leader, nanoClock));
+    this.clients = endpoints.stream().map(EtcdTarget::connect).toList();
+    this.routes = new EtcdRoutes(endpoints.size(), leader, this::status, nanoClock);
+    var unused = ticker.scheduleWithFixedDelay(routes::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+  }
 
-    String leader = ClusterTarget.awaitLeader(this::leader, nanoClock);
-    List<String> urls = new ArrayList<>();
-    urls.add(url(leader));
-    endpoints.stream().filter(endpoint -> !endpoint.equals(leader)).forEach(e -> urls.add(url(e)));
-    this.client =
+  private static Client connect(String endpoint) {
+    Client client =
         Client.builder()
-            .endpoints(urls.toArray(String[]::new))
-            .loadBalancerPolicy("pick_first")
+            .endpoints("http://" + endpoint)
+            .waitForReady(false)
             // Its own retries pause for half a second.
             .retryMaxAttempts(0)
             .build();
-    this.kv = client.getKVClient();
-  }
-
-  private static String url(String endpoint) {
-    return "http://" + endpoint;
+    // Or the first change of leader would pay for the connection.
+    var unused = client.getKVClient().get(NO_END);
+    return client;
   }
 
   @Override
   public Optional<String> leader() {
-    return endpoints.stream().filter(EtcdTarget::leads).findFirst();
+    return IntStream.range(0, endpoints.size())
+        .filter(i -> status(i).handle((status, down) -> down == null && status.leads()).join())
+        .mapToObj(endpoints::get)
+        .findFirst();
   }
 
-  private static boolean leads(String endpoint) {
-    try (Client probe = Client.builder().endpoints(url(endpoint)).build()) {
-      StatusResponse status =
-          probe
-              .getMaintenanceClient()
-              .statusMember(url(endpoint))
-              .orTimeout(STATUS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
-              .join();
-      return status.getLeader() == status.getHeader().getMemberId();
-    } catch (CompletionException e) {
-      // Down or paused: then it does not lead, and that is the answer.
-      return false;
-    }
+  private CompletableFuture<EtcdRoutes.Status> status(int member) {
+    var reply =
+        MaintenanceGrpc.newFutureStub(probes.channel(endpoints.get(member)))
+            .withDeadlineAfter(STATUS_LIMIT.toMillis(), TimeUnit.MILLISECONDS)
+            .status(StatusRequest.getDefaultInstance());
+    return CompletableFuture.supplyAsync(
+            () -> Futures.getUnchecked(reply),
+            whenDone -> reply.addListener(whenDone, Runnable::run))
+        .thenApply(
+            status ->
+                new EtcdRoutes.Status(
+                    status.getRaftTerm(), status.getLeader() == status.getHeader().getMemberId()));
+  }
+
+  private <T extends Response> CompletableFuture<T> call(
+      Function<KV, CompletableFuture<T>> request) {
+    CompletableFuture<T> result =
+        retries.call(() -> routes.send(member -> request.apply(clients.get(member).getKVClient())));
+    var unused = result.thenAccept(reply -> routes.sawTerm(reply.getHeader().getRaftTerm()));
+    return result;
   }
 
   @Override
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
-    return retries
-        .call(() -> kv.put(ByteSequence.from(key), ByteSequence.from(value)))
+    AtomicBoolean sent = new AtomicBoolean();
+    return call(kv -> {
+          if (sent.getAndSet(true)) {
+            writeRepeated.run();
+          }
+          return kv.put(ByteSequence.from(key), ByteSequence.from(value));
+        })
         .thenAccept(written -> {});
   }
 
   @Override
   public AsyncLoadTarget forFilling() {
-    return new EtcdFill(puts -> retries.call(() -> kv.txn().Then(puts).commit()));
+    return new EtcdFill(puts -> call(kv -> kv.txn().Then(puts).commit()));
   }
 
   @Override
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
-    return retries
-        .call(() -> kv.get(ByteSequence.from(key)))
+    return call(kv -> kv.get(ByteSequence.from(key)))
         .thenApply(
             found -> found.getKvs().isEmpty() ? null : found.getKvs().get(0).getValue().getBytes());
   }
@@ -101,8 +132,7 @@ final class EtcdTarget implements ClusterTarget {
   @Override
   public CompletableFuture<Integer> scan(byte[] start, int limit, EntrySink sink) {
     GetOption upwards = GetOption.builder().withRange(NO_END).withLimit(limit).build();
-    return retries
-        .call(() -> kv.get(ByteSequence.from(start), upwards))
+    return call(kv -> kv.get(ByteSequence.from(start), upwards))
         .thenApply(
             found -> {
               for (KeyValue entry : found.getKvs()) {
@@ -114,13 +144,13 @@ final class EtcdTarget implements ClusterTarget {
 
   @Override
   public CompletableFuture<Void> delete(byte[] key) {
-    return retries.call(() -> kv.delete(ByteSequence.from(key))).thenAccept(deleted -> {});
+    return call(kv -> kv.delete(ByteSequence.from(key))).thenAccept(deleted -> {});
   }
 
   @Override
   public SortedMap<String, String> facts() {
     SortedMap<String, String> facts = new TreeMap<>();
-    facts.put("client", "jetcd, one connection, leader first");
+    facts.put("client", "jetcd, follows the leader, avoids a member that fails");
     facts.put("client_deadline_ms", String.valueOf(Retries.DEADLINE.toMillis()));
     facts.put("client_attempt_timeout_ms", String.valueOf(Retries.ATTEMPT_TIMEOUT.toMillis()));
     facts.put("reads", "linearizable: read index");
@@ -129,6 +159,8 @@ final class EtcdTarget implements ClusterTarget {
 
   @Override
   public void close() {
-    client.close();
+    ticker.shutdownNow();
+    probes.close();
+    clients.forEach(Client::close);
   }
 }

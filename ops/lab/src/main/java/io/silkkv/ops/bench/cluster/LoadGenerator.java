@@ -90,7 +90,7 @@ public final class LoadGenerator {
     this.oracle = oracle(client.keyPrefix(), load.allKeys());
     String system = client.system();
     if (system.equals("etcd")) {
-      target = new EtcdTarget(endpoints, parent.nanoClock());
+      target = new EtcdTarget(endpoints, parent.nanoClock(), oracle::allowOldValues);
     } else if (system.equals("rheakv")) {
       target = new RheaTarget(endpoints, load.splitAt(), load.inFlight());
     } else if (ClusterSystem.OVER_RESP.contains(system)) {

@@ -2,11 +2,13 @@ package io.silkkv.ops.bench.eventful;
 
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Unit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Shows how soon and how far latency recovers while a fault lasts, from each second's p99. */
-final class FaultRows {
+public final class FaultRows {
   static final List<String> TITLES =
       List.of(
           "FAULT",
@@ -26,21 +28,24 @@ final class FaultRows {
 
   private FaultRows() {}
 
-  static List<String> row(String system, Event fault, Samples own) {
-    return List.of(
-        fault.optionName(),
-        system,
-        cell(own, one -> p99(one, -Faults.LEAD_SECONDS, 0).value()),
-        cell(own, Sample::slowestMillis),
-        cell(own, one -> p99(one, EARLY, SETTLED).max()),
-        cell(own, one -> settled(one).value()),
-        cell(own, one -> settled(one).max()),
-        Long.toString(own.failed()),
-        Integer.toString(own.all().size() - own.valid().size()));
+  /** The latencies of a row, in milliseconds, in the order of the titles. */
+  public static List<Double> millis(Samples own) {
+    return Stream.<Function<Sample, Double>>of(
+            one -> p99(one, -Faults.LEAD_SECONDS, 0).value(),
+            Sample::slowestMillis,
+            one -> p99(one, EARLY, SETTLED).max(),
+            one -> settled(one).value(),
+            one -> settled(one).max())
+        .map(figure -> own.median(figure).value())
+        .toList();
   }
 
-  private static String cell(Samples own, Function<Sample, Double> millis) {
-    return Unit.MILLIS.text(own.median(millis).value());
+  static List<String> row(String system, Event fault, Samples own) {
+    List<String> cells = new ArrayList<>(List.of(fault.optionName(), system));
+    millis(own).forEach(millis -> cells.add(Unit.MILLIS.text(millis)));
+    cells.add(Long.toString(own.failed()));
+    cells.add(Integer.toString(own.all().size() - own.valid().size()));
+    return cells;
   }
 
   private static Figure settled(Sample sample) {

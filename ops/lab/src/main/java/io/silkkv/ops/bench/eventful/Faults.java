@@ -36,9 +36,6 @@ final class Faults {
   private final List<RamDisk> disks = new ArrayList<>();
   private @Nullable TcpProxy network;
 
-  /** The leader at the first fault. etcd's client stays connected to it, whoever leads later. */
-  private int firstLeader = -1;
-
   /** Makes the disks or the proxy of a system that has not started yet. */
   Faults(EventfulBench plan, Rig rig, Site site, ClusterSystem system)
       throws IOException, InterruptedException {
@@ -70,9 +67,7 @@ final class Faults {
 
   /** The action makes the fault, holds it, and undoes it. */
   Bench.Action prepare(Event event, int leader) {
-    firstLeader = firstLeader < 0 ? leader : firstLeader;
-    int next = (leader + 1) % system.members();
-    int follower = next == firstLeader ? (next + 1) % system.members() : next;
+    int follower = (leader + 1) % system.members();
     return () -> {
       try (Closeable undo = begin(event, leader, follower)) {
         // At Ctrl-C it goes before the servers: one that waits for a stalled disk cannot end.

@@ -25,6 +25,9 @@ final class LiveCluster implements Referee.Cluster {
   /** Of load after an event, at least: a new leader is cold, and a slow log is written late. */
   private static final double TAIL_SECONDS = 2;
 
+  /** Before a fault. Its cluster is new, and compiles for too long to wait until it is idle. */
+  private static final double REST_SECONDS = 3;
+
   private static final double PROBE_SECONDS = 2;
 
   private final EventfulBench plan;
@@ -57,7 +60,9 @@ final class LiveCluster implements Referee.Cluster {
     site.atEnd("the clients of " + name, script::close);
     live.fill();
     cast.warmUp(plan.times().warmUpSeconds());
-    Aftermath.await(system);
+    if (rig == Rig.PLAIN) {
+      Aftermath.await(system);
+    }
   }
 
   SystemFacts facts() {
@@ -72,9 +77,11 @@ final class LiveCluster implements Referee.Cluster {
 
   @Override
   public Sample play(Event event, int earlier) throws IOException, InterruptedException {
-    Bench.Action action =
-        event.isFault() ? faults.prepare(event, cast.leader()) : script.prepare(event);
-    Sample sample = watch(event, earlier, action);
+    if (event.isFault()) {
+      Settling.pause(REST_SECONDS);
+      return watch(event, earlier, faults.prepare(event, cast.leader()));
+    }
+    Sample sample = watch(event, earlier, script.prepare(event));
     if (event == Event.RESTART) {
       cast.warmUp(plan.times().warmUpSeconds() / 2);
     }

@@ -34,6 +34,7 @@ public final class Oracle {
   private final LongAdder mismatches = new LongAdder();
   private final AtomicBoolean deleted = new AtomicBoolean();
   private volatile long presentKeys;
+  private volatile boolean oldValuesAllowed;
 
   @GuardedBy("messages")
   private final List<String> messages = new ArrayList<>();
@@ -58,6 +59,14 @@ public final class Oracle {
    */
   public void alwaysPresent(long keyCount) {
     presentKeys = keyCount;
+  }
+
+  /**
+   * A put was sent twice to a system that may apply both copies, at any time. From now on an
+   * overwritten value is no mismatch. A missing or damaged one still is.
+   */
+  public void allowOldValues() {
+    oldValuesAllowed = true;
   }
 
   /** The bytes of a key. */
@@ -186,7 +195,7 @@ public final class Oracle {
     checked.increment();
     sampledReads.increment();
     String fault = open.answered(value);
-    if (fault != null) {
+    if (fault != null && (value == null || !oldValuesAllowed)) {
       mismatch(key, fault);
     }
   }

@@ -69,6 +69,16 @@ class OracleTest {
   }
 
   @Test
+  void afterARepeatedPutAnOldValueIsRightButAMissingOneIsNot() {
+    byte[] old = put(7).value();
+    put(7);
+    oracle.allowOldValues();
+    read(7, old);
+    read(7, null);
+    assertMismatches(1, "read nothing");
+  }
+
+  @Test
   void aStaleReadIsFound() {
     byte[] old = put(7).value();
     put(7);

@@ -224,6 +224,19 @@ class JudgeTest {
   }
 
   @Test
+  void aDistantMinorityIsMarkedUnlessTheFloorIsAboveItsRoundTrip() {
+    start(3, 120);
+    a.zone = 1;
+    run(60);
+    assertThat(everMarked).isEmpty();
+
+    start(3, 20);
+    a.zone = 1;
+    run(60);
+    assertThat(marked()).containsExactly(a.id);
+  }
+
+  @Test
   void bothEndsNameACutLinkButNobodyADeadNode() {
     a.unreachable.addAll(List.of(b.id, c.id));
     run(20);

@@ -3,9 +3,11 @@ package io.silkkv.node.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.v1.ReadMode;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +29,7 @@ class CutLinkTest extends TransactionFixture {
   }
 
   /** The calls go to the leader of the first group, which cannot reach that of the second. */
-  private void cutBetweenTheLeaders() {
+  private void cutBetweenTheLeaders(BiConsumer<String, String> cut) {
     assertThat(
             world.runUntil(
                 () ->
@@ -41,8 +43,8 @@ class CutLinkTest extends TransactionFixture {
     world.run(Duration.ofSeconds(1));
     contacts = List.of(leaderOf("a"));
     assertServed(get("z", ReadMode.READ_LEADER));
-    world.cut(leaderOf("a").name, leaderOf("z").name);
-    world.cut(leaderOf("z").name, leaderOf("a").name);
+    cut.accept(leaderOf("a").name, leaderOf("z").name);
+    cut.accept(leaderOf("z").name, leaderOf("a").name);
   }
 
   private void assertServed(StreamCall.Builder request) {
@@ -53,11 +55,27 @@ class CutLinkTest extends TransactionFixture {
 
   @Test
   void callsAndTransactionsGoThroughTheThirdNode() {
-    cutBetweenTheLeaders();
+    cutBetweenTheLeaders(world::cut);
     long cut = world.now();
     call(get("z", ReadMode.READ_LEADER));
     assertThat(world.since(cut)).as("the call in flight").isLessThan(Duration.ofSeconds(2));
+    assertAllAreServed();
+  }
 
+  @Test
+  void aCutOfTheRaftPortAloneHoldsUpNoCall() {
+    cutBetweenTheLeaders(world::cutRaft);
+    assertAllAreServed();
+
+    world.run(Duration.ofSeconds(5));
+    long began = world.now();
+    assertThat(call(get("z", ReadMode.READ_ANY_REPLICA)).getError().getReason())
+        .as("sends the client to another replica")
+        .isEqualTo(Reason.TOO_STALE);
+    assertThat(world.since(began)).isLessThan(Duration.ofMillis(250));
+  }
+
+  private void assertAllAreServed() {
     for (int i = 0; i < 10; i++) {
       assertServed(StreamCall.newBuilder().setWrite(write(put("y", "v"))));
       assertServed(commit(write(put("a", "v" + i), put("z", "v" + i))));

@@ -119,7 +119,9 @@ public final class ModelConsensus implements Consensus {
   /** Hands a message to a peer's member of a group, if that runs at the address. */
   void send(String peerId, String address, long number, Consumer<ModelGroup> delivery) {
     ModelConsensus peer = host.world().raftPorts().get(address.substring(0, address.indexOf(':')));
-    if (peer != null && peer.options.peerId().equals(peerId)) {
+    if (peer != null
+        && peer.options.peerId().equals(peerId)
+        && !host.world().isRaftCut(host, peer.host)) {
       boolean unused =
           host.world()
               .send(

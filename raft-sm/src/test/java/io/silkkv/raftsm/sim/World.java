@@ -141,6 +141,15 @@ public final class World {
     link(from, to).cut = true;
   }
 
+  /** Drops only the Raft requests that one machine sends to another. */
+  public void cutRaft(String from, String to) {
+    link(from, to + ":raft").cut = true;
+  }
+
+  boolean isRaftCut(Host from, Host to) {
+    return link(from.name(), to.name() + ":raft").cut;
+  }
+
   public void mendLinks() {
     links.values().forEach(link -> link.cut = false);
   }

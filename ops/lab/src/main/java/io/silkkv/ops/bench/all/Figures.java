@@ -60,7 +60,12 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
   private String headline(Path file, String where) {
     return switch (section) {
       case EVENTFUL ->
-          "**Events**" + where + ", under 500 calls/s of 1 KiB. " + Events.read(file).comparison();
+          String.format(
+              Locale.ROOT,
+              "**Events**%s, under %s calls/s of 1 KiB. %s",
+              where,
+              run.words().contains("--rate") ? run.option("--rate") : "500",
+              Events.read(file).comparison());
       case THROUGHPUT ->
           String.format(
               Locale.ROOT,

@@ -11,7 +11,7 @@ public enum Section {
   EVENTFUL(
       18,
       "cluster --workload eventful --systems silkkv,etcd --rounds 1 --repeats 3 --keys 40000 --bulk 128MiB"
-          + " --seconds 5 --warm-up-seconds 30",
+          + " --rate 200 --seconds 5 --warm-up-seconds 30",
       "--events transfer,kill --repeats 1 --reruns 0 --keys 1000 --seconds 1 --warm-up-seconds 2",
       file -> Events.read(file).table()),
   FAULTS(

@@ -14,6 +14,7 @@ import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.SystemFacts;
+import io.silkkv.ops.device.ScheduledThreads;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
@@ -37,6 +38,7 @@ final class LiveCluster implements Referee.Cluster {
   private final Cast cast;
   private final Script script;
   private final Faults faults;
+  private final ScheduledThreads senders;
 
   /** Starts, fills and warms up the servers, and owns the site from then on. */
   LiveCluster(EventfulBench plan, Rig rig, Site site, String name, int round)
@@ -52,6 +54,7 @@ final class LiveCluster implements Referee.Cluster {
     ClusterSystem system = ClusterSystem.of(site, name, plan.variants(), settings, splitAt);
     this.faults = new Faults(plan, rig, site, system);
     this.live = new Contestant(site, system, plan.load());
+    this.senders = ScheduledThreads.ofSenders(live.generatorTasks());
     this.cast = new Cast(plan, site, live);
     this.script =
         system instanceof SilkSystem silk
@@ -102,7 +105,7 @@ final class LiveCluster implements Referee.Cluster {
             round,
             steady(plan.seconds()),
             () -> {
-              Settling.pause(event.isFault() ? Faults.LEAD_SECONDS : EventfulBench.LEAD_SECONDS);
+              leadIn(event.isFault() ? Faults.LEAD_SECONDS : EventfulBench.LEAD_SECONDS);
               long began = bench.nanos();
               action.run();
               took[0] = bench.secondsSince(began);
@@ -115,6 +118,17 @@ final class LiveCluster implements Referee.Cluster {
     measured.load().firstErrors().forEach(error -> bench.note("  FAILED %s", error));
     sample.invalid().forEach(reason -> bench.note("  INVALID: %s", reason));
     return sample;
+  }
+
+  /** Lets the load run before an event, and raises the priority of its new sender thread. */
+  private void leadIn(double seconds) throws IOException, InterruptedException {
+    long began = site.bench().nanos();
+    // Twice, because the thread may start late.
+    for (double pause : List.of(0.05, 0.3)) {
+      Settling.pause(pause);
+      senders.arrange();
+    }
+    Settling.pause(seconds - site.bench().secondsSince(began));
   }
 
   private Drive steady(double seconds) {

@@ -184,6 +184,9 @@ class ArchitectureTest {
           .resideOutsideOfPackage("io.silkkv.node.cluster")
           .and()
           .doNotHaveSimpleName("SeedDiscovery")
+          .and()
+          // It calls only the warm-up's own temporary cluster.
+          .doNotHaveSimpleName("TrialEvents")
           .should()
           .dependOnClassesThat()
           .haveNameMatching(".*\\$(Admin|Placement|Console)\\w*Stub");

@@ -15,7 +15,7 @@ public sealed class EphemeralKey implements AutoCloseable permits KvLock {
   private final byte[] value;
   private final CompletableFuture<String> lost = new CompletableFuture<>();
 
-  /** When the last write that gave the key its lifetime was sent. */
+  /** When the last write that gave the key its TTL was sent. */
   @GuardedBy("this")
   private long renewedNanos;
 

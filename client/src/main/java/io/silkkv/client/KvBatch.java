@@ -54,7 +54,7 @@ public final class KvBatch {
     return put(utf8(key), utf8(value), ttl);
   }
 
-  /** Sets the value of a key, which keeps its lifetime. An absent or expired key gets none. */
+  /** Sets the value of a key, which keeps its TTL. An absent or expired key gets none. */
   public KvBatch putKeepingTtl(byte[] key, byte[] value) {
     request.addMutations(
         Mutation.newBuilder()
@@ -62,13 +62,13 @@ public final class KvBatch {
     return this;
   }
 
-  /** Sets the value of a key, which keeps its lifetime, both as UTF-8. */
+  /** Sets the value of a key, which keeps its TTL, both as UTF-8. */
   public KvBatch putKeepingTtl(String key, String value) {
     return putKeepingTtl(utf8(key), utf8(value));
   }
 
   /**
-   * Gives a key a new lifetime; nothing when it is absent. A batch touches up to 4 MiB of values.
+   * Gives a key a new TTL; nothing when it is absent. A batch touches up to 4 MiB of values.
    */
   public KvBatch touch(byte[] key, Duration ttl) {
     request.addMutations(
@@ -77,7 +77,7 @@ public final class KvBatch {
     return this;
   }
 
-  /** Gives a key, given as UTF-8, a new lifetime. */
+  /** Gives a key, given as UTF-8, a new TTL. */
   public KvBatch touch(String key, Duration ttl) {
     return touch(utf8(key), ttl);
   }
@@ -95,7 +95,7 @@ public final class KvBatch {
     return increment(utf8(key), delta);
   }
 
-  /** Adds to a counter, which gets a lifetime if this creates it. */
+  /** Adds to a counter, which gets a TTL if this creates it. */
   public KvBatch increment(byte[] key, long delta, Duration ttlIfNew) {
     return increment(
         Mutation.Increment.newBuilder()
@@ -105,7 +105,7 @@ public final class KvBatch {
   }
 
   /**
-   * Adds to a counter whose key is given as UTF-8, and which gets a lifetime if this creates it.
+   * Adds to a counter whose key is given as UTF-8, and which gets a TTL if this creates it.
    */
   public KvBatch increment(String key, long delta, Duration ttlIfNew) {
     return increment(utf8(key), delta, ttlIfNew);
@@ -196,7 +196,7 @@ public final class KvBatch {
     return this;
   }
 
-  /** A positive lifetime is rounded up, so that no key goes early. */
+  /** A positive TTL is rounded up, so that no key goes early. */
   static long millis(Duration ttl) {
     long whole = TimeUnit.MILLISECONDS.convert(ttl);
     return whole < Long.MAX_VALUE && ttl.compareTo(Duration.ofMillis(whole)) > 0

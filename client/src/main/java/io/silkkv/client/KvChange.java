@@ -58,7 +58,7 @@ public abstract sealed class KvChange {
         + "]";
   }
 
-  /** A key has a new value or a new lifetime. */
+  /** A key has a new value or a new TTL. */
   public static final class Put extends KvChange {
     private final KvEntry entry;
 
@@ -80,7 +80,7 @@ public abstract sealed class KvChange {
     }
   }
 
-  /** A key was removed because its lifetime had ended. */
+  /** A key was removed because its TTL had ended. */
   public static final class Expire extends KvChange {
     Expire(byte[] key, long version) {
       super(key, version);

@@ -98,7 +98,7 @@ public final class KvClient implements AutoCloseable {
 
   /**
    * Sets the value of a key for a time, from 1 ms to 100 years. The key never goes earlier than
-   * that after this call began. A later put without a lifetime makes it permanent.
+   * that after this call began. A later put without a TTL makes it permanent.
    *
    * @return the key's new version
    */
@@ -112,7 +112,7 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
-   * Gives a key a new lifetime, which counts from now, and a new version.
+   * Gives a key a new TTL, which counts from now, and a new version.
    *
    * @return false when the key is absent or has expired
    */
@@ -120,14 +120,14 @@ public final class KvClient implements AutoCloseable {
     return core.call(Requests.touch(key, ttl, deadline()));
   }
 
-  /** Gives a key a new lifetime. */
+  /** Gives a key a new TTL. */
   public boolean touch(String key, Duration ttl) {
     return touch(utf8(key), ttl);
   }
 
   /**
    * Adds to a counter, exactly once. A counter is a 64-bit number as decimal text; an absent key
-   * counts as 0. The key keeps its lifetime.
+   * counts as 0. The key keeps its TTL.
    *
    * @return the new value
    * @throws KvException.InvalidRequest with {@link ErrorReason#NOT_A_NUMBER} or {@link
@@ -143,14 +143,14 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
-   * Like {@link #increment(byte[], long)}, but a counter that this creates gets a lifetime: the
+   * Like {@link #increment(byte[], long)}, but a counter that this creates gets a TTL: the
    * window of a rate limit.
    */
   public long increment(byte[] key, long delta, Duration ttlIfNew) {
     return core.call(Requests.increment(key, delta, Objects.requireNonNull(ttlIfNew), deadline()));
   }
 
-  /** Adds to a counter, which gets a lifetime if this creates it. */
+  /** Adds to a counter, which gets a TTL if this creates it. */
   public long increment(String key, long delta, Duration ttlIfNew) {
     return increment(utf8(key), delta, ttlIfNew);
   }
@@ -285,7 +285,7 @@ public final class KvClient implements AutoCloseable {
     return LockCall.patient(core, options, deadlineNanos).await();
   }
 
-  /** Takes the lock in a key, with a lifetime of 15 s. */
+  /** Takes the lock in a key, with a TTL of 15 s. */
   public KvLock lock(String key) {
     return lock(LockOptions.key(key));
   }
@@ -300,7 +300,7 @@ public final class KvClient implements AutoCloseable {
     return LockCall.within(core, options, deadlineNanos, wait).await();
   }
 
-  /** Takes the lock in a key if it is free, with a lifetime of 15 s. */
+  /** Takes the lock in a key if it is free, with a TTL of 15 s. */
   public Optional<KvLock> tryLock(String key) {
     return tryLock(LockOptions.key(key), Duration.ZERO);
   }

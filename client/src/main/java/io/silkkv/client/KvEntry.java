@@ -43,7 +43,7 @@ public final class KvEntry {
     return version;
   }
 
-  /** How long the key still had to live when it was read; empty when it has no lifetime. */
+  /** How long the key still had to live when it was read; empty when it has no TTL. */
   public Optional<Duration> timeLeft() {
     return millisLeft == 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millisLeft));
   }

@@ -196,7 +196,7 @@ public abstract sealed class KvException extends RuntimeException {
       // This client sends no empty mutation, so the node does not know its kind.
       return new InvalidRequest(
           ErrorReason.UNSUPPORTED,
-          "lifetimes and increments need feature level 4, but a node is older: upgrade all nodes",
+          "TTLs and increments need feature level 4, but a node is older: upgrade all nodes",
           detail.getField(),
           maybeApplied);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.ExecutionException;
 
 /**
  * Keys that live as long as this process renews them, such as the addresses of a service. Each has
- * its own lifetime, so they do not expire at one instant, and the loss of one leaves the others.
+ * its own TTL, so they do not expire at one instant, and the loss of one leaves the others.
  *
  * <p>The lease knows its keys by their values: it cannot tell that another wrote the same value. To
  * exclude others, take a {@link KvLock}. Thread-safe.

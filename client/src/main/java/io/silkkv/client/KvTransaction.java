@@ -35,7 +35,7 @@ public final class KvTransaction {
   @GuardedBy("this")
   private final Map<ByteString, Optional<KvEntry>> writes = new HashMap<>();
 
-  /** Values that lie over the other two maps: their lifetime is that of the entry below. */
+  /** Values that lie over the other two maps: their TTL is that of the entry below. */
   @GuardedBy("this")
   private final Map<ByteString, byte[]> replaced = new HashMap<>();
 
@@ -118,7 +118,7 @@ public final class KvTransaction {
   }
 
   /**
-   * Sets the value of a key, which keeps its lifetime. An absent or expired key gets none. A later
+   * Sets the value of a key, which keeps its TTL. An absent or expired key gets none. A later
    * get of the key reads it, for the time left.
    */
   public synchronized void putKeepingTtl(byte[] key, byte[] value) {
@@ -127,7 +127,7 @@ public final class KvTransaction {
     batch.putKeepingTtl(key, value);
   }
 
-  /** Sets the value of a key, which keeps its lifetime, both as UTF-8. */
+  /** Sets the value of a key, which keeps its TTL, both as UTF-8. */
   public void putKeepingTtl(String key, String value) {
     putKeepingTtl(utf8(key), utf8(value));
   }
@@ -161,7 +161,7 @@ public final class KvTransaction {
         : read(key, snapshot.getOrDefault(key, Optional.empty()));
   }
 
-  /** What the puts that keep a lifetime have so far made of a key's entry. */
+  /** What the puts that keep a TTL have so far made of a key's entry. */
   private synchronized UnaryOperator<Optional<KvEntry>> replacing(ByteString key) {
     byte[] value = replaced.get(key);
     if (value == null) {

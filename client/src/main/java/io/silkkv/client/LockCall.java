@@ -107,7 +107,7 @@ final class LockCall<T> extends CompoundCall<T> {
       deleteOrphan(lock.value());
       waitOn(
           new KvException.DeadlineExceeded(
-              "the lock's lifetime had ended when the answer came: give it a longer one",
+              "the lock's TTL had ended when the answer came: give it a longer one",
               false,
               null));
       return;
@@ -145,7 +145,7 @@ final class LockCall<T> extends CompoundCall<T> {
         ErrorReason.INVALID_ARGUMENT,
         "the key "
             + KeyText.show(ByteString.copyFrom(key))
-            + " has a value without a lifetime, so it is no lock: delete it, or take another key",
+            + " has a value without a TTL, so it is no lock: delete it, or take another key",
         "key",
         false);
   }

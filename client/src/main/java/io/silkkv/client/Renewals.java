@@ -62,7 +62,7 @@ final class Renewals {
   static Duration checked(Duration ttl) {
     if (ttl.compareTo(SHORTEST) < 0 || ttl.compareTo(LONGEST) > 0) {
       throw new IllegalArgumentException(
-          "the lifetime of a lock or lease must be 100 ms to one day but is " + ttl);
+          "the TTL of a lock or lease must be 100 ms to one day but is " + ttl);
     }
     return ttl;
   }

@@ -134,7 +134,7 @@ class KvLockTest {
 
     assertThatThrownBy(() -> client.tryLock(LOCK, Duration.ZERO))
         .isInstanceOf(KvException.DeadlineExceeded.class)
-        .hasMessageContaining("lifetime had ended");
+        .hasMessageContaining("TTL had ended");
     awaitAbsent("lock");
   }
 

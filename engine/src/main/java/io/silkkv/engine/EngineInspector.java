@@ -167,7 +167,7 @@ public final class EngineInspector {
     String name = check.file().toString();
     if (!files.exists(check.file())) {
       throw new CorruptionException(
-          name, -1, "the manifest names this table but the file is missing");
+          name, -1, "the manifest names this SST file, but it is missing");
     }
     TableMetadata table = check.table();
     try (SSTableReader reader =

@@ -50,7 +50,8 @@ public enum EngineOption {
       count(0, 64),
       "10",
       Live.YES,
-      "the same for the last level; 0 when most keys that are asked for exist"),
+      "Bloom filter bits per key in the last level; 0 suits reads of keys that"
+              + " exist"),
   PREFIXES(
       PREFIX_RULE,
       "none",
@@ -60,12 +61,14 @@ public enum EngineOption {
       TIERS,
       "none,lz4,zstd",
       Live.YES,
-      "compression by the place in the tree; a table that moves is rewritten for it"),
+      "compression of the upper, middle and last levels; an SST file that moves to"
+              + " a level with another compression is rewritten"),
   DICTIONARY_BYTES(
       bytes(0, 1 << 20),
       "0",
       Live.YES,
-      "size of the trained dictionary of each zstd table of the last level; 0 for none"),
+      "size of the trained zstd dictionary in each SST file of the last level; 0"
+              + " for none"),
   TARGET_FILE_BYTES(
       bytes(1 << 10, UNLIMITED),
       "32MiB",
@@ -82,7 +85,8 @@ public enum EngineOption {
       percent(0, 100),
       "0",
       Live.YES,
-      "share of repeated keys that level 0 waits for in a peak; 0 for no wait"),
+      "during a load peak, level 0 is not compacted until this share of its keys"
+              + " are duplicates; 0 for no wait"),
   MAX_APPENDED_RUNS(
       count(0, 4),
       "0",
@@ -104,7 +108,7 @@ public enum EngineOption {
       bytes(1 << 10, UNLIMITED),
       "800MiB",
       Live.YES,
-      "inputs beyond which a compaction takes no more files than it must"),
+      "input size above which a compaction adds no optional files"),
   MAX_L0_JOBS(count(1, 8), "2", Live.NO, "compactions of level 0 at a time"),
   MAX_SUB_JOBS(
       count(1, 8), "2", Live.YES, "key ranges that one compaction of level 0 may be cut into"),
@@ -118,7 +122,8 @@ public enum EngineOption {
       seconds(0, UNLIMITED),
       "30d",
       Live.YES,
-      "age of its oldest data at which a file moves towards the last level; 0 for never"),
+      "a file whose oldest data has this age is compacted towards the last level; 0"
+              + " for never"),
   SCRUB_PERIOD_SECONDS(
       seconds(0, HUNDRED_YEARS),
       "14d",
@@ -135,7 +140,8 @@ public enum EngineOption {
       Live.YES,
       "rate at which obsolete files are removed; 0 for no limit"),
   KEY_VERSIONS(
-      FLAG, "true", Live.NO, "whether values keep the sequence that wrote them on the last level"),
+      FLAG, "true", Live.NO, "whether values in the last level keep their sequence number, which is the"
+              + " key's version"),
   MANIFEST_ROLL_BYTES(
       bytes(1 << 10, Integer.MAX_VALUE),
       "4MiB",

@@ -557,7 +557,7 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private void foundDamage(CorruptionException cause) {
-    LOG.error("{} has a damaged table, which it leaves alone", name, cause);
+    LOG.error("{} has a damaged SST file, which it leaves alone", name, cause);
     notices.damaged(cause);
   }
 

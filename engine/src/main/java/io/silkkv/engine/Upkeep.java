@@ -103,7 +103,7 @@ final class Upkeep {
       }
     } catch (EngineIoException e) {
       // Nothing was changed, so nothing is in doubt: who needs the data will meet the error.
-      LOG.warn("cannot verify a table of {}", name, e);
+      LOG.warn("cannot verify an SST file of {}", name, e);
     } catch (RuntimeException | Error e) {
       engine.failed().accept(e);
     }

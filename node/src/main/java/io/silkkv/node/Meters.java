@@ -45,7 +45,7 @@ final class Meters {
         () -> resources.usage().memtableWaits());
     metrics.gauge(
         "silkkv.tables.memory.bytes",
-        "Heap that open tables take outside of the block cache",
+        "Heap that open SST files take outside of the block cache",
         () -> resources.usage().tableMemoryBytes());
     metrics.gauge(
         "silkkv.block.cache.bytes", "Size of cached blocks", () -> resources.usage().cacheBytes());

@@ -172,7 +172,7 @@ final class NodeVolumes {
             config.get(Setting.NODE_DISK_RESERVE_BYTES),
             config.get(Setting.NODE_DISK_SLOW_MILLIS),
             new DiskWatch.Consequences(
-                "new tables go to other volumes",
+                "new SST files go to other volumes",
                 (what, cause) -> {
                   LOG.error(
                       "{}; volume {} is dead, and this node goes on without it", what, path, cause);

@@ -33,13 +33,13 @@ final class VolumeMeters {
     }
     gauge("size.bytes", "Size of a volume", () -> volume.watch().figures().totalBytes());
     gauge("free.bytes", "What is free on it", () -> volume.watch().figures().freeBytes());
-    gauge("tables", "Table files on it", () -> volume.tables().figures().tables());
+    gauge("tables", "SST files on it", () -> volume.tables().figures().tables());
     gauge("table.bytes", "Their size", () -> volume.tables().figures().tableBytes());
     gauge("copy.bytes", "The part that is copies", () -> volume.tables().figures().copyBytes());
     gauge("device.rate", "Its bandwidth (T)", () -> volume.tables().figures().deviceRate());
     gauge("busy", "How busy it is, 0 to 1", () -> volume.tables().figures().busy());
-    counter("read.bytes", "Bytes of tables read from it", VolumeFigures::readBytes);
-    counter("written.bytes", "Bytes of tables written to it", VolumeFigures::writtenBytes);
+    counter("read.bytes", "Bytes of SST files read from it", VolumeFigures::readBytes);
+    counter("written.bytes", "Bytes of SST files written to it", VolumeFigures::writtenBytes);
   }
 
   private void gauge(String name, String description, Supplier<Number> value) {

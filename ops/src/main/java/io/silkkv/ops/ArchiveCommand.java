@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
  * what a {@code kv get} loads. Part of making a distribution; the launcher names the files, and
  * uses them.
  */
-@Command(name = "archive", description = "Part of making a distribution.", hidden = true)
+@Command(name = "archive", description = "Records class data sharing (CDS) archives, which shorten JVM starts.", hidden = true)
 final class ArchiveCommand implements Callable<Integer> {
   private static final int FIRST_PORT = 20_000;
   private static final int PORTS_APART = 100;

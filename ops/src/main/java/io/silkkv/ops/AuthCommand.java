@@ -31,7 +31,7 @@ final class AuthCommand {
 
   @Command(
       name = "disable",
-      description = "Gives all rights to whoever can connect. Users and roles are kept.",
+      description = "Gives all permissions to whoever can connect. Users and roles are kept.",
       mixinStandardHelpOptions = true)
   void disable(@Mixin Cluster cluster) {
     var change = ChangeRulesRequest.newBuilder().setSetEnabled(false);
@@ -40,13 +40,13 @@ final class AuthCommand {
 
   @Command(
       name = "status",
-      description = "Shows whether access control is on, and your user and rights.",
+      description = "Shows whether access control is on, and your user and permissions.",
       mixinStandardHelpOptions = true)
   void status(@Mixin Cluster cluster) {
     WhoAmIResponse me = AccessCalls.ask(cluster, access -> access.whoAmI(cluster.endpoints()));
     Table table = new Table("access control", me.getEnabled() ? "on" : "off");
     if (me.getUser().isEmpty()) {
-      table.row("user", me.getNode() ? "a node, with all rights" : "none");
+      table.row("user", me.getNode() ? "a node, with all permissions" : "none");
     } else {
       table.row("user", me.getUser());
       table.row("roles", me.getRolesCount() == 0 ? "none" : String.join(", ", me.getRolesList()));

@@ -119,7 +119,7 @@ final class CertsCommand {
       @Parameters(paramLabel = "USER", description = "The user's name.") String user) {
     report(
         issue(Subject.client(user), life, force),
-        "These are the user's --cert and --key. Rights come from 'silkkv user'.");
+        "These are the user's --cert and --key. Permissions come from 'silkkv user'.");
   }
 
   private List<Path> issue(Subject subject, Life life, boolean force) {

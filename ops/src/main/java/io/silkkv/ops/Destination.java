@@ -43,7 +43,7 @@ final class Destination {
   @Option(
       names = "--temp-dir",
       paramLabel = "DIR",
-      description = "For tables in transit (default: TMPDIR, else /tmp).")
+      description = "For SST files in transit (default: TMPDIR, else /tmp).")
   private @Nullable Path temporary;
 
   /** The caller closes it. */

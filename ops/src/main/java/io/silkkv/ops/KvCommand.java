@@ -64,9 +64,9 @@ final class KvCommand {
       @Option(
               names = "--file",
               paramLabel = "FILE",
-              description = "Write the value there, byte for byte.")
+              description = "Write the value to this file, byte for byte.")
           @Nullable Path file,
-      @Option(names = "--details", description = "Print version and time left before the value.")
+      @Option(names = "--details", description = "Print the version and remaining TTL first.")
           boolean details,
       @Parameters(paramLabel = "KEY") DataArgument key)
       throws IOException {
@@ -116,9 +116,9 @@ final class KvCommand {
       @Option(
               names = "--file",
               paramLabel = "FILE",
-              description = "Take the value from there; - is standard input.")
+              description = "Read the value from this file; - is standard input.")
           @Nullable Path file,
-      @Option(names = "--ttl", paramLabel = "TIME", description = "Lifetime, such as 30s or 7d.")
+      @Option(names = "--ttl", paramLabel = "TIME", description = "TTL, such as 30s or 7d.")
           @Nullable DataArgument ttl,
       @Mixin Conditions.Options conditions,
       @Parameters(paramLabel = "KEY") DataArgument key,
@@ -157,7 +157,7 @@ final class KvCommand {
 
   @Command(
       name = "touch",
-      description = "Gives a key a new lifetime; exit code 1 when there is no such key.",
+      description = "Gives a key a new TTL; exit code 1 when there is no such key.",
       mixinStandardHelpOptions = true)
   int touch(
       @Mixin Cluster cluster,
@@ -166,7 +166,7 @@ final class KvCommand {
               names = "--ttl",
               required = true,
               paramLabel = "TIME",
-              description = "Lifetime, such as 30s or 7d.")
+              description = "TTL, such as 30s or 7d.")
           DataArgument ttl,
       @Parameters(paramLabel = "KEY") DataArgument key)
       throws IOException {
@@ -193,7 +193,7 @@ final class KvCommand {
       @Option(
               names = "--ttl",
               paramLabel = "TIME",
-              description = "Lifetime, if this creates the key.")
+              description = "TTL, if this creates the key.")
           @Nullable DataArgument ttl,
       @Parameters(paramLabel = "KEY") DataArgument key,
       @Parameters(
@@ -240,7 +240,7 @@ final class KvCommand {
 
   /** What {@code del} removes. */
   static final class DelArguments {
-    @Option(names = "--prefix", paramLabel = "TEXT", description = "All keys that start so.")
+    @Option(names = "--prefix", paramLabel = "TEXT", description = "All keys with this prefix.")
     private @Nullable DataArgument prefix;
 
     @Option(

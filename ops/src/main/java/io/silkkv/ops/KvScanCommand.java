@@ -39,7 +39,7 @@ final class KvScanCommand implements Callable<Integer> {
   @Mixin private Cluster cluster = new Cluster();
   @Mixin private ReadArguments read = new ReadArguments();
 
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys that start so.")
+  @Option(names = "--prefix", paramLabel = "TEXT", description = "Only keys with this prefix.")
   private @Nullable DataArgument prefix;
 
   @Option(names = "--start", paramLabel = "KEY", description = "First key, inclusive.")
@@ -51,10 +51,10 @@ final class KvScanCommand implements Callable<Integer> {
   @Option(
       names = "--after",
       paramLabel = "HEX",
-      description = "Go on behind this key, given in hex digits. A scan that fails tells it.")
+      description = "Resume after this key, given in hex. A failed scan prints the key to use.")
   private @Nullable DataArgument after;
 
-  @Option(names = "--limit", paramLabel = "N", description = "At most so many; 0 is no limit.")
+  @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys; 0 is no limit.")
   private long limit;
 
   @Option(names = "--reverse", description = "From the last key to the first.")
@@ -70,7 +70,7 @@ final class KvScanCommand implements Callable<Integer> {
 
   @Option(
       names = "--snapshot",
-      description = "Show one state of each shard, however many pages it takes.")
+      description = "Read each shard from one snapshot, however many pages it takes.")
   private boolean snapshot;
 
   @Mixin private Priority priority = new Priority();

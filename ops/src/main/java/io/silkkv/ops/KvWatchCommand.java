@@ -54,19 +54,19 @@ final class KvWatchCommand implements Callable<Integer> {
 
   @Mixin private Cluster cluster = new Cluster();
 
-  @Option(names = "--prefix", paramLabel = "TEXT", description = "All keys that start so.")
+  @Option(names = "--prefix", paramLabel = "TEXT", description = "All keys with this prefix.")
   private @Nullable DataArgument prefix;
 
   @Option(names = "--scan", description = "Print the existing entries first, as puts.")
   private boolean scan;
 
-  @Option(names = "--after", paramLabel = "TOKEN", description = "Go on where a watch has ended.")
+  @Option(names = "--after", paramLabel = "TOKEN", description = "Resume from the token of an earlier watch.")
   private @Nullable String after;
 
   @Option(
       names = "--resume-file",
       paramLabel = "FILE",
-      description = "Go on from the token there, if it exists, and save the token every second.")
+      description = "Resume from the token in this file, if any, and save it there every second.")
   private @Nullable Path resumeFile;
 
   @Option(

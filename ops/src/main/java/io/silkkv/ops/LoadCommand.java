@@ -68,8 +68,8 @@ final class LoadCommand implements Callable<Integer> {
   @Option(
       names = "--ingest",
       description =
-          "Sort the records and hand them to the replicas as tables, past the log. Much faster"
-              + " for large files. Needs the admin right.")
+          "Sort the records and send them to the replicas as SST files, bypassing the"
+              + " Raft log. Much faster for large files. Needs the admin role.")
   private boolean ingest;
 
   @Option(

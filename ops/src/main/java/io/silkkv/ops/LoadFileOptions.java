@@ -37,7 +37,7 @@ final class LoadFileOptions {
   @Option(
       names = "--skip-lines",
       paramLabel = "N",
-      description = "Pass over so many lines at the top, such as a title.")
+      description = "Skip this many lines at the top, such as a title.")
   private int skipLines;
 
   @Option(

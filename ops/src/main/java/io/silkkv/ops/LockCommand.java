@@ -59,7 +59,7 @@ final class LockCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      description = "How long the lock outlasts a dead holder, 1s to 1d (default: 15s).")
+      description = "The lock's TTL: how long it outlasts a dead holder, 1s to 1d (default: 15s).")
   private DataArgument ttl = new DataArgument("15s");
 
   @Option(
@@ -75,14 +75,14 @@ final class LockCommand implements Callable<Integer> {
   private String holder =
       System.getProperty("user.name") + ", pid " + ProcessHandle.current().pid();
 
-  @Parameters(index = "0", paramLabel = "KEY", description = "Where the lock lives.")
+  @Parameters(index = "0", paramLabel = "KEY", description = "The key that stores the lock.")
   private DataArgument key = new DataArgument("");
 
   @Parameters(
       index = "1..*",
       arity = "1..*",
       paramLabel = "COMMAND",
-      description = "No shell reads it.")
+      description = "The command and its arguments. They are not passed through a shell.")
   private List<DataArgument> command = new ArrayList<>();
 
   LockCommand(Console console) {

@@ -36,7 +36,7 @@ import picocli.CommandLine.ParameterException;
     footer = {
       "",
       "Exit codes: 0 done, 1 not found or different, 2 bad input, 3 the cluster does not answer,",
-      "70 fault, 75 address, directory or lock in use, 77 certificate, token or right refused."
+      "70 fault, 75 address, directory or lock in use, 77 certificate, token or permission refused."
     })
 public final class OpsMain {
   /** Held, because the JDK forgets the level of a logger that nobody holds. */

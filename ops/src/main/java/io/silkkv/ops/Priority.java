@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 final class Priority {
   @Option(
       names = "--foreground",
-      description = "Do not give way to other clients: faster, at the cost of their latency.")
+      description = "Make foreground calls: faster, at the cost of other clients' latency.")
   private boolean foreground;
 
   boolean isBackground() {

@@ -56,13 +56,13 @@ final class RestoreCommand implements Callable<Integer> {
   @Mixin private Cluster cluster = new Cluster();
   @Mixin private Confirmation confirmation = new Confirmation();
 
-  @Option(names = "--backup", paramLabel = "ID", description = "Which one (default: the newest).")
+  @Option(names = "--backup", paramLabel = "ID", description = "The backup to restore (default: the newest).")
   private @Nullable String id;
 
   @Option(
       names = "--prefix",
       paramLabel = "TEXT",
-      description = "Replace only the keys that start so. Asks first.")
+      description = "Replace only the keys with this prefix. Asks first.")
   private @Nullable DataArgument prefix;
 
   @Option(names = "--hex", description = "The prefix is hex digits.")
@@ -81,7 +81,8 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep-ttl",
-      description = "Keys get the time that they had left at the backup. Otherwise its age counts.")
+      description = "Give keys the TTL that they had left at the backup. By default, the backup's"
+              + " age is subtracted from it.")
   private boolean keepTtl;
 
   RestoreCommand(Console console) {

@@ -41,17 +41,17 @@ final class RoleCommand {
     @Parameters(index = "0", paramLabel = "ROLE")
     private String role = "";
 
-    @Parameters(index = "1", paramLabel = "RIGHT", description = "read, write or readwrite.")
+    @Parameters(index = "1", paramLabel = "PERMISSION", description = "read, write or readwrite.")
     private String right = "";
 
     @Parameters(
         index = "2",
         arity = "0..1",
         paramLabel = "PREFIX",
-        description = "All keys that start so. There are no wildcards.")
+        description = "All keys with this prefix. There are no wildcards.")
     private DataArgument prefix = new DataArgument("");
 
-    @Option(names = "--all-keys", description = "In the place of PREFIX.")
+    @Option(names = "--all-keys", description = "All keys, instead of PREFIX.")
     private boolean allKeys;
 
     @Option(names = "--hex", description = "PREFIX is hex digits.")
@@ -60,7 +60,7 @@ final class RoleCommand {
     RoleGrant parse() {
       if (!List.of("read", "write", "readwrite").contains(right)) {
         throw new OpsException(
-            ExitCode.BAD_INPUT, "RIGHT is '" + right + "', but must be read, write or readwrite");
+            ExitCode.BAD_INPUT, "PERMISSION is '" + right + "', but must be read, write or readwrite");
       }
       // An unset shell variable must not grant everything.
       if (prefix.typed().isEmpty() != allKeys) {
@@ -92,7 +92,7 @@ final class RoleCommand {
         description = "Bytes of requests and replies per second and node, such as 10MB.")
     private @Nullable String bytes;
 
-    @Option(names = "--background", description = "Its calls give way to those of others.")
+    @Option(names = "--background", description = "Treat the role's calls as background calls.")
     private boolean background;
 
     @Option(names = "--none", description = "Removes all its limits.")
@@ -125,7 +125,7 @@ final class RoleCommand {
 
   @Command(
       name = "add",
-      description = "Adds a role without rights.",
+      description = "Adds a role without permissions.",
       mixinStandardHelpOptions = true)
   void add(@Mixin Cluster cluster, @Parameters(paramLabel = "ROLE") String role) {
     var change = ChangeRulesRequest.newBuilder().setAddRole(role);
@@ -143,7 +143,7 @@ final class RoleCommand {
 
   @Command(
       name = "grant",
-      description = "Gives a role a right on a prefix.",
+      description = "Gives a role a permission on a prefix.",
       mixinStandardHelpOptions = true)
   void grant(@Mixin Cluster cluster, @Mixin GrantArguments arguments) {
     RoleGrant grant = arguments.parse();
@@ -154,7 +154,7 @@ final class RoleCommand {
 
   @Command(
       name = "revoke",
-      description = "Takes back a right on exactly this prefix.",
+      description = "Takes back a permission on exactly this prefix.",
       mixinStandardHelpOptions = true)
   void revoke(@Mixin Cluster cluster, @Mixin GrantArguments arguments) {
     RoleGrant grant = arguments.parse();
@@ -176,7 +176,7 @@ final class RoleCommand {
 
   @Command(
       name = "list",
-      description = "Lists roles with their rights and limits.",
+      description = "Lists roles with their permissions and limits.",
       mixinStandardHelpOptions = true)
   void list(@Mixin Cluster cluster) {
     Table table = new Table("ROLE", "RIGHTS");

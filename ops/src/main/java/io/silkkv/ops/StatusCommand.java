@@ -57,14 +57,14 @@ final class StatusCommand implements Callable<Integer> {
       names = "--interval",
       paramLabel = "SECONDS",
       defaultValue = "1",
-      description = "Time between two looks of --watch (default ${DEFAULT-VALUE}).")
+      description = "Time between two updates of --watch (default ${DEFAULT-VALUE}).")
   private double interval;
 
   @Option(
       names = "--count",
       paramLabel = "N",
       defaultValue = "0",
-      description = "Looks of --watch (default: until it is stopped).")
+      description = "Number of updates of --watch (default: until it is stopped).")
   private long count;
 
   StatusCommand(Console console) {

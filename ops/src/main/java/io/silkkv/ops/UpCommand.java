@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
 /** Runs a cluster on this machine until Ctrl-C. */
 @Command(
     name = "up",
-    description = "Starts a cluster on this machine, or goes on with one, until Ctrl-C.",
+    description = "Creates or restarts a cluster on this machine, and runs it until Ctrl-C.",
     mixinStandardHelpOptions = true)
 final class UpCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);

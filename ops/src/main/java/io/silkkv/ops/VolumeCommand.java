@@ -59,7 +59,7 @@ final class VolumeCommand implements Runnable {
       name = "give-up",
       description = {
         "Lets a stopped node start without one of its node.data-dirs, whose volume is lost. Shards",
-        "that had tables there are fetched from their other replicas."
+        "that had SST files there are fetched from their other replicas."
       },
       mixinStandardHelpOptions = true)
   private static final class GiveUp implements Callable<Integer> {

@@ -167,7 +167,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
           : ProposalException.retryAfter(
               Reason.OVERLOADED,
               INGEST_RETRY_MILLIS,
-              name + " is busy with earlier tables; retry later");
+              name + " is busy with earlier SST files; retry later");
     } catch (EngineClosedException replaced) {
       return GroupReplica.notServed(shardId());
     }

@@ -134,7 +134,7 @@ public record Limits(int keyBytes, int valueBytes, int batchBytes) {
         field
             + " is "
             + millis
-            + " ms, but a lifetime must be 1 ms to 100 years: "
+            + " ms, but a TTL must be 1 ms to 100 years: "
             + (millis < 1 ? "to end a key now, delete it" : "leave it out to keep a key for ever"));
   }
 

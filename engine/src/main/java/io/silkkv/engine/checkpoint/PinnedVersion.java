@@ -31,7 +31,7 @@ public record PinnedVersion(Path directory, VersionSet versions, VersionSet.Dura
       whole = true;
       return pinned;
     } catch (IOException e) {
-      throw new EngineIoException("look for the tables in " + directory, e);
+      throw new EngineIoException("look for the SST files in " + directory, e);
     } finally {
       if (!whole) {
         pinned.close();

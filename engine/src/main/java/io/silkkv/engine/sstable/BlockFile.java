@@ -176,7 +176,7 @@ final class BlockFile {
     }
     Function<IoClass, ZstdDictDecompress> source = dictionary;
     if (source == null) {
-      throw new IllegalArgumentException("packed with a dictionary, but the table has none");
+      throw new IllegalArgumentException("packed with a dictionary, but the SST file has none");
     }
     return source.apply(why);
   }

@@ -80,7 +80,7 @@ record Footer(
     long magic = LittleEndian.getLong(bytes, MAGIC_AT);
     if (magic != SSTableFormat.MAGIC) {
       throw new CorruptionException(
-          file, at + MAGIC_AT, "no table ends here: magic is " + Long.toHexString(magic));
+          file, at + MAGIC_AT, "no SST file ends here: magic is " + Long.toHexString(magic));
     }
     if (LittleEndian.getInt(bytes, CHECKSUM_AT) != Crc32c.of(bytes, 0, CHECKSUM_AT)) {
       throw new CorruptionException(file, at, "checksum of the footer does not match");

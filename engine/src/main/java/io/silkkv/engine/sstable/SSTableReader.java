@@ -482,7 +482,7 @@ public final class SSTableReader implements AutoCloseable {
   private static Footer readFooter(BlockFile file, IoClass why) {
     long size = file.size();
     if (size < SSTableFormat.FOOTER_BYTES) {
-      throw file.corrupt(-1, "too short for a table: " + size + " bytes");
+      throw file.corrupt(-1, "too short for an SST file: " + size + " bytes");
     }
     byte[] bytes = new byte[SSTableFormat.FOOTER_BYTES];
     file.read(size - bytes.length, bytes, 0, bytes.length, why);

@@ -130,7 +130,7 @@ final class TableVerifier {
     }
     if (data.kind() == ValueKind.EXPIRING
         && (!table.hasExpiring() || data.value().length() < ExpiringValue.HEADER_BYTES)) {
-      throw data.corruptEntry("key " + key + " cannot have a lifetime");
+      throw data.corruptEntry("key " + key + " cannot have a TTL");
     }
     if (data.kind() == ValueKind.REFERENCE) {
       checkReference(key);

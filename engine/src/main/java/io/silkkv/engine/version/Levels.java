@@ -209,18 +209,18 @@ public record Levels(List<List<TableMetadata>> byLevel) {
       TableMetadata right = tables.get(i);
       if (!left.endsBefore(right.smallest())) {
         throw new IllegalArgumentException(
-            "tables " + left.number() + " and " + right.number() + " overlap on level " + level);
+            "SST files " + left.number() + " and " + right.number() + " overlap on level " + level);
       }
     }
   }
 
   private static IllegalArgumentException notThere(VersionEdit.Removed removed) {
     return new IllegalArgumentException(
-        "table " + removed.number() + " leaves level " + removed.level() + ", where it is not");
+        "SST file " + removed.number() + " leaves level " + removed.level() + ", where it is not");
   }
 
   private static IllegalArgumentException listedTwice(long number) {
-    return new IllegalArgumentException("table " + number + " is listed twice");
+    return new IllegalArgumentException("SST file " + number + " is listed twice");
   }
 
   /**

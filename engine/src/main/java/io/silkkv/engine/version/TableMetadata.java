@@ -56,7 +56,7 @@ public record TableMetadata(
     blobs = List.copyOf(blobs);
     if (smallest.compareTo(largest) > 0) {
       throw new IllegalArgumentException(
-          "table " + number + " starts at " + smallest + ", behind its end " + largest);
+          "SST file " + number + " starts at " + smallest + ", behind its end " + largest);
     }
   }
 

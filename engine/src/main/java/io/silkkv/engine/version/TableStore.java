@@ -112,7 +112,7 @@ public final class TableStore {
           SSTableReader.open(
               files.open(path), path.toString(), cache.newId(), cache, IoClass.METADATA, listing);
     } catch (NoSuchFileException e) {
-      throw new CorruptionException(path.toString(), -1, "the staged table is missing");
+      throw new CorruptionException(path.toString(), -1, "the staged SST file is missing");
     } catch (IOException e) {
       throw new EngineIoException("open " + path, e);
     }
@@ -207,7 +207,7 @@ public final class TableStore {
       file = files.openUncached(path);
     } catch (NoSuchFileException e) {
       throw new CorruptionException(
-          path.toString(), -1, "the manifest names this table but the file is missing");
+          path.toString(), -1, "the manifest names this SST file, but it is missing");
     } catch (IOException e) {
       throw new EngineIoException("open " + path, e);
     }

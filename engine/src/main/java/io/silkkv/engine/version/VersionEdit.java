@@ -207,7 +207,7 @@ public record VersionEdit(
 
   private static void readBlobs(ByteBuffer in, List<Added> added) {
     if (added.isEmpty()) {
-      throw new IllegalArgumentException("blob files are listed before any table");
+      throw new IllegalArgumentException("blob files are listed before any SST file");
     }
     List<BlobShare> blobs = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {

@@ -46,14 +46,14 @@ final class Copying implements AutoCloseable {
       source.read(at, piece.clear().limit(count), IoClass.TRANSFER);
     } catch (IOException e) {
       table.setMovable(false);
-      LOG.warn("the table {} stays where it is until the next start: {}", table.id(), e.toString());
+      LOG.warn("the SST file {} stays where it is until the next start: {}", table.id(), e.toString());
       return false;
     }
     try {
       write();
       return !done;
     } catch (IOException e) {
-      LOG.warn("cannot copy a table to {}", draft, target.failed(e));
+      LOG.warn("cannot copy an SST file to {}", draft, target.failed(e));
       return false;
     }
   }

@@ -50,7 +50,7 @@ public final class OfflineFileSystem extends ForwardingFileSystem {
       }
     }
     throw new IOException(
-        file + " refers to a table on another volume; read it within its node's data directory");
+        file + " refers to an SST file on another volume; read it within its node's data directory");
   }
 
   private Path find(Path file, UUID id, Path root, VolumeList list) throws IOException {
@@ -69,8 +69,8 @@ public final class OfflineFileSystem extends ForwardingFileSystem {
       }
     }
     if (!absent.isEmpty()) {
-      throw new IOException("the table " + file + " may be on " + absent + "; mount that first");
+      throw new IOException("the SST file " + file + " may be on " + absent + "; mount that first");
     }
-    throw new NoSuchFileException(file.toString(), null, "no volume has the table " + id);
+    throw new NoSuchFileException(file.toString(), null, "no volume has the SST file " + id);
   }
 }

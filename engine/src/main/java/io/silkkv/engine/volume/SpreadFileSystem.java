@@ -140,7 +140,7 @@ public final class SpreadFileSystem extends ForwardingFileSystem {
   private ReadableFile openTable(Path file, UUID id) throws IOException {
     PooledTable table = catalog.find(id);
     if (table == null || table.copies().isEmpty() || !table.use()) {
-      throw new NoSuchFileException(file.toString(), null, "no volume has the table " + id);
+      throw new NoSuchFileException(file.toString(), null, "no volume has the SST file " + id);
     }
     opened.merge(
         file, List.of(table), (all, one) -> Stream.concat(all.stream(), one.stream()).toList());

@@ -138,7 +138,7 @@ public final class TableVolume {
       return cause;
     }
     if (isWritable()) {
-      LOG.warn("volume {} failed; new tables go elsewhere: {}", path, cause.toString());
+      LOG.warn("volume {} failed; new SST files go elsewhere: {}", path, cause.toString());
     }
     penaltyEnds = nanoTime.getAsLong() + PENALTY_NANOS;
     return new VolumeException(path, cause);

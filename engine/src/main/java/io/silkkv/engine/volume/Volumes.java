@@ -136,7 +136,7 @@ public final class Volumes implements AutoCloseable {
         try {
           pause = move();
         } catch (RuntimeException e) {
-          LOG.error("cannot move tables between volumes", e);
+          LOG.error("cannot move SST files between volumes", e);
           mover.close();
           pause = PAUSE_NANOS;
         }

@@ -47,7 +47,7 @@ class LevelsTest {
     Levels levels = Levels.EMPTY.apply(add(1, table(1, "a", "c")));
     assertThatThrownBy(() -> levels.apply(add(1, table(2, "c", "e"))))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("tables 1 and 2 overlap on level 1");
+        .hasMessageContaining("SST files 1 and 2 overlap on level 1");
     assertThatThrownBy(() -> levels.apply(add(2, table(1, "a", "c"))))
         .hasMessageContaining("listed twice");
     assertThatThrownBy(

@@ -119,7 +119,7 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
         .description("Time since this node read the users and roles that it enforces")
         .register(registry);
     FunctionCounter.builder("silkkv.access.refusals", audit, AuditLog::refusals)
-        .description("Calls and connections that were refused for their credentials or rights")
+        .description("Calls and connections that were refused for their credentials or permissions")
         .register(registry);
     FunctionCounter.builder("silkkv.audit.dropped", audit, AuditLog::dropped)
         .description("Lines that the audit log did not write")

@@ -104,7 +104,7 @@ record Commits(
         KvErrors.detail(
             Reason.SESSION_EXPIRED,
             Applied.MAYBE,
-            "shard " + shardId + " has forgotten whether it ingested this table"));
+            "shard " + shardId + " has forgotten whether it ingested this SST file"));
   }
 
   private static CommitTableResponse.Builder outcome(Outcome outcome) {

@@ -61,7 +61,7 @@ final class Uploads implements AutoCloseable {
       UUID id, TableSummary table, long offset, ByteString chunk) {
     if (chunk.size() > CHUNK_BYTES_MAX || offset < 0 || chunk.size() > table.bytes() - offset) {
       throw new IllegalArgumentException(
-          "a chunk must lie within the table, and have " + CHUNK_BYTES_MAX + " bytes at most");
+          "a chunk must lie within the SST file, and have " + CHUNK_BYTES_MAX + " bytes at most");
     }
     Name name = new Name(id, table);
     Arrival arrival = arrival(name);
@@ -91,7 +91,7 @@ final class Uploads implements AutoCloseable {
     if (arriving.size() == UPLOADS_MAX
         && !arriving.values().removeIf(other -> other.end.isDone())) {
       throw KvErrors.toStatus(
-          KvErrors.overloaded("the node receives " + UPLOADS_MAX + " tables already"));
+          KvErrors.overloaded("the node receives " + UPLOADS_MAX + " SST files already"));
     }
     Arrival arrival = new Arrival(name);
     threads.execute(arrival);

@@ -58,7 +58,7 @@ final class SurvivingDisk implements AutoCloseable {
 
   Survivor survey(Consumer<String> progress) throws IOException {
     if (surveyed == null) {
-      progress.accept("Reading the logs and tables in " + directory.root() + " ...");
+      progress.accept("Reading the logs and SST files in " + directory.root() + " ...");
       ShardMap stored = directory.shardMap();
       if (stored != null) {
         Planner.checkLevel(stored);

@@ -48,7 +48,7 @@ final class Updates {
   private static String name(Feature feature) {
     return switch (feature) {
       case COUNTERS -> "increments";
-      case PUT_KEEPING_TTL -> "puts that keep a lifetime";
+      case PUT_KEEPING_TTL -> "puts that keep a TTL";
       default -> "lifetimes";
     };
   }

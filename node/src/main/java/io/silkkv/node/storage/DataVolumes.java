@@ -118,7 +118,7 @@ public final class DataVolumes implements AutoCloseable {
       throw new DataDirectoryException(
           Kind.UNMOUNTED,
           data.root()
-              + " has tables on other volumes, but "
+              + " has SST files on other volumes, but "
               + VolumeList.file(engines())
               + " is missing. If that is on a volume of its own, mount it; otherwise see"
               + " docs/volumes.md#files");

@@ -50,7 +50,7 @@ final class VolumeCheck {
       if (!entry.drained() && !found.containsKey(entry.token())) {
         throw refusal(
             entry.path(),
-            "holds tables of this node, but is not in node.data-dirs. List it. To remove it, drain"
+            "holds SST files of this node, but is not in node.data-dirs. List it. To remove it, drain"
                 + " it first (node.drain-dirs)"
                 + ifLost(entry.path()));
       }
@@ -118,7 +118,7 @@ final class VolumeCheck {
 
   private void checkInUse(Path path, VolumeOwner owner) throws IOException {
     if (!files.exists(Pool.of(path).directory())) {
-      throw refusal(path, "has lost its directory of tables. Restore that" + ifLost(path));
+      throw refusal(path, "has lost its directory of SST files. Restore that" + ifLost(path));
     }
     checkNotShared(path, owner);
   }
@@ -155,7 +155,7 @@ final class VolumeCheck {
       if (!Pool.of(path).tables(files).isEmpty()) {
         throw refusal(
             path,
-            "was given up, or is from another data directory of this node, and still has tables;"
+            "was given up, or is from another data directory of this node, and still has SST files;"
                 + " delete its contents to use it as a new volume");
       }
       return;

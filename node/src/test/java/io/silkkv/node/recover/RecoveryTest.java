@@ -218,7 +218,7 @@ class RecoveryTest {
     try (Recovery alone = recovery(files, newer)) {
       RecoveryPlan plan = alone.plan(List.of());
       assertThat(plan.survivors().get(0).getWarningsList())
-          .containsExactly("shard 2 has damaged tables");
+          .containsExactly("shard 2 has damaged SST files");
       assertThat(plan.after().shards())
           .extracting(shard -> plan.sources().containsKey(shard.shardId()))
           .containsExactly(true, false, true, false);

@@ -44,7 +44,7 @@ class TransactionPathTest {
     write.addMutationsBuilder().getPutKeepingTtlBuilder().setKey(ByteString.copyFromUtf8("k"));
     try (TestCluster cluster = TestCluster.of(1)) {
       assertThat(catchThrowable(() -> cluster.node(1).kv().write(write.build())))
-          .hasMessageContaining("puts that keep a lifetime need feature level 6");
+          .hasMessageContaining("puts that keep a TTL need feature level 6");
     }
   }
 

@@ -58,8 +58,8 @@ class DataVolumesTest {
 
   @Test
   void aVolumeThatIsNotMountedOrNotListedIsNamedAndLeftAlone() throws IOException {
-    assertRefused(c + " holds tables of this node, but is not in node.data-dirs", b);
-    assertRefused(b + " holds tables of this node");
+    assertRefused(c + " holds SST files of this node, but is not in node.data-dirs", b);
+    assertRefused(b + " holds SST files of this node");
     Path away = Files.move(b, dir.resolve("away"));
     assertRefused(b + " has no VOLUME_IDENTITY", b, c);
     Files.createDirectory(b);
@@ -125,7 +125,7 @@ class DataVolumesTest {
     assertThat(data.resolve("IDENTITY")).content().startsWith("silkkv-data-directory 2\n");
     drain(b, b, c);
     start(b, c);
-    assertRefused(b + " holds tables", c);
+    assertRefused(b + " holds SST files", c);
     drain(b, b, c);
     drain(c, c);
     start();

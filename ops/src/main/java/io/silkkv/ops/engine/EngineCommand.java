@@ -130,7 +130,7 @@ public final class EngineCommand implements Runnable {
   /** Reads everything. */
   @Command(
       name = "verify",
-      description = "Reads and checks every table of an engine directory. Exit code 1: damage.",
+      description = "Reads and checks every SST file of an engine directory. Exit code 1: damage.",
       mixinStandardHelpOptions = true)
   private static final class Verify implements Callable<Integer> {
     private final Console console;
@@ -160,7 +160,7 @@ public final class EngineCommand implements Runnable {
       String line =
           String.format(
               Locale.ROOT,
-              "%d of %d tables, %s of %s MiB, %s",
+              "%d of %d SST files, %s of %s MiB, %s",
               progress.tables(),
               progress.allTables(),
               mebibytes(progress.bytes()),
@@ -255,7 +255,7 @@ public final class EngineCommand implements Runnable {
   /** One table. */
   @Command(
       name = "dump-sst",
-      description = "Prints the properties and the entries of a table.",
+      description = "Prints the properties and the entries of an SST file.",
       mixinStandardHelpOptions = true)
   private static final class DumpTable implements Callable<Integer> {
     private final Console console;

@@ -144,7 +144,7 @@ final class Delivery {
       throw retry(
           "too few replicas of shard "
               + shard.shardId()
-              + " have the table; not reachable from here: "
+              + " have the SST file; not reachable from here: "
               + down);
     } else if (fits) {
       throw retry("shard " + shard.shardId() + " is being split");

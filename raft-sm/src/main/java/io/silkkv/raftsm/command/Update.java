@@ -74,7 +74,7 @@ public sealed interface Update {
   private static void checkLifetime(long millis, long least) {
     if (millis < least || millis > MAX_LIFETIME_MILLIS) {
       throw new IllegalArgumentException(
-          "a lifetime must be " + least + " to 2^42 ms, not " + millis);
+          "a TTL must be " + least + " to 2^42 ms, not " + millis);
     }
   }
 }

@@ -206,7 +206,7 @@ final class OfflineGroup implements GroupListener, LogTail {
               + number
               + " lacks "
               + state.stores().tablesGivenUp()
-              + " ingested tables; repeat the last ingest or restore");
+              + " ingested SST files; repeat the last ingest or restore");
     }
     state.roster().entries().stream()
         .filter(listed -> !state.isUpToDate(listed))

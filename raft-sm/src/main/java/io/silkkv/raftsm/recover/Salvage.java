@@ -165,7 +165,7 @@ public final class Salvage {
     boolean damaged =
         !new EngineInspector(disk.files()).verify(directory, progress -> {}).isEmpty();
     if (damaged) {
-      found.addWarnings("shard " + shardId + " has damaged tables");
+      found.addWarnings("shard " + shardId + " has damaged SST files");
     }
     try (StorageEngine engine = open(directory, new Unheard())) {
       LogPosition has = engine.flushed();

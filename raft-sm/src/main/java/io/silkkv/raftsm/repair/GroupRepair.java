@@ -197,7 +197,7 @@ public final class GroupRepair {
         String lack =
             missing == null
                 ? "no log on this node goes on from there"
-                : "the ingested table " + missing.id() + " is not on this node";
+                : "the ingested SST file " + missing.id() + " is not on this node";
         board.damaged(store.shardId(), "the engine ends at index " + index + ", and " + lack);
       }
     }

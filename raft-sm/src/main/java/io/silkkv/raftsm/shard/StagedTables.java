@@ -130,7 +130,7 @@ public final class StagedTables {
   public Upload begin(UUID id, TableSummary table, Limits limits) throws IOException {
     if (table.bytes() > MAX_TABLE_BYTES) {
       throw new IllegalArgumentException(
-          "table " + id + " has " + table.bytes() + " bytes; the limit is " + MAX_TABLE_BYTES);
+          "SST file " + id + " has " + table.bytes() + " bytes; the limit is " + MAX_TABLE_BYTES);
     }
     Path part = reserve(id, table.bytes(), room.getAsLong());
     try {
@@ -149,13 +149,13 @@ public final class StagedTables {
     if (count >= MAX_TABLES || bytes() + size > MAX_BYTES) {
       throw new FullException(
           count
-              + " tables of "
+              + " SST files of "
               + bytes()
               + " bytes wait for their ingest on this node; retry later");
     }
     if (free < 2 * (uploadBytes() + size)) {
       throw new FullException(
-          "the disk has no room for a table of " + size + " bytes; free space or add nodes");
+          "the disk has no room for an SST file of " + size + " bytes; free space or add nodes");
     }
     for (int number = 0; ; number++) {
       Path part = directory.resolve(id + "." + number + PART);
@@ -249,7 +249,7 @@ public final class StagedTables {
     }
 
     private IllegalArgumentException bad(String why) {
-      return new IllegalArgumentException("table " + id + " is refused: " + why);
+      return new IllegalArgumentException("SST file " + id + " is refused: " + why);
     }
 
     /** Gives the upload up unless it was finished. Idempotent. */

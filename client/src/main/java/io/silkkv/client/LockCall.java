@@ -91,10 +91,30 @@ final class LockCall<T> extends CompoundCall<T> {
                     failed(failure);
                   } else if (result.applied()) {
                     hand(new KvLock(renewals, key, value, sent, result.version()));
-                  } else {
+                  } else if (remainingNanos() > 0) {
                     waitOn(null);
+                  } else {
+                    endWithoutLock(sent + deadlineNanos);
                   }
                 });
+  }
+
+  /** Reads the key once, because a key that holds data would look like a busy lock for ever. */
+  private void endWithoutLock(long readDeadlineNanos) {
+    var unused =
+        core.submit(Requests.get(key, readDeadlineNanos))
+            .whenComplete(
+                (found, failure) -> {
+                  if (failure == null && found.isPresent() && found.get().timeLeft().isEmpty()) {
+                    outcome.completeExceptionally(noLock());
+                  } else {
+                    outcome.complete(shape.apply(Optional.empty()));
+                  }
+                });
+  }
+
+  private long remainingNanos() {
+    return waitNanos - (core.now() - beganNanos);
   }
 
   /** A key that nobody holds would block all waiters, this one too, for its whole TTL. */
@@ -162,7 +182,7 @@ final class LockCall<T> extends CompoundCall<T> {
    * @param trouble why the last try failed; null when another holds the lock
    */
   private void waitOn(@Nullable KvException trouble) {
-    long left = waitNanos - (core.now() - beganNanos);
+    long left = remainingNanos();
     if (left > 0) {
       watchOnce();
       CompletableFuture<Void> current = pause;

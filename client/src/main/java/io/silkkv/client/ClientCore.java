@@ -77,6 +77,28 @@ final class ClientCore {
     return dispatcher.map();
   }
 
+  /** See {@link KvClient#connect}. */
+  void connect(long timeoutNanos) {
+    if (closed.get()) {
+      throw new KvException.Closed(false);
+    }
+    try {
+      CompletableFuture.supplyAsync(dispatcher::loadMap, loop)
+          .thenCompose(loaded -> loaded)
+          .get(timeoutNanos, TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException ended) {
+      throw new KvException.Closed(false);
+    } catch (ExecutionException failure) {
+      throw unwrap(failure);
+    } catch (TimeoutException late) {
+      throw new KvException.DeadlineExceeded(
+          "no node of " + options.endpoints() + " answered before the deadline", false, null);
+    } catch (InterruptedException interrupt) {
+      Thread.currentThread().interrupt();
+      throw new KvException.Interrupted(false, interrupt);
+    }
+  }
+
   /** A watch that is not open yet. */
   WatchRun watchRun(WatchOptions what, long deadlineNanos) {
     return new WatchRun(this, dispatcher.watches(), what, deadlineNanos);
@@ -254,12 +276,7 @@ final class ClientCore {
     try {
       return operation.future().get(remainingNanos(operation) + GRACE_NANOS, TimeUnit.NANOSECONDS);
     } catch (ExecutionException failure) {
-      if (failure.getCause() instanceof KvException known) {
-        // The future is ours alone: let the trace show who waited, not the I/O thread.
-        known.fillInStackTrace();
-        throw known;
-      }
-      throw new IllegalStateException("a fault of the client: please report it", failure);
+      throw unwrap(failure);
     } catch (TimeoutException stuck) {
       // A range deletion has a new deadline for each shard.
       if (remainingNanos(operation) > 0 || !operation.future().cancel(false)) {
@@ -270,6 +287,15 @@ final class ClientCore {
           operation.isWrite(),
           null);
     }
+  }
+
+  private static RuntimeException unwrap(ExecutionException failure) {
+    if (failure.getCause() instanceof KvException known) {
+      // Let the trace show who waited, not the I/O thread.
+      known.fillInStackTrace();
+      return known;
+    }
+    return new IllegalStateException("a fault of the client: please report it", failure);
   }
 
   /** Fails what is in flight, closes sessions and connections and ends the thread. Idempotent. */

@@ -82,6 +82,11 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     return routes.map();
   }
 
+  /** See {@link RouteCache#load}. */
+  CompletableFuture<Void> loadMap() {
+    return routes.load();
+  }
+
   WatchStreams watches() {
     return watches;
   }

@@ -39,6 +39,19 @@ public final class KvClient implements AutoCloseable {
     return new KvClientBuilder();
   }
 
+  /**
+   * Connects to a node and loads the shard map, which the first call would otherwise do within its
+   * own deadline. In a new JVM that takes about a second, mostly for loading classes, so call this
+   * when the application starts. It tries each endpoint once, and returns at once if the client
+   * already has a shard map.
+   *
+   * @throws KvException if no node answers or accepts the credentials. The client stays usable, and
+   *     its next call tries again.
+   */
+  public void connect() {
+    core.connect(deadlineNanos);
+  }
+
   /** The asynchronous view of this client, with the same deadline. */
   public AsyncKvClient async() {
     return async;
@@ -295,6 +308,7 @@ public final class KvClient implements AutoCloseable {
    * throws that failure.
    *
    * @return empty when another still holds the lock
+   * @throws KvException.InvalidRequest if the key has no TTL: it holds data, and never becomes free
    */
   public Optional<KvLock> tryLock(LockOptions options, Duration wait) {
     return LockCall.within(core, options, deadlineNanos, wait).await();

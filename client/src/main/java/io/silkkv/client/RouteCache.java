@@ -22,6 +22,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -68,6 +69,9 @@ final class RouteCache {
   /** The map as a node gave it, before errors healed it: changes apply to this one. */
   private @Nullable ShardMap fetched;
 
+  /** Completes with the first map. Replaced when an attempt to load that map fails. */
+  private CompletableFuture<Void> loaded = new CompletableFuture<>();
+
   private boolean refreshing;
   private boolean refreshScheduled;
   private int failedRefreshes;
@@ -111,6 +115,14 @@ final class RouteCache {
     return addresses.of(node);
   }
 
+  /** Completes once there is a map; fails if every endpoint was asked for it in vain. */
+  CompletableFuture<Void> load() {
+    if (!loaded.isDone()) {
+      refresh();
+    }
+    return loaded;
+  }
+
   /** Holds a call back until the next refresh ends, however it ends once there is a map. */
   void await(Operation<?> operation) {
     waiting.add(operation);
@@ -120,6 +132,7 @@ final class RouteCache {
   /** The client ends: nothing is asked any more, also not by what was scheduled before. */
   void close() {
     closed = true;
+    loaded.completeExceptionally(new KvException.Closed(false));
   }
 
   /** Reads the map again soon. */
@@ -381,6 +394,7 @@ final class RouteCache {
         () -> {
           ended();
           resumeWaiting();
+          loaded.complete(null);
         };
     AtomicInteger missing = new AtomicInteger(first ? unknown.size() + 1 : 1);
     unknown.forEach(
@@ -440,6 +454,10 @@ final class RouteCache {
   private void failed(ErrorDetail failure) {
     failedRefreshes++;
     ended();
+    if (!loaded.isDone()) {
+      loaded.completeExceptionally(KvException.of(failure, false));
+      loaded = new CompletableFuture<>();
+    }
     if (map != null) {
       // The old map may still do; nodes refuse what does not fit.
       resumeWaiting();

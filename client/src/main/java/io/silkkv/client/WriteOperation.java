@@ -125,7 +125,8 @@ final class WriteOperation<T> extends Operation<T> {
 
   @Override
   String what() {
-    return (commit ? "commit of " : "write of ") + request.getMutationsCount() + " changes";
+    int changes = request.getMutationsCount();
+    return (commit ? "commit" : "write") + (changes == 1 ? "" : " of " + changes + " changes");
   }
 
   @Override

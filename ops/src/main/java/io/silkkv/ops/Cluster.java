@@ -24,6 +24,11 @@ import picocli.CommandLine.Option;
 
 /** Options of every command that talks to a running cluster. */
 final class Cluster {
+  static final String ENDPOINT_VARIABLE = "SILKKV_ENDPOINT";
+
+  /** Ample for a JVM that starts on a busy machine. An endpoint that is down fails much sooner. */
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(30);
+
   private static final Duration PROBE_DEADLINE = Duration.ofSeconds(2);
   private static final Duration LEAST_ATTEMPT = Duration.ofSeconds(2);
 
@@ -32,8 +37,9 @@ final class Cluster {
       paramLabel = "HOST:PORT",
       split = ",",
       description =
-          "Nodes of the cluster; one that runs is enough (default: those of 'silkkv up', 127.0.0.1"
-              + " with ports 7400, 7410, 7420).")
+          "Nodes of the cluster; one that runs is enough (default: "
+              + ENDPOINT_VARIABLE
+              + ", else those of 'silkkv up': 127.0.0.1 with ports 7400, 7410, 7420).")
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
@@ -70,8 +76,21 @@ final class Cluster {
     return credentials;
   }
 
-  List<String> endpoints() {
-    return endpoints.isEmpty() ? ClusterWish.defaultEndpoints() : List.copyOf(endpoints);
+  synchronized List<String> endpoints() {
+    if (!endpoints.isEmpty()) {
+      return List.copyOf(endpoints);
+    }
+    String inherited = environment.getOrDefault(ENDPOINT_VARIABLE, "").strip();
+    if (inherited.isEmpty()) {
+      return ClusterWish.defaultEndpoints();
+    }
+    List<String> addresses = List.of(inherited.split("\\s*,\\s*", -1));
+    try {
+      var unused = KvClient.builder().endpoints(addresses);
+    } catch (IllegalArgumentException e) {
+      throw new OpsException(ExitCode.BAD_INPUT, ENDPOINT_VARIABLE + ": " + e.getMessage(), e);
+    }
+    return addresses;
   }
 
   /** How long a call may take. */
@@ -90,13 +109,24 @@ final class Cluster {
     return credentials().clientBuilder().endpoints(endpoints()).deadline(deadline(defaultSeconds));
   }
 
-  /** A client; the caller closes it. */
+  /** A client that has connected outside the deadline of any call; the caller closes it. */
   KvClient connect(int defaultSeconds) {
     return connect(defaultSeconds, false);
   }
 
   /** The same, whose calls may give way to those of other clients. */
   KvClient connect(int defaultSeconds, boolean background) {
+    KvClient client = newClient(defaultSeconds, background);
+    try {
+      client.withDeadline(CONNECT_LIMIT).connect();
+    } catch (KvException notYet) {
+      // The first call tries again until its deadline, and reports the cause.
+    }
+    return client;
+  }
+
+  /** A client that has not connected yet; the caller closes it. */
+  KvClient newClient(int defaultSeconds, boolean background) {
     Duration deadline = deadline(defaultSeconds);
     try {
       KvClientBuilder builder = builder(defaultSeconds);
@@ -145,7 +175,8 @@ final class Cluster {
         why = cluster.investigate(failure);
       }
     }
-    String doubt = failure.maybeApplied() ? "the write may have been applied, but " : "";
+    boolean said = String.valueOf(why.getMessage()).contains("may have been applied");
+    String doubt = failure.maybeApplied() && !said ? "the write may have been applied, but " : "";
     return new OpsException(why.exitCode(), doubt + why.getMessage(), failure);
   }
 

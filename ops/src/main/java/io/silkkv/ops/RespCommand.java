@@ -188,7 +188,7 @@ final class RespCommand implements Callable<Integer> {
 
   private RespServer start(NodeAddress address, Login login, @Nullable MetricsPage page) {
     // Wrong endpoints and files show now, and not with a client's first command.
-    cluster.connect(DEADLINE_SECONDS).close();
+    cluster.newClient(DEADLINE_SECONDS, false).close();
     Supplier<KvClientBuilder> plain = () -> cluster.builder(DEADLINE_SECONDS);
     try {
       RespServerBuilder builder =

@@ -12,16 +12,25 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OpsMainTest {
+  /** Keeps commands away from a cluster that may be running on the default ports. */
+  private static String noNode;
+
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
   @TempDir private Path dir;
+
+  @BeforeAll
+  static void reservePort() throws IOException {
+    noNode = "127.0.0.1:" + TestPorts.one();
+  }
 
   private int run(String... args) {
     Console console =
@@ -30,7 +39,7 @@ class OpsMainTest {
             new PrintStream(err, true, StandardCharsets.UTF_8),
             false,
             System::nanoTime,
-            Map.of("PATH", ""));
+            Map.of("PATH", "", "SILKKV_ENDPOINT", noNode));
     return OpsMain.run(console, args);
   }
 

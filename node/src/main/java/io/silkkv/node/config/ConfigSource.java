@@ -32,6 +32,7 @@ final class ConfigSource {
       Set.of(
           "SILKKV_JAVA_HOME",
           "SILKKV_JAVA_OPTS",
+          "SILKKV_ENDPOINT",
           "SILKKV_CACERT",
           "SILKKV_CERT",
           "SILKKV_KEY",

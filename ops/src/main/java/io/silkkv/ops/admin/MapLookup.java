@@ -89,7 +89,8 @@ final class MapLookup {
         ExitCode.UNAVAILABLE,
         "no node answers at "
             + String.join(", ", failures)
-            + "; start a cluster with 'silkkv up', or name a running node with --endpoint");
+            + "; start a cluster with 'silkkv up', or name a running node with --endpoint or"
+            + " SILKKV_ENDPOINT");
   }
 
   /** A call that has ended. */

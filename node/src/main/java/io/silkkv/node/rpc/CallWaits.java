@@ -4,6 +4,7 @@ import io.silkkv.node.latency.Breakdown;
 import io.silkkv.node.latency.GcPauses;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.latency.Stage;
+import io.silkkv.router.ShardMap;
 import java.util.Arrays;
 
 /**
@@ -50,7 +51,8 @@ public final class CallWaits {
         histogram(kind, stage).record(waits.nanos(stage));
       }
     }
-    if (slow) {
+    // Only nodes call the meta shard, and its keys mean nothing to an application.
+    if (slow && call.header().getShardId() != ShardMap.META_SHARD_ID) {
       slowLog.add(call.call(), kind, timedOut, waits);
     }
   }

@@ -44,7 +44,10 @@ export function showSummary(view, storedBytes) {
     latency("Read", "read"),
   ]);
   fill($("alarms"), (view.placement?.alarms ?? []).map((alarm) => el("p.banner.bad", sentence(alarm))));
-  $("where").textContent = `cluster ${view.clusterId.slice(0, 8)}, seen from ${view.nodeId}`;
+  const versions = [...new Set(view.nodes.map((node) => node.status?.version).filter(Boolean))];
+  const version = versions.length > 1 ? `${versions.length} versions` : versions[0];
+  const where = [`cluster ${view.clusterId.slice(0, 8)}`, version, `seen from ${view.nodeId}`];
+  $("where").textContent = where.filter(Boolean).join(", ");
   $("where").title = view.clusterId;
   document.title = `${word} · SilkKV`;
 }

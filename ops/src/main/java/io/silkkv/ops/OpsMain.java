@@ -2,6 +2,7 @@ package io.silkkv.ops;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.client.KvException;
+import io.silkkv.node.version.Version;
 import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.CommandSet;
@@ -32,7 +33,6 @@ import picocli.CommandLine.ParameterException;
     name = "silkkv",
     description = "A sharded, Raft-replicated key-value store.",
     mixinStandardHelpOptions = true,
-    version = "SilkKV 0.1.0",
     footer = {
       "",
       "Exit codes: 0 done, 1 not found or different, 2 bad input, 3 the cluster does not answer,",
@@ -109,6 +109,7 @@ public final class OpsMain {
 
   /** Settings reach only the subcommands that are there already. */
   private static CommandLine configure(CommandLine commands, Console console) {
+    commands.getCommandSpec().version("SilkKV " + Version.RUNNING);
     commands.setOut(new PrintWriter(console.out(), true, StandardCharsets.UTF_8));
     commands.setErr(new PrintWriter(console.err(), true, StandardCharsets.UTF_8));
     takeBytesAsTyped(commands);

@@ -15,6 +15,7 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
 import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.version.Version;
 import io.silkkv.raftsm.ratis.metrics.RaftMetrics;
 import java.util.HashSet;
 import java.util.List;
@@ -56,6 +57,10 @@ public final class NodeMetrics implements AutoCloseable {
     new FileDescriptorMetrics().bindTo(registry);
     new UptimeMetrics().bindTo(registry);
     gc.bindTo(registry);
+    Gauge.builder("silkkv.build.info", () -> 1)
+        .description("The release and build that this node runs")
+        .tags("version", Version.RUNNING.release(), "build", Version.RUNNING.build())
+        .register(registry);
   }
 
   /** Where other parts register their own meters. */
@@ -136,9 +141,9 @@ public final class NodeMetrics implements AutoCloseable {
     if (names.isEmpty()) {
       return registry.scrape();
     }
-    // The registry knows counters without their ending.
+    // The registry knows counters and info metrics without their ending.
     Set<String> known = new HashSet<>(names);
-    names.forEach(name -> known.add(name.replaceFirst("_total$", "")));
+    names.forEach(name -> known.add(name.replaceFirst("_(total|info)$", "")));
     return registry.scrape(TEXT, known);
   }
 

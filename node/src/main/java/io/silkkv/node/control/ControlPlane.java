@@ -33,6 +33,7 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.node.storage.WatchedVolume;
+import io.silkkv.node.version.Version;
 import io.silkkv.node.watch.WatchService;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.router.NodeInfo;
@@ -62,7 +63,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControlPlane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ControlPlane.class);
-  private static final String VERSION = "0.1.0";
 
   /** How long leaders must have stayed where they are before one is moved for balance. */
   private static final Duration LEADERS_CALM = Duration.ofSeconds(10);
@@ -212,7 +212,7 @@ public final class ControlPlane implements AutoCloseable {
     return new NodeServices.Identity(
         settings.self().nodeId(),
         settings.self().peerId(),
-        VERSION,
+        Version.RUNNING.toString(),
         true,
         storage.resources()::io,
         storage.traffic(),

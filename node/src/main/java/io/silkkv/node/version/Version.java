@@ -1,0 +1,24 @@
+package io.silkkv.node.version;
+
+import java.util.Objects;
+
+/**
+ * A release and a build of it.
+ *
+ * @param release the Maven project's version; "unpackaged" for classes outside their jar
+ * @param build the launcher's checksum of the jars; empty for a process that it did not start
+ */
+public record Version(String release, String build) {
+  /** The version of this process. */
+  public static final Version RUNNING =
+      new Version(
+          Objects.requireNonNullElse(
+              Version.class.getPackage().getImplementationVersion(), "unpackaged"),
+          System.getProperty("silkkv.build", ""));
+
+  /** In the notation of Semantic Versioning: {@code release ["+" build]}. */
+  @Override
+  public String toString() {
+    return build.isEmpty() ? release : release + "+" + build;
+  }
+}

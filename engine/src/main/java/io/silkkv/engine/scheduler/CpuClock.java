@@ -8,6 +8,7 @@ import java.lang.management.ThreadMXBean;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
 
@@ -17,10 +18,16 @@ import java.util.regex.Pattern;
  * @param process of all threads of this process; below 0 when the system does not tell
  * @param thread of the calling thread
  * @param waited for how long the calling thread could run and got no processor; 0 when unknown
- * @param idle for how long the machine's processors had nothing to do; below 0 when unknown
+ * @param idle for how long processors that the process may use had nothing to do; below 0 when
+ *     unknown
+ * @param limit the CPUs that quota and affinity allow the process; 0 when unknown
  */
 public record CpuClock(
-    LongSupplier process, LongSupplier thread, LongSupplier waited, LongSupplier idle) {
+    LongSupplier process,
+    LongSupplier thread,
+    LongSupplier waited,
+    LongSupplier idle,
+    DoubleSupplier limit) {
   private static final Path MACHINE = Path.of("/proc/stat");
   private static final long TICK_NANOS = 10_000_000;
   private static final Pattern SPACES = Pattern.compile(" +");
@@ -32,7 +39,7 @@ public record CpuClock(
 
   /** Clocks that know of nothing else. */
   public CpuClock(LongSupplier process, LongSupplier thread) {
-    this(process, thread, () -> 0, () -> -1);
+    this(process, thread, () -> 0, () -> -1, () -> 0);
   }
 
   /** The clocks of the virtual machine. */
@@ -47,13 +54,20 @@ public record CpuClock(
           system::getProcessCpuTime,
           threads::getCurrentThreadCpuTime,
           waited,
-          Files.isReadable(MACHINE) ? CpuClock::readIdle : () -> -1);
+          Files.isReadable(MACHINE) ? CpuClock::readIdle : () -> -1,
+          () -> 0);
     }
     return unknown();
   }
 
+  /** These clocks, with the limit and the idle time of this process's cgroup if it has a quota. */
+  public CpuClock withinCgroup(LongSupplier nanoTime) {
+    CpuAllowance allowance = new CpuAllowance(Path.of("/"), this, nanoTime);
+    return new CpuClock(process, thread, waited, allowance::idle, allowance::limit);
+  }
+
   /** The JDK's readers would allocate 8 to 24 KiB of buffers for each poll. */
-  private static String head(Path file) throws IOException {
+  static String head(Path file) throws IOException {
     try (InputStream in = new FileInputStream(file.toFile())) {
       byte[] bytes = new byte[HEAD_BYTES];
       return new String(bytes, 0, Math.max(0, in.read(bytes)), StandardCharsets.US_ASCII);

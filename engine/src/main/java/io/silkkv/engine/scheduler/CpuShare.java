@@ -14,6 +14,10 @@ import org.jspecify.annotations.Nullable;
  * measured. What other processes use counts then too: several nodes on one machine settle on equal
  * parts.
  *
+ * <p>A node that was given fewer CPUs than it can reach, like a pod without a limit, has a share of
+ * a larger machine. It counts on that share whatever its neighbours do. When its clients use the
+ * share up, background work takes CPUs that are idle.
+ *
  * <p>{@link #charge} is called by any thread, {@link #look} by one.
  */
 final class CpuShare {
@@ -69,8 +73,14 @@ final class CpuShare {
   CpuShare(CpuClock clock, int processors) {
     this.clock = clock;
     this.processors = processors;
-    this.share = processors * (1 - RESERVE);
-    this.freeCores = processors;
+    this.share = cores() * (1 - RESERVE);
+    this.freeCores = cores();
+  }
+
+  /** The JVM rounds a quota up to whole processors. */
+  private double cores() {
+    double limit = clock.limit().getAsDouble();
+    return limit > 0 ? Math.min(limit, processors) : processors;
   }
 
   /** Work of {@link #CLASSES} has used so much. */
@@ -97,7 +107,7 @@ final class CpuShare {
     Totals now = new Totals(time, process - charged, charged, calls);
     last = now;
     if (before != null) {
-      share = Math.max(left(before, now, pressure), processors * FLOOR);
+      share = Math.max(left(before, now, pressure), cores() * FLOOR);
     }
     return share;
   }
@@ -105,18 +115,23 @@ final class CpuShare {
   private double left(Totals before, Totals now, double pressure) {
     double elapsed = (double) (now.time() - before.time());
     double weight = elapsed / MACHINE_NANOS;
-    double left = processors * (1 - RESERVE) - Math.max(0, now.busy() - before.busy()) / elapsed;
+    double most = cores() * (1 - RESERVE);
+    double left = most - Math.max(0, now.busy() - before.busy()) / elapsed;
     callRate = follow(callRate, 1e9 * (now.calls() - before.calls()) / elapsed, weight);
     boolean serving = callRate > SERVING;
     long idleNow = serving ? clock.idle().getAsLong() : -1;
     if (idleNow >= 0 && idle >= 0) {
       double free =
           (Math.max(0, idleNow - idle) + now.background() - before.background()) / elapsed;
-      freeCores = follow(freeCores, Math.min(free, processors), weight);
+      freeCores = follow(freeCores, Math.min(free, cores()), weight);
     }
     idle = idleNow;
     double part = pressure > 0 ? HARMLESS_PART * (1 - pressure) : 0.5;
-    return serving ? Math.min(left, freeCores) * part : left;
+    double available =
+        clock.limit().getAsDouble() > processors
+            ? Math.max(left, Math.min(freeCores, most))
+            : Math.min(left, freeCores);
+    return serving ? available * part : left;
   }
 
   private static double follow(double average, double figure, double weight) {

@@ -13,11 +13,14 @@ class CpuShareTest {
   private final List<Node> nodes = new ArrayList<>();
   private long now;
   private double idle;
+  private double limit = 2;
 
   /** Its background work takes all that it may. */
   private final class Node {
     final CpuShare share =
-        new CpuShare(new CpuClock(() -> (long) this.used, () -> 0, () -> 0, () -> (long) idle), 2);
+        new CpuShare(
+            new CpuClock(() -> (long) this.used, () -> 0, () -> 0, () -> (long) idle, () -> limit),
+            2);
     double clientCores;
     boolean called;
     double pressure;
@@ -42,7 +45,7 @@ class CpuShareTest {
         node.calls += node.called ? 5 : 0;
         busy += node.clientCores + node.cores;
       }
-      idle += Math.max(0, 2 - busy) * TICK;
+      idle += Math.max(0, limit - busy) * TICK;
       nodes.forEach(node -> node.cores = node.share.look(now, node.calls, node.pressure));
     }
   }
@@ -82,6 +85,32 @@ class CpuShareTest {
     List<Node> three = List.of(new Node(0.3, true), new Node(0.15, true), new Node(0.15, true));
     run(5, 0);
     assertThat(three).allSatisfy(node -> assertThat(node.cores).isCloseTo(0.35, within(0.01)));
+  }
+
+  @Test
+  void aQuotaIsNotRoundedUp() {
+    limit = 0.5;
+    Node node = new Node(0.1, false);
+    run(5, 0);
+    assertThat(node.cores).isCloseTo(0.35, within(0.01));
+  }
+
+  @Test
+  void aShareOfALargeMachineIsKeptBesideBusyNeighbours() {
+    limit = 64;
+    Node node = new Node(0.4, true);
+    run(5, 64);
+    assertThat(node.cores).isCloseTo(0.7, within(0.01));
+  }
+
+  @Test
+  void idleCpusOfALargeMachineServeWhenClientsUseTheShareUp() {
+    limit = 64;
+    Node node = new Node(1.8, true);
+    run(5, 0);
+    assertThat(node.cores).isCloseTo(0.9, within(0.01));
+    run(10, 64);
+    assertThat(node.cores).isEqualTo(0.1);
   }
 
   @Test

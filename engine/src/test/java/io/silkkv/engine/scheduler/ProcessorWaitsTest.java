@@ -22,7 +22,7 @@ class ProcessorWaitsTest {
       new SilkControl(
           SilkSettings.DEFAULTS.withBudget(new DeviceBudget(VOLUME / 2, VOLUME / 2, VOLUME)),
           counters,
-          new CpuClock(() -> -1, () -> 0, this::ask, () -> -1),
+          new CpuClock(() -> -1, () -> 0, this::ask, () -> -1, () -> 0),
           2,
           new IoLimiter<>(new PriorityLedger(true, 0), () -> now, Long.MAX_VALUE),
           () -> now);

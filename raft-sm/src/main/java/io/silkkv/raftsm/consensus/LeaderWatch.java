@@ -56,6 +56,15 @@ public final class LeaderWatch {
      * @param due asked last, while the member takes no request
      */
     void stand(BooleanSupplier due);
+
+    /**
+     * Lets this member forget its leader, as a candidate does. Ratis takes a granted pre-vote for a
+     * sign of life of the known leader, and would refuse all further rounds for an election
+     * timeout.
+     *
+     * @param due asked last, while the member takes no request
+     */
+    default void forgetLeader(BooleanSupplier due) {}
   }
 
   private final long group;
@@ -139,6 +148,15 @@ public final class LeaderWatch {
         follower.voters().stream().filter(id -> !id.equals(peerId)).sorted().toList();
     int place = rivals.indexOf(follower.self());
     if (place >= 0) {
+      BooleanSupplier gone = () -> heard.equals(last.get()) && refusedTerm <= heard.term;
+      long wait = heard.at + promiseNanos - nanoTime.getAsLong();
+      Runnable forget =
+          () -> {
+            if (gone.getAsBoolean()) {
+              follower.forgetLeader(gone);
+            }
+          };
+      var unused = timer.schedule(forget, wait, TimeUnit.NANOSECONDS);
       // By group, so that one survivor does not get all the leaderships.
       int rank = Math.floorMod(place + group, rivals.size());
       long first = heard.at + promiseNanos + MARGIN_NANOS + rank * TURN_NANOS;

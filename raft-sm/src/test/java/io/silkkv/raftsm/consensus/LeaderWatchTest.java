@@ -21,6 +21,8 @@ class LeaderWatchTest {
   /** Who stood, and at which millisecond. */
   private final List<String> stood = new ArrayList<>();
 
+  private final List<String> forgot = new ArrayList<>();
+
   private LeaderWatch follower(String name, long group) {
     var follower =
         new LeaderWatch.Follower() {
@@ -32,6 +34,13 @@ class LeaderWatchTest {
           @Override
           public Collection<String> voters() {
             return List.of("n3", "n1", "n2");
+          }
+
+          @Override
+          public void forgetLeader(BooleanSupplier due) {
+            if (due.getAsBoolean()) {
+              forgot.add(name + "@" + TimeUnit.NANOSECONDS.toMillis(world.now()));
+            }
           }
 
           @Override
@@ -65,6 +74,7 @@ class LeaderWatchTest {
     pass(60_000);
 
     assertThat(stood).startsWith("n2@1020", "n3@1070", "n2@1120").hasSize(17);
+    assertThat(forgot).containsExactlyInAnyOrder("n2@1000", "n3@1000");
   }
 
   @Test
@@ -90,6 +100,7 @@ class LeaderWatchTest {
     pass(60_000);
 
     assertThat(stood).isEmpty();
+    assertThat(forgot).isEmpty();
   }
 
   @Test

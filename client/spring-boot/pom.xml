@@ -31,10 +31,12 @@
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-sdk</artifactId>
     </dependency>
+    <!-- The application chooses the version. Gradle would raise a part of its Spring Boot to ours. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
       <version>${spring-boot.version}</version>
+      <scope>provided</scope>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

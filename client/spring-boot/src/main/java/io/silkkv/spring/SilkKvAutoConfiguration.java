@@ -8,9 +8,11 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.io.ResourceLoader;
 
 /**
  * Makes a {@link KvClient} from the properties {@code silkkv.*}, unless the application has its
@@ -20,6 +22,11 @@ import org.springframework.context.annotation.Configuration;
 @EnableConfigurationProperties(SilkKvProperties.class)
 public final class SilkKvAutoConfiguration {
   SilkKvAutoConfiguration() {}
+
+  @Bean
+  static ConfigurationPropertiesBindHandlerAdvisor silkkvPackagedFiles(ResourceLoader resources) {
+    return parent -> new PackagedFiles(parent, resources);
+  }
 
   @Bean
   @ConditionalOnMissingBean

@@ -9,10 +9,13 @@ import io.silkkv.spring.KvClientCustomizer;
 import io.silkkv.spring.SilkKvAutoConfiguration;
 import io.silkkv.spring.SilkKvHealthAutoConfiguration;
 import io.silkkv.testkit.EmbeddedSilkKv;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,8 +72,7 @@ class StarterTest {
   void customizersAndTheDeadlineReachTheClient() {
     List<String> calls = new ArrayList<>();
     KvClientCustomizer listening =
-        builder ->
-            builder.listener(operation -> (retries, failure) -> calls.add(operation));
+        builder -> builder.listener(operation -> (retries, failure) -> calls.add(operation));
     application
         .withPropertyValues("silkkv.deadline=50ms")
         .withBean(KvClientCustomizer.class, () -> listening)
@@ -121,6 +123,26 @@ class StarterTest {
               "silkkv.tls.cert=" + dir + "/client.crt",
               "silkkv.tls.key=" + dir + "/client.key")
           .run(context -> assertThat(context.getBean(KvClient.class).put("a", "b")).isPositive());
+    }
+  }
+
+  @Test
+  void itReadsCertificatesFromTheApplicationsJar(@TempDir Path dir, @TempDir Path lib)
+      throws Exception {
+    issueCertificate(dir, "client");
+    Path jar = lib.resolve("application.jar");
+    ToolProvider.findFirst("jar")
+        .orElseThrow()
+        .run(System.out, System.err, "cf", jar.toString(), "-C", dir.toString(), ".");
+    URL[] path = {jar.toUri().toURL()};
+    try (URLClassLoader packaged = new URLClassLoader(path, getClass().getClassLoader())) {
+      application
+          .withClassLoader(packaged)
+          .withPropertyValues(
+              "silkkv.tls.ca=classpath:client-ca.crt",
+              "silkkv.tls.cert=classpath:client.crt",
+              "silkkv.tls.key=classpath:client.key")
+          .run(context -> assertThat(context).hasSingleBean(KvClient.class));
     }
   }
 

@@ -135,6 +135,31 @@
           </execution>
         </executions>
       </plugin>
+      <!-- A single node has no Raft peers, so Ratis can do without BoringSSL for five platforms: 6 MB. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>trim-ratis</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <pathconvert property="ratis.jar">
+                  <fileset dir="${node.dir}" includes="ratis-thirdparty-misc-*.jar"/>
+                </pathconvert>
+                <zip destfile="${ratis.jar}.new" filesonly="true">
+                  <zipfileset src="${ratis.jar}" excludes="META-INF/native/*tcnative*"/>
+                </zip>
+                <move file="${ratis.jar}.new" tofile="${ratis.jar}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -42,7 +42,7 @@ public final class SilkKvContainer extends GenericContainer<SilkKvContainer> {
 
   private final Map<String, String> settings = new LinkedHashMap<>();
 
-  /** For an image such as {@code silkkv:0.1.0}. */
+  /** For an image such as {@code silkkv:latest}. */
   public SilkKvContainer(String image) {
     this(DockerImageName.parse(image));
   }

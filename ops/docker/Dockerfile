@@ -13,7 +13,7 @@ WORKDIR /src
 COPY . .
 # ops/docker/build sends a distribution instead of the sources; then there is nothing to do.
 RUN test -d ops/target/dist/lib \
-  || mvn -B -ntp -q -Dquick -Dno-release -DskipTests package
+  || mvn -B -ntp -Dquick -Dno-release -DskipTests package
 
 FROM ${BASE_IMAGE}
 # The number is fixed, so that files in a volume have the same owner everywhere, and so that an
@@ -27,6 +27,7 @@ COPY --from=build /src/ops/target/dist/bin /opt/silkkv/bin
 COPY --from=build /src/ops/target/dist/lib /opt/silkkv/lib
 # For bench and chaos; not on the class path of a node.
 COPY --from=build /src/ops/target/dist/lab /opt/silkkv/lab
+COPY --from=build --chown=7400:7400 /src/ops/docker/node.yaml /etc/silkkv/node.yaml
 # Nodes start sooner from an archive of their classes, which fits this image's Java only; they start
 # without it too. Before the settings below, which are not for the node that makes it.
 RUN /opt/silkkv/bin/silkkv archive || true
@@ -35,6 +36,9 @@ RUN /opt/silkkv/bin/silkkv archive || true
 # node.allow-non-loopback=true in the configuration.
 ENV SILKKV_NODE_DATA_DIR=/var/lib/silkkv/data \
   SILKKV_NODE_LISTEN_HOST=0.0.0.0
+# ops/docker/build adds the build id. "docker run IMAGE --version" always shows both.
+ARG VERSION=0.1.0
+LABEL org.opencontainers.image.title=SilkKV org.opencontainers.image.version=${VERSION}
 USER 7400:7400
 WORKDIR /var/lib/silkkv
 VOLUME /var/lib/silkkv

@@ -1,15 +1,21 @@
 # What both ../ and ../first-start apply. Set the image and the namespace here.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
-# Also part of the names in config.yaml: change both.
+# Also part of the names in node.yaml: change both.
 namespace: silkkv
 resources:
   - namespace.yaml
-  - config.yaml
   - services.yaml
   - statefulset.yaml
   - disruption.yaml
   - network.yaml
+# Its name gets a hash of the file, so a changed configuration outdates the pods, and ../roll sees it.
+configMapGenerator:
+  - name: silkkv
+    files: [node.yaml]
+    options:
+      labels:
+        app.kubernetes.io/name: silkkv
 images:
   - name: silkkv
     newName: silkkv

@@ -6,7 +6,7 @@ metadata:
     app.kubernetes.io/name: silkkv
 spec:
   serviceName: silkkv-nodes
-  # At least the three founders of config.yaml. Further pods join by themselves. An apply returns to
+  # At least the three founders of node.yaml. Further pods join by themselves. An apply returns to
   # this number, so raise it here after a kubectl scale.
   replicas: 3
   # All at once: the first node is not ready before a second one is there.
@@ -64,7 +64,7 @@ spec:
             - name: POD_NAMESPACE
               valueFrom:
                 fieldRef: {fieldPath: metadata.namespace}
-            # With it, a pod that config.yaml does not list joins through those that it does.
+            # With it, a pod that node.yaml does not list joins through those that it does.
             - name: SILKKV_NODE_ADDRESS
               value: $(SILKKV_NODE_ID).silkkv-nodes.$(POD_NAMESPACE).svc:7400
             # first-start says "true", which only the founders heed.
@@ -72,8 +72,8 @@ spec:
               value: "false"
             # Without a CPU limit the node would size threads and Raft groups for the whole host.
             # Raise it with the request below.
-            - name: SILKKV_JAVA_OPTS
-              value: -XX:ActiveProcessorCount=2
+            - name: SILKKV_CPUS
+              value: "2"
           ports:
             - {name: client, containerPort: 7400}
             - {name: raft, containerPort: 7401}

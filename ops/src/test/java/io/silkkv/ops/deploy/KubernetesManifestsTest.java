@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.kubernetes.client.openapi.JSON;
-import io.kubernetes.client.openapi.models.V1ConfigMap;
+import io.kubernetes.client.openapi.models.V1CronJob;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1Namespace;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
@@ -39,7 +39,7 @@ class KubernetesManifestsTest {
   private static final Map<String, Class<?>> MODELS =
       Map.of(
           "v1/Namespace", V1Namespace.class,
-          "v1/ConfigMap", V1ConfigMap.class,
+          "batch/v1/CronJob", V1CronJob.class,
           "batch/v1/Job", V1Job.class,
           "v1/Service", V1Service.class,
           "apps/v1/StatefulSet", V1StatefulSet.class,
@@ -87,7 +87,6 @@ class KubernetesManifestsTest {
         .extracting(manifest -> text(manifest, "kind"))
         .containsExactlyInAnyOrder(
             "Namespace",
-            "ConfigMap",
             "Service",
             "Service",
             "StatefulSet",
@@ -102,6 +101,19 @@ class KubernetesManifestsTest {
     validate(job);
     assertThat(at(job, "spec.template.metadata.labels"))
         .isNotEqualTo(at(manifest("Service", "silkkv"), "spec.selector"));
+  }
+
+  @Test
+  void theCronJobPrunesOnlyAfterABackup() throws IOException {
+    JsonObject job = YamlFiles.one(DIRECTORY.resolveSibling("backup/cronjob.yaml"));
+    JsonElement pod = at(job, "spec.jobTemplate.spec.template");
+
+    validate(job);
+    assertThat(at(pod, "metadata.labels"))
+        .isNotEqualTo(at(manifest("Service", "silkkv"), "spec.selector"));
+    assertThat(strings(pod, "spec.initContainers.0.args")).startsWith("backup", "$(DESTINATION)");
+    assertThat(strings(pod, "spec.containers.0.args"))
+        .startsWith("backup", "prune", "$(DESTINATION)");
   }
 
   @Test
@@ -125,7 +137,7 @@ class KubernetesManifestsTest {
     try (Stream<Path> files = Files.list(DIRECTORY)) {
       assertThat(files.filter(Files::isRegularFile).map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrderElementsOf(
-              Stream.concat(named.stream(), Stream.of("kustomization.yaml")).toList());
+              Stream.concat(named.stream(), Stream.of("kustomization.yaml", "node.yaml")).toList());
     }
     // Kustomize takes a base that contains its overlay for a cycle.
     assertThat(strings(YamlFiles.one(FIRST_START), "resources")).containsExactly("../base");
@@ -160,7 +172,8 @@ class KubernetesManifestsTest {
             .toList();
     assertThat(stream(container, "volumeMounts").map(mount -> text(mount, "name")))
         .containsExactlyInAnyOrderElementsOf(volumes);
-    assertThat(text(pods, "spec.template.spec.volumes.0.configMap.name")).isEqualTo("silkkv");
+    assertThat(text(pods, "spec.template.spec.volumes.0.configMap.name"))
+        .isEqualTo(text(kustomization(), "configMapGenerator.0.name"));
     assertThat(text(container, "image")).isEqualTo(text(kustomization(), "images.0.name"));
   }
 
@@ -256,9 +269,8 @@ class KubernetesManifestsTest {
     return all.filter(one -> text(one, path).equals(value)).findFirst().orElseThrow();
   }
 
-  private Path configFile() throws IOException {
-    JsonObject data = at(manifest("ConfigMap", "silkkv"), "data").getAsJsonObject();
-    return Files.writeString(dir.resolve("node.yaml"), data.get("node.yaml").getAsString());
+  private static Path configFile() throws IOException {
+    return DIRECTORY.resolve(text(kustomization(), "configMapGenerator.0.files.0"));
   }
 
   /** The container's variables that have a value of their own. */

@@ -73,9 +73,7 @@ class KubernetesScaleIT {
   }
 
   private void mountFiles() throws IOException {
-    JsonElement config = at(YamlFiles.one(MANIFESTS.resolve("base/config.yaml")), "data");
-    Files.writeString(
-        root.resolve("node.yaml"), config.getAsJsonObject().get("node.yaml").getAsString());
+    Files.copy(MANIFESTS.resolve("base/node.yaml"), root.resolve("node.yaml"));
     Files.writeString(
         root.resolve("hosts"),
         IntStream.range(0, 4)

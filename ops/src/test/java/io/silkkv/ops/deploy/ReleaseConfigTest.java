@@ -1,6 +1,7 @@
 package io.silkkv.ops.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
@@ -35,6 +36,21 @@ class ReleaseConfigTest {
       Object value = uncommented.get(setting);
       assertThat(value).as(setting.key()).isEqualTo(shipped.get(setting));
     }
+  }
+
+  @Test
+  void theImageFoundsASingleNodeButNotForAMemberThatLacksItsFile() {
+    Path file = Path.of("docker/node.yaml");
+    Map<String, String> image =
+        Map.of("SILKKV_NODE_DATA_DIR", "/data", "SILKKV_NODE_LISTEN_HOST", "0.0.0.0");
+
+    NodeConfig config = NodeConfigLoader.load(file, image, List.of(), Capacity.SMALL);
+
+    assertThat(config.get(Setting.CLUSTER_BOOTSTRAP)).isTrue();
+    assertThat(config.get(Setting.CLUSTER_NODES)).containsExactly(config.self());
+    assertThatThrownBy(
+            () -> NodeConfigLoader.load(file, image, List.of("node.id=n1"), Capacity.SMALL))
+        .hasMessageContaining("not one of cluster.nodes");
   }
 
   @Test

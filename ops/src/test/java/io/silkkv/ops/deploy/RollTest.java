@@ -6,14 +6,19 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The script that restarts pods, against a kubectl that plays three of them. */
 class RollTest {
-  /** A pod that is down comes up after three listings; a deleted one is down and current. */
+  /**
+   * A pod that is down comes up after three listings; a deleted one is down and current. At -1 a
+   * pod runs but never gets ready, and at -2 it never starts.
+   */
   private static final String KUBECTL =
       """
       #!/usr/bin/env bash
@@ -23,7 +28,7 @@ class RollTest {
         "get pods")
           for pod in silkkv-?; do
             read -r revision wait <"$pod"
-            echo "$pod $revision ready=$( ((wait == 0)) && echo True || echo False)"
+            echo "$pod $revision ready=$( ((wait == 0)) && echo True || echo False)" "started=$( ((wait == -2)) || echo true)"
             echo "$revision $((wait > 0 ? wait - 1 : wait))" >"$pod"
           done ;;
         "delete pod")
@@ -41,11 +46,29 @@ class RollTest {
   @ParameterizedTest
   @CsvSource({"old 0, 2 1 0", "new 5, 2 1", "old -1, 0 2 1"})
   void aPodIsRestartedOnlyWhileAllOthersAreReady(String first, String order) throws Exception {
+    assertThat(deletions(first, "old 0"))
+        .containsExactlyElementsOf(
+            Stream.of(order.split(" ", -1))
+                .map(pod -> "silkkv-" + pod + ", with 0 others down")
+                .toList());
+  }
+
+  @Test
+  void podsThatNeverStartedAreReplacedThoughNoneIsReady() throws Exception {
+    assertThat(deletions("old -2", "old -2")).hasSize(3).startsWith("silkkv-2, with 2 others down");
+  }
+
+  @Test
+  void podsThatRunWithoutBeingReadyAreWaitedFor() throws Exception {
+    assertThat(deletions("old 0", "old 4")).hasSize(3).allMatch(line -> line.contains(" 0 others"));
+  }
+
+  private List<String> deletions(String first, String others) throws Exception {
     program("kubectl", KUBECTL);
     program("sleep", "#!/bin/sh\n");
     Files.writeString(bin.resolve("silkkv-0"), first + "\n");
-    Files.writeString(bin.resolve("silkkv-1"), "old 0\n");
-    Files.writeString(bin.resolve("silkkv-2"), "old 0\n");
+    Files.writeString(bin.resolve("silkkv-1"), others + "\n");
+    Files.writeString(bin.resolve("silkkv-2"), others + "\n");
     ProcessBuilder roll = new ProcessBuilder("kubernetes/roll").redirectErrorStream(true);
     roll.environment().merge("PATH", bin.toString(), (path, own) -> own + ":" + path);
 
@@ -53,10 +76,6 @@ class RollTest {
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
 
     assertThat(process.waitFor()).as(output).isZero();
-    assertThat(Files.readAllLines(bin.resolve("deleted")))
-        .containsExactlyElementsOf(
-            Stream.of(order.split(" ", -1))
-                .map(pod -> "silkkv-" + pod + ", with 0 others down")
-                .toList());
+    return Files.readAllLines(bin.resolve("deleted"));
   }
 }

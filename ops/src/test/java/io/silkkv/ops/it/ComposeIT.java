@@ -77,6 +77,19 @@ class ComposeIT {
     follow("Compose with TLS");
   }
 
+  @Test
+  void oneCommandRunsASingleNode() throws Exception {
+    String example = Manual.example("containers.md", "A single node");
+    String name = PROJECT + "-single";
+    String put = "bin/silkkv kv put --deadline 60 from outside\n";
+    try {
+      String output = run(example.replace("my-silkkv", name) + "SILKKV_REBUILD=no " + put);
+      assertThat(output).contains("version 1", "version 2");
+    } finally {
+      String unused = run("docker rm -f " + name + "; docker volume rm " + name);
+    }
+  }
+
   private void follow(String heading) throws Exception {
     List<String> commands = new ArrayList<>();
     List<String> printed = new ArrayList<>();

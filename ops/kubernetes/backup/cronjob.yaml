@@ -1,0 +1,67 @@
+# The Secret silkkv-bulk has AWS_REGION and the credentials. With TLS, also mount certificates into the
+# container "backup", and name them in SILKKV_CACERT, SILKKV_CERT and SILKKV_KEY.
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: silkkv-backup
+spec:
+  schedule: "17 2 * * *"
+  timeZone: Etc/UTC
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      # A backup resumes, also in the next Job. So one that hangs may be ended before that is due.
+      backoffLimit: 3
+      activeDeadlineSeconds: 82800
+      template:
+        metadata:
+          labels:
+            app.kubernetes.io/name: silkkv-backup
+        spec:
+          restartPolicy: Never
+          enableServiceLinks: false
+          automountServiceAccountToken: false
+          securityContext:
+            runAsNonRoot: true
+            runAsUser: 7400
+            runAsGroup: 7400
+            fsGroup: 7400
+            seccompProfile: {type: RuntimeDefault}
+          # Old backups are pruned only after a new one has succeeded.
+          initContainers:
+            - name: backup
+              image: silkkv
+              imagePullPolicy: IfNotPresent
+              args: [backup, $(DESTINATION), --endpoint, "silkkv.silkkv.svc:7400"]
+              envFrom:
+                - configMapRef: {name: silkkv-backup}
+                - secretRef: {name: silkkv-bulk, optional: true}
+              resources:
+                requests: {cpu: "1", memory: 1Gi}
+                limits: {memory: 1Gi}
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}
+              volumeMounts:
+                - {name: tmp, mountPath: /tmp}
+          containers:
+            - name: prune
+              image: silkkv
+              imagePullPolicy: IfNotPresent
+              args: [backup, prune, $(DESTINATION), --keep, $(KEEP)]
+              envFrom:
+                - configMapRef: {name: silkkv-backup}
+                - secretRef: {name: silkkv-bulk, optional: true}
+              resources:
+                requests: {cpu: "1", memory: 1Gi}
+                limits: {memory: 1Gi}
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities: {drop: [ALL]}
+              volumeMounts:
+                - {name: tmp, mountPath: /tmp}
+          volumes:
+            - name: tmp
+              emptyDir: {sizeLimit: 8Gi}

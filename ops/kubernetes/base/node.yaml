@@ -1,0 +1,24 @@
+cluster:
+  # Another one for each cluster, e.g. from uuidgen.
+  id: 0c1d2e3f-5111-4b1b-8000-000000000003
+  shards: 4
+  # Keys that are equal up to their second / stay in one shard, so a batch of them stays atomic.
+  keep-together: "2:/"
+  # The founders; later pods need no entry.
+  # Names that resolve in all namespaces: clients connect to the leader of a shard directly.
+  nodes:
+    - id: silkkv-0
+      address: silkkv-0.silkkv-nodes.silkkv.svc:7400
+      raft-address: silkkv-0.silkkv-nodes.silkkv.svc:7401
+      http-address: silkkv-0.silkkv-nodes.silkkv.svc:7402
+    - id: silkkv-1
+      address: silkkv-1.silkkv-nodes.silkkv.svc:7400
+      raft-address: silkkv-1.silkkv-nodes.silkkv.svc:7401
+      http-address: silkkv-1.silkkv-nodes.silkkv.svc:7402
+    - id: silkkv-2
+      address: silkkv-2.silkkv-nodes.silkkv.svc:7400
+      raft-address: silkkv-2.silkkv-nodes.silkkv.svc:7401
+      http-address: silkkv-2.silkkv-nodes.silkkv.svc:7402
+node:
+  # network.yaml decides who reaches the pods.
+  allow-non-loopback: true

@@ -103,6 +103,7 @@ public final class AdminHttp implements AutoCloseable {
   private final Set<String> routes = new HashSet<>();
 
   private volatile Gate gate = (route, peer, authorization, remote) -> null;
+  private volatile List<String> hosts = List.of();
   private final ExecutorService threads = threads();
 
   /** Null while the node starts or stops. */
@@ -179,6 +180,11 @@ public final class AdminHttp implements AutoCloseable {
   /** Call it before {@link #show}. */
   public void guard(Gate given) {
     gate = given;
+  }
+
+  /** Also answers requests for these host names on loopback, such as those of a reverse proxy. */
+  public void allowHosts(List<String> names) {
+    hosts = List.copyOf(names);
   }
 
   /** The paths that it serves, each with all below it. */
@@ -261,7 +267,10 @@ public final class AdminHttp implements AutoCloseable {
       return new Answer(405, TEXT, "only GET and HEAD are served\n");
     }
     if (isRebound(exchange, path)) {
-      return new Answer(403, TEXT, "on loopback, ask for localhost or an IP address\n");
+      return new Answer(
+          403,
+          TEXT,
+          "on loopback, ask for localhost or an IP address, or list the name in node.http-hosts\n");
     }
     try {
       ErrorDetail refusal = refusal(exchange, path);
@@ -284,7 +293,9 @@ public final class AdminHttp implements AutoCloseable {
       return false;
     }
     String name = host.replaceFirst(":\\d*$", "");
-    return !LOCAL_HOST.matcher(name).matches() && !name.equalsIgnoreCase(address.getHostString());
+    return !LOCAL_HOST.matcher(name).matches()
+        && !name.equalsIgnoreCase(address.getHostString())
+        && hosts.stream().noneMatch(name::equalsIgnoreCase);
   }
 
   private @Nullable ErrorDetail refusal(HttpExchange exchange, String route) {

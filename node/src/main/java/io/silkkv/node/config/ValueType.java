@@ -48,6 +48,12 @@ record ValueType<T>(String description, Function<Object, T> parser) {
         raw -> parseTexts(raw).stream().map(text -> NodeAddress.parse(text.strip())).toList());
   }
 
+  static ValueType<List<String>> hostNames() {
+    return new ValueType<>(
+        "list of host names",
+        raw -> parseTexts(raw).stream().map(ValueType::parseHostName).toList());
+  }
+
   static ValueType<Optional<NodeAddress>> optionalAddress() {
     return new ValueType<>(
         "host:port",
@@ -257,6 +263,13 @@ record ValueType<T>(String description, Function<Object, T> parser) {
       throw new IllegalArgumentException(text);
     }
     return PrefixRule.upTo((byte) delimiter.charAt(0));
+  }
+
+  private static String parseHostName(String text) {
+    if (!text.strip().matches("[\\w.-]+")) {
+      throw mustBe(text, "a host name without scheme, port or wildcard, e.g. kv.example.com");
+    }
+    return text.strip();
   }
 
   private static List<String> parseTexts(Object raw) {

@@ -71,11 +71,14 @@ class AdminHttpTest {
     "'[::1]:7402', /slow, 200",
     "rebound.example:7402, /slow, 403",
     "localhost.example, /status, 403",
+    "Proxy.example:8443, /status, 200",
+    "other.proxy.example, /status, 403",
     "monitored.example, /metrics, 200",
     "monitored.example, /readyz, 200"
   })
   void onLoopbackANameThatDnsDecidesGetsNoKeys(String host, String path, int code)
       throws IOException {
+    http.allowHosts(List.of("proxy.example"));
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), http.address().getPort())) {
       String request = "GET " + path + " HTTP/1.0\r\nHost: " + host + "\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));

@@ -141,6 +141,35 @@
           </bundledSignatures>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <!-- Scripts and tests find these files by wildcards. -->
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>dist/*/silkkv-*.jar</include>
+                    <include>silkkv-*.tar.gz</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*-${project.version}.*</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <!-- The distribution: every jar the processes need, ours included, in one folder. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -151,10 +180,16 @@
             <phase>package</phase>
             <goals>
               <goal>copy-dependencies</goal>
+              <goal>build-classpath</goal>
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
               <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+              <!-- The launcher's class path. -->
+              <outputFile>${project.build.directory}/dist/lib/jars.txt</outputFile>
+              <prefix>lib</prefix>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>:</pathSeparator>
             </configuration>
           </execution>
         </executions>

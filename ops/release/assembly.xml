@@ -50,6 +50,11 @@
   </fileSets>
   <files>
     <file>
+      <source>target/dist/lib/jars.txt</source>
+      <outputDirectory>lib</outputDirectory>
+      <fileMode>0644</fileMode>
+    </file>
+    <file>
       <source>../LICENSE</source>
       <fileMode>0644</fileMode>
     </file>

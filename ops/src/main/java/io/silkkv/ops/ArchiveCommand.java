@@ -15,19 +15,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
  * Makes the archive of classes from which nodes start sooner: a node of three does a little of
- * everything and writes what it loaded when it stops. A second archive, for short commands, holds
- * what a {@code kv get} loads. Part of making a distribution; the launcher names the files, and
- * uses them.
+ * everything and writes what it loaded when it stops. Another node does so for large heaps. A third
+ * archive, for short commands, holds what a {@code kv get} loads. Part of making a distribution;
+ * the launcher names the files, and uses them.
  */
-@Command(name = "archive", description = "Records class data sharing (CDS) archives, which shorten JVM starts.", hidden = true)
+@Command(
+    name = "archive",
+    description = "Records class data sharing (CDS) archives, which shorten JVM starts.",
+    hidden = true)
 final class ArchiveCommand implements Callable<Integer> {
   private static final int FIRST_PORT = 20_000;
   private static final int PORTS_APART = 100;
@@ -56,6 +62,15 @@ final class ArchiveCommand implements Callable<Integer> {
   @Parameters(index = "2", paramLabel = "CLIENT-FILE")
   private Path clientFile = Path.of("");
 
+  @Option(names = "--large-file", description = "The archive for nodes with large heaps.")
+  private @Nullable Path largeFile;
+
+  @Option(names = "--large-options", description = "JVM options of the node that writes it.")
+  private String largeOptions = "";
+
+  /** An archive for nodes, and the JVM options of the node that writes its draft. */
+  private record NodeArchive(Path draft, Path target, String options) {}
+
   ArchiveCommand(Console console) {
     this.console = console;
   }
@@ -68,10 +83,16 @@ final class ArchiveCommand implements Callable<Integer> {
     }
     Path root = Files.createTempDirectory("silkkv-archive-");
     try {
-      Path draft = root.resolve("classes.archive");
+      List<NodeArchive> archives = new ArrayList<>();
+      archives.add(new NodeArchive(root.resolve("classes.archive"), file, ""));
+      if (largeFile != null) {
+        archives.add(new NodeArchive(root.resolve("large.archive"), largeFile, largeOptions));
+      }
       Path clientClasses = root.resolve("client.classes");
-      run(root.resolve("cluster"), draft, clientClasses);
-      publish(draft, file, root);
+      run(root.resolve("cluster"), archives, clientClasses);
+      for (NodeArchive archive : archives) {
+        publish(archive.draft(), archive.target(), root);
+      }
       step(4, "writing the archive for commands");
       Path clientDraft = root.resolve("client.archive");
       kv(
@@ -79,8 +100,8 @@ final class ArchiveCommand implements Callable<Integer> {
               + clientClasses
               + " -XX:SharedArchiveFile="
               + clientDraft);
-      removeClientArchives(home);
       publish(clientDraft, clientFile, root);
+      removeOtherArchives(home);
     } finally {
       LocalCluster.deleteTree(root);
     }
@@ -99,11 +120,13 @@ final class ArchiveCommand implements Callable<Integer> {
   }
 
   /** Those of earlier builds have other names. */
-  private static void removeClientArchives(Path home) throws IOException {
-    String names = "client-" + Runtime.version().feature() + "-*.archive";
+  private void removeOtherArchives(Path home) throws IOException {
+    String names = "{classes,client}-" + Runtime.version().feature() + "*.archive";
     try (DirectoryStream<Path> archives = Files.newDirectoryStream(home, names)) {
       for (Path archive : archives) {
-        Files.deleteIfExists(archive);
+        if (!archive.equals(file) && !archive.equals(largeFile) && !archive.equals(clientFile)) {
+          Files.deleteIfExists(archive);
+        }
       }
     }
   }
@@ -122,7 +145,7 @@ final class ArchiveCommand implements Callable<Integer> {
     }
   }
 
-  private void run(Path dir, Path draft, Path clientClasses)
+  private void run(Path dir, List<NodeArchive> archives, Path clientClasses)
       throws IOException, InterruptedException {
     try (LocalCluster cluster =
         LocalCluster.open(
@@ -130,14 +153,10 @@ final class ArchiveCommand implements Callable<Integer> {
             ClusterWish.exactly(NODES, FreePorts.from(firstPort(), PORTS), 1),
             Launcher.ofThisProcess(),
             console.nanoClock())) {
-      NodeProcess node = cluster.nodes().get(0);
-      // The JVM writes the archive when it ends, which is part of the stop and of its limit.
-      node.setEnvironment(
-          Map.of(
-              "SILKKV_JAVA_OPTS",
-              "-XX:" + making + "=" + draft + (hasProfiles() ? EAGER_JIT : ""),
-              "SILKKV_NODE_SHUTDOWN_MILLIS",
-              String.valueOf(LIMIT.toMillis())));
+      // The first two nodes take turns at leading.
+      for (int i = 0; i < archives.size(); i++) {
+        cluster.nodes().get(i).setEnvironment(environment(archives.get(i)));
+      }
       step(1, "starting three nodes");
       // The archive is for a node that skips its warm-up too, and must not learn from a trial.
       cluster.start(List.of("node.warm-up-millis=0"), LIMIT);
@@ -151,12 +170,25 @@ final class ArchiveCommand implements Callable<Integer> {
           "--endpoint",
           cluster.spec().endpoints().get(0));
       step(3, "writing the archive for nodes");
-      node.requestStop();
-      if (!node.awaitExit(LIMIT) || !Files.exists(draft)) {
-        throw new OpsException(
-            ExitCode.FAULT, "the node wrote no archive of its classes:\n" + node.logTail());
+      for (int i = 0; i < archives.size(); i++) {
+        NodeProcess node = cluster.nodes().get(i);
+        node.requestStop();
+        if (!node.awaitExit(LIMIT) || !Files.exists(archives.get(i).draft())) {
+          throw new OpsException(
+              ExitCode.FAULT, "the node wrote no archive of its classes:\n" + node.logTail());
+        }
       }
     }
+  }
+
+  /** The JVM writes the archive when it ends, which is part of the stop and of its limit. */
+  private Map<String, String> environment(NodeArchive archive) {
+    String writing = " -XX:" + making + "=" + archive.draft() + (hasProfiles() ? EAGER_JIT : "");
+    return Map.of(
+        "SILKKV_JAVA_OPTS",
+        archive.options() + writing,
+        "SILKKV_NODE_SHUTDOWN_MILLIS",
+        String.valueOf(LIMIT.toMillis()));
   }
 
   private void step(int number, String what) {

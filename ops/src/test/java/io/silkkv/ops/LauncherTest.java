@@ -33,7 +33,7 @@ class LauncherTest {
   @BeforeEach
   void install() throws IOException {
     Path bin = Files.createDirectories(dir.resolve("dist/bin"));
-    Files.createDirectories(dir.resolve("dist/lib"));
+    write("dist/lib/silkkv-ops-1.jar", "old");
     Files.createDirectories(dir.resolve("dist/lab"));
     script = bin.resolve("silkkv");
     Files.copy(LAUNCHER, script);
@@ -43,6 +43,9 @@ class LauncherTest {
 
   private Path fakeJdk(String name, String version) throws IOException {
     Path home = dir.resolve(name);
+    if (Files.exists(home)) {
+      return home;
+    }
     Path java = Files.createDirectories(home.resolve("bin")).resolve("java");
     Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"jdk=" + name + "\" \"$@\"\n");
     assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -86,6 +89,50 @@ class LauncherTest {
     Process process = builder.start();
     assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
     return new Result(process.exitValue(), Files.readString(out), Files.readString(err));
+  }
+
+  /** Where {@code silkkv archive} would write: for nodes, for commands, and for large nodes. */
+  private List<Path> archives(String javaVersion) throws Exception {
+    String jdk = fakeJdk("jdk" + javaVersion, javaVersion).toString();
+    return run(script, Map.of("SILKKV_JAVA_HOME", jdk), "archive")
+        .out()
+        .lines()
+        .filter(line -> line.endsWith(".archive") && !line.startsWith("-XX"))
+        .map(line -> Path.of(line.replace("--large-file=", "")))
+        .toList();
+  }
+
+  @Test
+  void anUpgradeInPlaceUsesNoOldArchiveThoughSizesAndTimesAreEqual() throws Exception {
+    for (Path archive : archives("25")) {
+      Files.writeString(archive, "classes");
+    }
+    assertThat(runWith(script, "node").out()).contains(".archive");
+    assertThat(runWith(script, "status").out()).contains(".archive");
+
+    FileTime date = Files.getLastModifiedTime(dir.resolve("dist/lib/silkkv-ops-1.jar"));
+    Files.setLastModifiedTime(write("dist/lib/silkkv-ops-1.jar", "new"), date);
+
+    assertThat(runWith(script, "node").out()).doesNotContain(".archive");
+    assertThat(runWith(script, "status").out()).doesNotContain(".archive");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"node", "status", "resp", "backup", "up"})
+  void anUpgradeInPlaceUsesOnlyTheListedJars(String command) throws Exception {
+    for (String jar :
+        List.of("grpc-1", "grpc-2", "silkkv-node-1", "silkkv-node-2", "silkkv-ops-2")) {
+      write("dist/lib/" + jar + ".jar", "");
+    }
+    Path lib = dir.resolve("dist/lib");
+    Files.writeString(lib.resolve("jars.txt"), "lib/silkkv-node-2.jar:lib/grpc-2.jar");
+    assertThat(classPath(fakeJdk("jdk17", "17").toString(), command).replace(lib + "/", ""))
+        .isEqualTo("silkkv-node-2.jar:grpc-2.jar:silkkv-ops-2.jar");
+
+    Files.delete(lib.resolve("grpc-2.jar"));
+    Result incomplete = runWith(script, command);
+    assertThat(incomplete.exitCode()).isEqualTo(2);
+    assertThat(incomplete.err()).contains("grpc-2.jar is missing");
   }
 
   @Test
@@ -135,10 +182,12 @@ class LauncherTest {
 
   @Test
   void aNodeStartsFromTheArchiveOfItsJavaWhenThereIsOne() throws Exception {
-    Map<String, String> java17 = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString());
-    Map<String, String> java25 = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString());
-    Path archive17 = dir.resolve("dist/classes-17.archive");
-    Path archive25 = dir.resolve("dist/classes-25.archive");
+    Map<String, String> java17 =
+        Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString(), "_SILKKV_CHILD", "1");
+    Map<String, String> java25 =
+        Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk25", "25").toString(), "_SILKKV_CHILD", "1");
+    Path archive17 = archives("17").get(0);
+    Path archive25 = archives("25").get(0);
     assertThat(run(script, java17, "node").out()).doesNotContain("classes-17", "-Xlog:cds");
 
     Files.createFile(archive17);
@@ -155,7 +204,7 @@ class LauncherTest {
   @Test
   void theNodeThatMakesAnArchiveUsesNone() throws Exception {
     String jdk = fakeJdk("jdk17", "17").toString();
-    Path archive = Files.createFile(dir.resolve("dist/classes-17.archive"));
+    Path archive = Files.createFile(archives("17").get(0));
     List<String> lines =
         run(script, Map.of("SILKKV_JAVA_HOME", jdk), "archive").out().lines().toList();
     assertThat(lines).containsSequence("archive", "ArchiveClassesAtExit", archive.toString());
@@ -173,7 +222,7 @@ class LauncherTest {
       Files.createFile(lib.resolve(jar));
     }
     assertThat(classPath(fakeJdk("jdk17", "17").toString(), "node"))
-        .isEqualTo(lib + "/C.jar:" + lib + "/a.jar:" + lib + "/b.jar");
+        .startsWith(lib + "/C.jar:" + lib + "/a.jar:" + lib + "/b.jar");
   }
 
   @Test
@@ -208,10 +257,10 @@ class LauncherTest {
     // RheaKV's own versions of what we use too must win.
     assertThat(classPath(jdk, "bench-worker", "rheakv"))
         .contains("/peers/rheakv/*:")
-        .endsWith("/lib/*");
+        .endsWith("/lib/silkkv-ops-1.jar");
     assertThat(classPath(jdk, "bench-worker", "rheakv-node"))
         .contains("/peers/rheakv/*:")
-        .endsWith("/lib/*");
+        .endsWith("/lib/silkkv-ops-1.jar");
   }
 
   private String classPath(String jdk, String... arguments) throws Exception {
@@ -242,7 +291,7 @@ class LauncherTest {
     Result result =
         run(link, Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString()), "status");
     assertThat(result.exitCode()).isZero();
-    assertThat(result.out()).contains("dist/lib/*");
+    assertThat(result.out()).contains("dist/lib/silkkv-ops-1.jar");
   }
 
   @Test
@@ -264,8 +313,7 @@ class LauncherTest {
   void shortCommandsUseTheArchiveOfTheseVeryJars() throws Exception {
     Map<String, String> jdk = Map.of("SILKKV_JAVA_HOME", fakeJdk("jdk17", "17").toString());
     write("dist/lib/a.jar", "old");
-    List<String> making = run(script, jdk, "archive").out().lines().toList();
-    Path archive = write(making.get(making.size() - 1), "classes");
+    Path archive = Files.writeString(archives("17").get(1), "classes");
     assertThat(run(script, jdk, "kv").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
     write("dist/lib/a.jar", "upgraded");
     assertThat(run(script, jdk, "status").out()).doesNotContain("SharedArchiveFile");
@@ -292,6 +340,36 @@ class LauncherTest {
       assertThat(node())
           .contains("-Xmx65216m", "-Xms256m", "-XX:+UseZGC", "-XX:ActiveProcessorCount=32")
           .doesNotContain("-XX:+AlwaysPreTouch");
+    }
+
+    @Test
+    void memoryThatIsSetAsideIsTouchedAtTheStart() throws Exception {
+      assertThat(node("SILKKV_MEMORY_MIB", "12288"))
+          .contains("-Xmx5824m", "-Xms5824m", "-XX:+AlwaysPreTouch", "-XX:-ZUncommit");
+      assertThat(node("SILKKV_MEMORY_MIB", "262144")).contains("-Xms256m");
+      assertThat(node("SILKKV_MEMORY_MIB", "12288", "SILKKV_JAVA_OPTS", "-Xmx2g"))
+          .contains("-Xms256m");
+    }
+
+    @Test
+    void nodesWithoutCompressedPointersHaveTheirOwnArchive() throws Exception {
+      List<Path> archives = archives("25");
+      String small = "-XX:AOTCache=" + Files.createFile(archives.get(0));
+      String large = "-XX:AOTCache=" + Files.createFile(archives.get(2));
+      assertThat(node("SILKKV_MEMORY_MIB", "12288")).contains("-XX:+UseZGC", large);
+      assertThat(node("SILKKV_MEMORY_MIB", "4096")).contains("-XX:+UseG1GC", small);
+      assertThat(node("SILKKV_CPUS", "2")).contains("-XX:+UseG1GC", large);
+    }
+
+    @Test
+    void declaredCpusCountForEveryCommand() throws Exception {
+      assertThat(node("SILKKV_CPUS", "2"))
+          .contains("-XX:ActiveProcessorCount=2")
+          .doesNotContain("-XX:ActiveProcessorCount=32");
+      assertThat(runWith(script, "resp", "SILKKV_CPUS", "2").out().lines())
+          .contains("-XX:ActiveProcessorCount=2", "-XX:+UseG1GC");
+      assertThat(runWith(script, "node", "SILKKV_CPUS", "500m").err())
+          .contains("SILKKV_CPUS=500m is not a whole number");
     }
 
     @Test

@@ -39,6 +39,7 @@ final class ConfigSource {
           "SILKKV_TOKEN",
           "SILKKV_TOKEN_FILE",
           "SILKKV_MEMORY_MIB",
+          "SILKKV_CPUS",
           "SILKKV_REBUILD");
 
   /** What Kubernetes sets in each pod for a Service whose name begins with "silkkv". */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
+import io.silkkv.node.version.Version;
 import java.io.StringWriter;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
@@ -28,6 +29,14 @@ class NodeMetricsTest {
       figure.set(2);
       assertThat(text(metrics.scrape(Set.of())))
           .contains("some_counter_total 2.0", "some_gauge 2.0");
+    }
+  }
+
+  @Test
+  void theVersionIsALabel() {
+    try (NodeMetrics metrics = new NodeMetrics(replicas)) {
+      assertThat(text(metrics.scrape(Set.of("silkkv_build_info"))))
+          .contains("silkkv_build_info{", "version=\"" + Version.RUNNING.release() + "\"} 1");
     }
   }
 

@@ -38,6 +38,16 @@ class ReleaseIT {
   }
 
   @Test
+  void itNamesItsVersionAndIgnoresTheJarsOfAnEarlierRelease() throws Exception {
+    String release = installed.getFileName().toString().replace("silkkv-", "");
+    String version = Programs.output(silkkv(List.of(), "--version"));
+    assertThat(version).startsWith("SilkKV " + release + "+").matches(".*\\+\\p{XDigit}{8}\n");
+
+    Files.writeString(installed.resolve("lib/silkkv-node-0.0.1.jar"), "left behind");
+    assertThat(Programs.output(silkkv(List.of(), "--version"))).isEqualTo(version);
+  }
+
+  @Test
   void itServesAPut() throws Exception {
     assertServes(List.of());
   }

@@ -77,12 +77,15 @@ final class TestCluster implements AutoCloseable {
       return LAUNCHER;
     }
     Path dist = Checkout.file("ops/target/dist");
-    File archive = dist.resolve("classes-" + Runtime.version().feature() + ".archive").toFile();
     // The other test process may be making it.
     try (FileChannel turn = FileChannel.open(dist.resolveSibling("archive.lock"), CREATE, WRITE);
         Stream<Path> jars = Files.list(dist.resolve("lib"))) {
       turn.lock();
-      if (jars.anyMatch(jar -> jar.toFile().lastModified() > archive.lastModified())) {
+      String prefix = "classes-" + Runtime.version().feature() + "-";
+      File[] archives = dist.toFile().listFiles((parent, name) -> name.startsWith(prefix));
+      long made = Stream.of(archives).mapToLong(File::lastModified).max().orElse(0);
+      if (jars.anyMatch(
+          jar -> jar.toString().endsWith(".jar") && jar.toFile().lastModified() > made)) {
         Programs.output(LAUNCHER.command(List.of("archive")));
       }
     } catch (IOException e) {

@@ -26,6 +26,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
       new Samples(
           Map.ofEntries(
               entry("backup.md#S3", "S3BackupIT"),
+              entry("containers.md#A single node", "ComposeIT"),
               entry("containers.md#Compose", "ComposeIT"),
               entry("containers.md#Compose with TLS", "ComposeIT"),
               entry("getting-started.md#The release archive", "ManualIT"),
@@ -48,6 +49,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry(
                   "java-client.md#Install",
                   "writes to the user's Maven repository; -Doutside fills one of its own"),
+              entry("upgrade.md#Upgrade", "needs an installation under systemd"),
               entry("three-machines.md#Install", "needs three machines"),
               entry("three-machines.md#Make certificates: sudo", "needs three machines"),
               entry("three-machines.md#Start", "needs three machines")));

@@ -2,7 +2,7 @@
 
 import { showActivity } from "./activity.js";
 import { showCurves } from "./curves.js";
-import { $ } from "./dom.js";
+import { $, el, fill } from "./dom.js";
 import { clock } from "./format.js";
 import { showShards, storedBytes } from "./keyspace.js";
 import { showNodes } from "./nodes.js";
@@ -19,6 +19,7 @@ let timer;
 let round = 0;
 let shownAt = null;
 let shardsDueAt = 0;
+let otherNodes = [];
 
 async function get(path) {
   const token = sessionStorage.getItem("token");
@@ -48,10 +49,11 @@ async function getView() {
   return get(`cluster${query}`);
 }
 
-function setLive(tone, text, warning = "") {
+function setLive(tone, text, warning = []) {
   Object.assign($("live"), { className: `chip ${tone}`, textContent: text });
-  Object.assign($("stale"), { hidden: !warning, textContent: warning });
-  document.body.classList.toggle("stale", Boolean(warning));
+  fill($("stale"), warning);
+  $("stale").hidden = warning.length === 0;
+  document.body.classList.toggle("stale", warning.length > 0);
 }
 
 function show(view, keySpace) {
@@ -69,6 +71,7 @@ function show(view, keySpace) {
   showCurves(view, chosen);
   showNodes(view, chosen);
   showActivity(view);
+  otherNodes = view.nodes.filter((node) => node.nodeId !== view.nodeId && node.httpAddress);
   shownAt = Date.now();
   setLive("good", "Live");
 }
@@ -84,10 +87,13 @@ function askToSignIn(refusal) {
   document.title = "Sign in · SilkKV";
 }
 
+const consoleLink = (node) => Object.assign(el("a", node.nodeId), { href: `${location.protocol}//${node.httpAddress}/` });
+
 function showFailure(failure) {
   const why = failure.status ? `The node says: ${failure.message}.` : "The node does not answer.";
   const age = shownAt ? ` These figures are from ${clock(shownAt)}.` : "";
-  setLive("bad", "Offline", `${why}${age} Trying again; every other node has a console too.`);
+  const links = otherNodes.flatMap((node, i) => [i ? ", " : ": ", consoleLink(node)]);
+  setLive("bad", "Offline", [`${why}${age} Trying again; every other node has a console too`, ...links, "."]);
   document.title = "Offline · SilkKV";
 }
 

@@ -51,6 +51,7 @@ final class Overview {
           view.addNodesBuilder()
               .setNodeId(node.nodeId())
               .setAddress(node.address())
+              .setHttpAddress(node.httpAddress())
               .setDraining(node.draining());
       nodes.put(node.nodeId(), row);
       Reading<Vitals> reading = readings.get(node.nodeId());

@@ -79,6 +79,8 @@ class ConsoleIT {
     }
     browser.resize(1440, 900);
     browser.awaitText("#stale", "does not answer", "These figures are from");
+    assertThat(browser.evaluate("document.querySelector('#stale a').href"))
+        .isEqualTo("http://127.0.0.1:31/");
     browser.photograph("stale");
   }
 

@@ -3,6 +3,7 @@ package io.silkkv.ops;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.local.ClusterDirectory;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.ops.local.FreePorts;
 import io.silkkv.ops.local.Launcher;
@@ -80,6 +81,13 @@ final class UpCommand implements Callable<Integer> {
   private boolean tls;
 
   @Option(
+      names = "--warm-up",
+      description =
+          "Warm up the JIT compiler first, as production nodes do. The start takes up to 20 s"
+              + " longer. Use it before you measure latency.")
+  private boolean warmUp;
+
+  @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
@@ -108,12 +116,13 @@ final class UpCommand implements Callable<Integer> {
     if (respPort != null) {
       checkRespPort(respPort);
     }
-    Path root = dir == null ? Path.of(System.getProperty("user.home"), ".silkkv") : dir;
+    Path accountHome = Path.of(System.getProperty("user.home", ""));
+    Path root = dir == null ? ClusterDirectory.defaultRoot(console.environment(), accountHome) : dir;
     ClusterWish wish =
         new ClusterWish(nodes, basePort, shards, splitAt, groups, UUID::randomUUID, tls);
     long started = console.nanoClock().getAsLong();
     try (LocalCluster cluster =
-        LocalCluster.open(root, wish, Launcher.ofThisProcess(), console.nanoClock())) {
+        LocalCluster.open(root, wish, Launcher.ofThisProcess(), console.nanoClock(), port -> FreePorts.allFree(port, 1))) {
       Thread hook = new Thread(() -> stop(cluster), "stop-cluster");
       Runtime.getRuntime().addShutdownHook(hook);
       console
@@ -129,6 +138,9 @@ final class UpCommand implements Callable<Integer> {
                   cluster.spec().shards() == 1 ? "shard" : "shards",
                   cluster.spec().tls() ? ", TLS and access control" : ""));
       cluster.shareDisk(settings);
+      if (!warmUp) {
+        cluster.directory().skipWarmUp();
+      }
       try {
         cluster.start(settings, START_LIMIT, node -> printWait(cluster, node));
         if (respPort != null) {
@@ -191,7 +203,7 @@ final class UpCommand implements Callable<Integer> {
         .println(
             "  waiting for "
                 + node.id()
-                + " to warm up"
+                + (warmUp ? " to warm up" : " to start")
                 + (cluster.founded() ? ", replay its log" : "")
                 + " and find a leader; log: "
                 + node.logFile());
@@ -226,6 +238,7 @@ final class UpCommand implements Callable<Integer> {
     String launcher = shownLauncher();
     String endpoint =
         cluster.spec().basePort() == ClusterWish.DEFAULT_BASE_PORT
+                && !console.environment().containsKey(Cluster.ENDPOINT_VARIABLE)
             ? ""
             : " --endpoint " + String.join(",", cluster.spec().endpoints());
     console.err().println("Web console: " + httpUrl(cluster, cluster.nodes().get(0)) + "/");
@@ -243,6 +256,9 @@ final class UpCommand implements Callable<Integer> {
     console.err().println("  " + launcher + " status" + endpoint);
     if (respPort != null && !cluster.spec().tls()) {
       console.err().println("  redis-cli -p " + respPort + " incr visits");
+    }
+    if (!warmUp) {
+      console.err().println("To measure latency, start with --warm-up: cold nodes are slower.");
     }
     console.err().println("Ctrl-C stops the cluster; the data stays.");
   }

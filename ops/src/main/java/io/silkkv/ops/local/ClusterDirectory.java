@@ -4,6 +4,7 @@ import io.silkkv.node.Volume;
 import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.UserFiles;
 import io.silkkv.ops.certs.CertificateDirectory;
 import io.silkkv.ops.certs.Holder;
 import io.silkkv.ops.certs.Subject;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -58,6 +60,8 @@ public final class ClusterDirectory implements AutoCloseable {
   /** Bytes per second of each node; 0 leaves the measurement to it. */
   private long deviceRate;
 
+  private boolean warmUp = true;
+
   /**
    * What cluster.yaml says.
    *
@@ -70,15 +74,28 @@ public final class ClusterDirectory implements AutoCloseable {
     this.root = root.toAbsolutePath().normalize();
   }
 
+  /**
+   * {@code ~/.silkkv}. As in the shell, {@code HOME} decides, unless only the account's home
+   * directory has a cluster: starting an empty one instead would look like lost data.
+   */
+  public static Path defaultRoot(Map<String, String> environment, Path accountHome) {
+    Path ofAccount = accountHome.resolve(".silkkv");
+    String home = environment.getOrDefault("HOME", "");
+    Path ofShell = home.isEmpty() ? ofAccount : UserFiles.path(home).resolve(".silkkv");
+    return hasCluster(ofAccount) && !hasCluster(ofShell) ? ofAccount : ofShell;
+  }
+
+  private static boolean hasCluster(Path root) {
+    return Files.exists(root.resolve("cluster.yaml"));
+  }
+
   public Path root() {
     return root;
   }
 
   /** Claims the directory for this process, and creates it when it is missing. */
   public void lock() throws IOException {
-    Files.createDirectories(root);
-    FileChannel channel =
-        FileChannel.open(root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    FileChannel channel = openLockFile();
     boolean locked = false;
     try {
       @Nullable FileLock lock = channel.tryLock();
@@ -99,6 +116,20 @@ public final class ClusterDirectory implements AutoCloseable {
               + "; use that one, stop it, or name another directory with --dir");
     }
     lockChannel = channel;
+  }
+
+  private FileChannel openLockFile() {
+    try {
+      Files.createDirectories(root);
+      return FileChannel.open(
+          root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      String why = e instanceof FileAlreadyExistsException ? "Not a directory" : UserFiles.reason(e);
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "cannot write to " + root + ": " + why + "; name another directory with --dir",
+          e);
+    }
   }
 
   /** What was stored, or nothing when no cluster was created here. */
@@ -192,6 +223,11 @@ public final class ClusterDirectory implements AutoCloseable {
     deviceRate = Volume.share(root.resolve("disk"), nodes, nanoClock);
   }
 
+  /** From now on, each configuration skips the JIT warm-up. Variables and --set override it. */
+  public void skipWarmUp() {
+    warmUp = false;
+  }
+
   /** Writes a node's configuration. */
   public void writeNodeConfig(ClusterSpec spec, String nodeId, boolean bootstrap)
       throws IOException {
@@ -233,6 +269,7 @@ public final class ClusterDirectory implements AutoCloseable {
                 members,
                 nodeId,
                 quote(dataDirectory(nodeId).toString()))
+            + (warmUp ? "" : "  warm-up-millis: 0\n")
             + (deviceRate == 0 ? "" : "io:\n  device-rate: " + deviceRate + "/s\n")
             + (spec.tls() ? securitySettings(nodeId) : ""));
   }

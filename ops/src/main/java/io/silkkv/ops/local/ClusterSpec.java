@@ -4,6 +4,7 @@ import io.silkkv.router.ShardMap;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.IntStream;
 
 /**
  * What a local cluster is. All but the number of groups and TLS is fixed when it is created.
@@ -108,6 +109,13 @@ public record ClusterSpec(
   /** Client addresses of all nodes. */
   public List<String> endpoints() {
     return nodeIds().stream().map(this::address).toList();
+  }
+
+  /** Every port that a node listens on. */
+  IntStream ports() {
+    return IntStream.range(0, nodes)
+        .map(node -> basePort + PORTS_PER_NODE * node)
+        .flatMap(first -> IntStream.rangeClosed(first, first + 2));
   }
 
   private String loopback(String nodeId, int offset) {

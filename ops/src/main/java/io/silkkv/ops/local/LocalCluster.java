@@ -18,7 +18,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -66,11 +68,25 @@ public final class LocalCluster implements AutoCloseable {
    */
   public static LocalCluster open(
       Path root, ClusterWish wanted, Launcher launcher, LongSupplier nanoClock) throws IOException {
+    return open(root, wanted, launcher, nanoClock, port -> true);
+  }
+
+  /**
+   * The same, but refuses ports that are in use. It checks them before it stores a new cluster, so
+   * that the next attempt may choose others.
+   */
+  public static LocalCluster open(
+      Path root, ClusterWish wanted, Launcher launcher, LongSupplier nanoClock, IntPredicate isFree)
+      throws IOException {
     ClusterDirectory directory = new ClusterDirectory(root);
     directory.lock();
     boolean opened = false;
     try {
       ClusterDirectory.Stored stored = wanted.resolve(directory);
+      OptionalInt busy = stored.spec().ports().filter(isFree.negate()).findFirst();
+      if (busy.isPresent()) {
+        throw portInUse(busy.getAsInt(), directory);
+      }
       if (stored.spec().tls()) {
         directory
             .certificates()
@@ -86,6 +102,18 @@ public final class LocalCluster implements AutoCloseable {
         directory.close();
       }
     }
+  }
+
+  private static OpsException portInUse(int port, ClusterDirectory directory) throws IOException {
+    String otherwise =
+        directory.read().isEmpty()
+            ? ", or choose other ports with --base-port"
+            : ". The cluster in "
+                + directory.root()
+                + " keeps its ports; for a new one on other ports, pass --dir and --base-port";
+    return new OpsException(
+        ExitCode.IN_USE,
+        "port " + port + " is in use; stop the process that listens on it" + otherwise);
   }
 
   public ClusterSpec spec() {

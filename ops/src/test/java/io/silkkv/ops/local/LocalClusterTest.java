@@ -3,6 +3,8 @@ package io.silkkv.ops.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.node.config.NodeConfigLoader;
+import io.silkkv.node.config.Setting;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -238,6 +241,64 @@ class LocalClusterTest {
       assertThat(cluster.directory().dataDirectory("n1")).doesNotExist();
       cluster.restart("n1", List.of(), LIMIT);
       assertThat(node.isAlive()).isTrue();
+    }
+  }
+
+  private void openWhileTaken(int basePort, int taken) throws IOException {
+    ClusterWish wish = ClusterWish.exactly(3, basePort, 1);
+    LocalCluster.open(dir.resolve("cluster"), wish, good(), () -> 0, port -> port != taken).close();
+  }
+
+  @Test
+  void theAdviceForABusyPortWorks() throws IOException {
+    assertThatThrownBy(() -> openWhileTaken(17400, 17422))
+        .isInstanceOfSatisfying(
+            OpsException.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.IN_USE))
+        .hasMessageContainingAll("port 17422", "other ports with --base-port");
+
+    openWhileTaken(17500, 17503);
+
+    assertThatThrownBy(() -> openWhileTaken(17500, 17500))
+        .hasMessageContaining("--dir and --base-port");
+  }
+
+  @Test
+  void aDirectoryThatCannotBeMadeIsBadInput() throws IOException {
+    Files.createFile(dir.resolve("cluster"));
+
+    assertThatThrownBy(() -> open(wish(1, null, null), good()))
+        .isInstanceOf(OpsException.class)
+        .hasMessageContainingAll("cluster: Not a directory", "--dir");
+  }
+
+  @Test
+  void homeDecidesUnlessOnlyTheAccountHasACluster() throws IOException {
+    Map<String, String> shell = Map.of("HOME", dir + "/shell");
+    Path ofShell = dir.resolve("shell/.silkkv");
+    Path ofAccount = dir.resolve(".silkkv");
+    assertThat(ClusterDirectory.defaultRoot(Map.of(), dir)).isEqualTo(ofAccount);
+    assertThat(ClusterDirectory.defaultRoot(shell, dir)).isEqualTo(ofShell);
+
+    for (Path root : List.of(ofAccount, ofShell)) {
+      LocalCluster.open(root, wish(1, null, null), good(), () -> 0).close();
+      assertThat(ClusterDirectory.defaultRoot(shell, dir)).isEqualTo(root);
+    }
+  }
+
+  private static int warmUpMillis(LocalCluster cluster, String... settings) throws Exception {
+    cluster.directory().writeNodeConfig(cluster.spec(), "n1", true);
+    Path file = cluster.directory().configFile("n1");
+    return NodeConfigLoader.load(file, Map.of(), List.of(settings), 1L << 30)
+        .get(Setting.NODE_WARM_UP_MILLIS);
+  }
+
+  @Test
+  void nodesWarmUpUnlessThatIsSkipped() throws Exception {
+    try (LocalCluster cluster = open(wish(3, null, null), good())) {
+      assertThat(warmUpMillis(cluster)).isEqualTo(20_000);
+      cluster.directory().skipWarmUp();
+      assertThat(warmUpMillis(cluster)).isZero();
+      assertThat(warmUpMillis(cluster, "node.warm-up-millis=3s")).isEqualTo(3000);
     }
   }
 }

@@ -3,7 +3,11 @@ package io.silkkv.spring;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
+import io.silkkv.client.KvException;
 import io.silkkv.client.micrometer.KvMetrics;
+import java.time.Duration;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -12,6 +16,7 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindHa
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
 /**
@@ -21,6 +26,11 @@ import org.springframework.core.io.ResourceLoader;
 @AutoConfiguration
 @EnableConfigurationProperties(SilkKvProperties.class)
 public final class SilkKvAutoConfiguration {
+  private static final Log LOG = LogFactory.getLog(SilkKvAutoConfiguration.class);
+
+  /** Independent of the calls' deadline, which may be far shorter than a cold start. */
+  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(10);
+
   SilkKvAutoConfiguration() {}
 
   @Bean
@@ -31,11 +41,21 @@ public final class SilkKvAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   KvClient silkkvClient(
-      SilkKvProperties properties, ObjectProvider<KvClientCustomizer> customizers) {
+      SilkKvProperties properties, ObjectProvider<KvClientCustomizer> customizers, Environment environment) {
+    // No failure: the application may keep properties of its own under the same prefix.
+    for (String name : SilkKvProperties.unknownIn(environment)) {
+      LOG.warn("The SilkKV client ignores the unknown property " + name + "; check its spelling.");
+    }
     KvClientBuilder builder = KvClient.builder();
     properties.applyTo(builder);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
-    return builder.build();
+    KvClient client = builder.build();
+    try {
+      client.withDeadline(CONNECT_LIMIT).connect();
+    } catch (KvException e) {
+      LOG.warn("Cannot connect to SilkKV yet; the first call will try again: " + e.getMessage());
+    }
+    return client;
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -6,21 +6,32 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.boot.context.properties.bind.BindHandler;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.boot.context.properties.bind.UnboundConfigurationPropertiesException;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.InvalidConfigurationPropertyValueException;
+import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
+import org.springframework.core.env.Environment;
 import org.springframework.util.StringUtils;
 
 /**
  * The properties of the client. IDEs show the texts of the parameters as they stand.
  *
- * @param endpoints Nodes to ask for the shard map, as host:port.
+ * @param endpoints Nodes to ask for the shard map, as host:port. The default is 127.0.0.1:7400.
+ * @param endpoint Another name for endpoints, as in the variable SILKKV_ENDPOINT. It applies only if
+ *     endpoints is not set.
  * @param deadline Limit for a call with its retries. The client's default is 5s.
  * @param token Bearer token. Implies TLS.
  * @param tokenFile File with the bearer token, which may change. Implies TLS.
  */
 @ConfigurationProperties("silkkv")
 record SilkKvProperties(
-    @DefaultValue("127.0.0.1:7400") List<String> endpoints,
+    @Nullable List<String> endpoints,
+    @Nullable List<String> endpoint,
     @Nullable Duration deadline,
     @Nullable String token,
     @Nullable Path tokenFile,
@@ -46,11 +57,35 @@ record SilkKvProperties(
    */
   record Health(@DefaultValue("health") String key, @DefaultValue("2s") Duration deadline) {}
 
+  List<String> addresses() {
+    if (endpoints != null) {
+      return endpoints;
+    }
+    return endpoint == null || endpoint.isEmpty() ? List.of("127.0.0.1:7400") : endpoint;
+  }
+
+  /** The names under {@code silkkv} that no property has. Variables are left out: nodes have many. */
+  static List<String> unknownIn(Environment environment) {
+    BindHandler strict =
+        new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter());
+    try {
+      Binder.get(environment).bind("silkkv", Bindable.of(SilkKvProperties.class), strict);
+    } catch (BindException e) {
+      // Any other cause is a value that only the application's own converters can read.
+      if (e.getCause() instanceof UnboundConfigurationPropertiesException unbound) {
+        return unbound.getUnboundProperties().stream()
+            .map(property -> property.getName().toString())
+            .toList();
+      }
+    }
+    return List.of();
+  }
+
   void applyTo(KvClientBuilder builder) {
-    if (endpoints.isEmpty()) {
+    if (addresses().isEmpty()) {
       throw invalid("endpoints", "", "Name at least one node, as host:port.");
     }
-    builder.endpoints(endpoints);
+    builder.endpoints(addresses());
     if (deadline != null) {
       builder.deadline(deadline);
     }
@@ -95,6 +130,6 @@ record SilkKvProperties(
   /** Without the token. */
   @Override
   public String toString() {
-    return "SilkKvProperties" + endpoints;
+    return "SilkKvProperties" + addresses();
   }
 }

@@ -1,10 +1,13 @@
 package io.silkkv.testkit;
 
 import io.silkkv.client.KvClient;
+import java.lang.reflect.AnnotatedElement;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
@@ -28,7 +31,8 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *
  * <p>In a static field or with {@code ExtendWith} on a class, its tests share one node. In an
  * instance field or on a method, each test gets a new one. Parameters of the types {@link KvClient}
- * and {@link EmbeddedSilkKv} are filled in. A test fails if its node has stopped itself.
+ * and {@link EmbeddedSilkKv} are filled in, unless an annotation such as {@code Autowired} or
+ * {@code Mock} asks Spring or Mockito for them. A test fails if its node has stopped itself.
  * Thread-safe.
  */
 public final class SilkKvExtension
@@ -37,6 +41,14 @@ public final class SilkKvExtension
         AfterEachCallback,
         AfterAllCallback,
         ParameterResolver {
+  /** By name, because the kit depends on none of these libraries. */
+  private static final Set<String> FOREIGN_INJECTIONS =
+      Set.of(
+          "org.springframework.beans.factory.annotation.Autowired",
+          "org.springframework.beans.factory.annotation.Qualifier",
+          "org.springframework.beans.factory.annotation.Value",
+          "org.mockito.Mock");
+
   private final Map<String, String> settings;
 
   /** Guarded by this. */
@@ -111,7 +123,17 @@ public final class SilkKvExtension
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     Class<?> type = parameter.getParameter().getType();
-    return type == KvClient.class || type == EmbeddedSilkKv.class;
+    // JUnit fails a test if two extensions offer to fill in one parameter.
+    return (type == KvClient.class || type == EmbeddedSilkKv.class)
+        && !isInjectedByAnother(parameter.getParameter())
+        && !isInjectedByAnother(parameter.getDeclaringExecutable());
+  }
+
+  /** An application's own qualifier counts too: it is annotated with one of Spring's. */
+  private static boolean isInjectedByAnother(AnnotatedElement element) {
+    return Stream.of(element.getAnnotations())
+        .flatMap(own -> Stream.concat(Stream.of(own), Stream.of(own.annotationType().getAnnotations())))
+        .anyMatch(each -> FOREIGN_INJECTIONS.contains(each.annotationType().getName()));
   }
 
   @Override

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.jayway.jsonpath.JsonPath;
+import io.silkkv.client.KvClient;
 import io.silkkv.testkit.SilkKvExtension;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.context.SpringBootTest.WebEnvironment;
 import org.springframework.boot.test.web.server.LocalServerPort;
@@ -44,6 +46,11 @@ class NamesTest {
     assertThat(silkkv.client().get("user/1/name").orElseThrow().valueText()).isEqualTo("Ada");
     String puts = get("/actuator/metrics/silkkv.client.calls?tag=operation:put");
     assertThat(JsonPath.<Double>read(puts, "$.measurements[0].value")).isEqualTo(1);
+  }
+
+  @Test
+  void springFillsInAnAutowiredParameter(@Autowired KvClient bean, KvClient ofTheKit) {
+    assertThat(ofTheKit).isSameAs(silkkv.client()).isNotSameAs(bean);
   }
 
   @Test

@@ -17,12 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 
 class StarterTest {
   private static final String NOBODY = "127.0.0.1:1";
@@ -40,6 +43,19 @@ class StarterTest {
     application.run(context -> clients.add(context.getBean(KvClient.class)));
 
     assertThatThrownBy(() -> clients.get(0).get("key")).isInstanceOf(KvException.Closed.class);
+  }
+
+  @Test
+  @ExtendWith(OutputCaptureExtension.class)
+  void itConnectsAtTheStartAndNamesUnknownProperties(CapturedOutput log) {
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(SilkKvAutoConfiguration.class))
+        .withPropertyValues("silkkv.endpoint=" + NOBODY, "silkkv.tokn=secret")
+        .run(context -> assertThat(context).hasNotFailed());
+
+    assertThat(log)
+        .contains("no shard map from " + NOBODY, "unknown property silkkv.tokn")
+        .doesNotContain("secret", "unknown property silkkv.endpoint");
   }
 
   @Test

@@ -47,6 +47,21 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <fileSet>
+      <directory>compose</directory>
+      <outputDirectory>share/compose</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
+      <directory>kubernetes</directory>
+      <outputDirectory>share/kubernetes</outputDirectory>
+      <excludes>
+        <exclude>roll</exclude>
+      </excludes>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
   </fileSets>
   <files>
     <file>
@@ -80,6 +95,11 @@
       <source>target/silkkv.bash</source>
       <outputDirectory>share/completion</outputDirectory>
       <fileMode>0644</fileMode>
+    </file>
+    <file>
+      <source>kubernetes/roll</source>
+      <outputDirectory>share/kubernetes</outputDirectory>
+      <fileMode>0755</fileMode>
     </file>
   </files>
 </assembly>

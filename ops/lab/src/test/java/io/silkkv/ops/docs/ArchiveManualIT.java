@@ -45,6 +45,14 @@ class ArchiveManualIT {
   }
 
   @Test
+  void itAsksForNoBuildAndHasTheFilesForContainers() {
+    assertThat(installed.resolve("README.md")).content().doesNotContain("Maven", "mvn");
+    assertThat(installed.resolve("docs/containers.md")).content().contains("cd share/compose");
+    assertThat(installed.resolve("share/compose/.env")).isNotEmptyFile();
+    assertThat(installed.resolve("share/kubernetes/roll")).isExecutable();
+  }
+
+  @Test
   @Tag("root")
   void gettingStartedWorksWordForWordForAPlainUser() throws Exception {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
@@ -57,7 +65,7 @@ class ArchiveManualIT {
             "SILKKV_JAVA_OPTS",
             "-XX:TieredStopAtLevel=1");
     try (Terminal terminal = new Terminal(home, variables)) {
-      // Java takes the home from this file. The terminal's mounts are its own.
+      // The user needs an account. The terminal's mounts are its own.
       succeeds(
           terminal.run("mount --bind ../passwd /etc/passwd && chown -R 7411 . && cd silkkv-*"));
       for (Example example : Page.read(installed.resolve("docs/getting-started.md")).examples()) {

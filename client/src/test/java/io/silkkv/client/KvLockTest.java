@@ -299,6 +299,17 @@ class KvLockTest {
   }
 
   @Test
+  void aLockWhoseKeyWasOverwrittenWithDataIsNotReportedAsBusy() {
+    try (KvLock lock = client.lock(LOCK)) {
+      client.write(KvBatch.create().ifHeld(lock).put("lock", "data"));
+    }
+
+    assertThatThrownBy(() -> other.tryLock("lock"))
+        .isInstanceOf(KvException.InvalidRequest.class)
+        .hasMessageContaining("without a TTL");
+  }
+
+  @Test
   void anElectionNamesItsLeader() {
     KvElection election = client.election(LOCK.watching());
     assertThat(election.leader()).isEmpty();

@@ -1,7 +1,9 @@
 package io.silkkv.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -14,8 +16,14 @@ class ClusterTest {
   }
 
   private static Cluster of(String... arguments) {
+    return withVariable("", arguments);
+  }
+
+  private static Cluster withVariable(String endpoint, String... arguments) {
     AnyCommand command = new AnyCommand();
-    new CommandLine(command).parseArgs(arguments);
+    Cluster.supply(
+        new CommandLine(command).parseArgs(arguments).commandSpec(),
+        Map.of("SILKKV_ENDPOINT", endpoint));
     return command.cluster;
   }
 
@@ -29,5 +37,13 @@ class ClusterTest {
   void endPointsThatAreNamedTakeThePlaceOfTheDefault() {
     assertThat(of("--endpoint", "a:1,b:2", "--endpoint", "c:3").endpoints())
         .containsExactly("a:1", "b:2", "c:3");
+  }
+
+  @Test
+  void theVariableNamesEndpointsUnlessTheOptionDoes() {
+    assertThat(withVariable("a:1, b:2").endpoints()).containsExactly("a:1", "b:2");
+    assertThat(withVariable("nonsense", "--endpoint", "c:3").endpoints()).containsExactly("c:3");
+    assertThatThrownBy(withVariable("nonsense")::endpoints)
+        .hasMessageContainingAll("SILKKV_ENDPOINT", "nonsense");
   }
 }

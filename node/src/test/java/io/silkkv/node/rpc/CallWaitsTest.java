@@ -8,9 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.TimedOutcome;
+import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -85,5 +90,25 @@ class CallWaitsTest {
       assertThat(node.kv().batchGet(keys).getValuesCount()).isEqualTo(2);
     }
     assertThat(stages(CallKind.BATCH_READ)).containsExactly(Stage.FORWARD);
+  }
+
+  @Test
+  void theSlowLogLeavesOutReadsOfTheMetaShard() {
+    CallWaits waits = node.services.counters().waits();
+    long before = waits.slowLog().calls();
+
+    waits.answered(getOfShard(ShardMap.META_SHARD_ID), false, TimeUnit.HOURS.toNanos(1));
+    assertThat(waits.slowLog().calls()).isEqualTo(before);
+
+    waits.answered(getOfShard(2), false, TimeUnit.HOURS.toNanos(1));
+    assertThat(waits.slowLog().calls()).isEqualTo(before + 1);
+  }
+
+  private static PendingCall getOfShard(long shardId) {
+    var request = get("a").toBuilder().setHeader(RequestHeader.newBuilder().setShardId(shardId));
+    return new PendingCall(StreamCall.newBuilder().setGet(request).build(), 0, Long.MAX_VALUE) {
+      @Override
+      void deliver(StreamReply.Builder reply) {}
+    };
   }
 }

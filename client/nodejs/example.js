@@ -8,7 +8,7 @@ const watch = kv.watch({ key: bytes('account/bob') });
 await watch.next(); // It is open now.
 
 await kv.put('account/ada', '100');
-await kv.transact(['account/ada', 'account/bob'], ([ada]) => [`${ada - 30}`, '30']);
+await kv.transact(['account/ada', 'account/bob'], ([ada, bob = 0]) => [`${Number(ada) - 30}`, `${Number(bob) + 30}`]);
 console.log(`ada has ${await kv.get('account/ada')}`);
 
 for await (const { changes } of watch) {

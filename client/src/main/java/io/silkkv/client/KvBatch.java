@@ -70,9 +70,7 @@ public final class KvBatch {
     return putKeepingTtl(utf8(key), utf8(value));
   }
 
-  /**
-   * Gives a key a new TTL; nothing when it is absent. A batch touches up to 4 MiB of values.
-   */
+  /** Gives a key a new TTL; nothing when it is absent. A batch touches up to 4 MiB of values. */
   public KvBatch touch(byte[] key, Duration ttl) {
     request.addMutations(
         Mutation.newBuilder()
@@ -107,9 +105,7 @@ public final class KvBatch {
             .setTtlMillis(millis(ttlIfNew)));
   }
 
-  /**
-   * Adds to a counter whose key is given as UTF-8, and which gets a TTL if this creates it.
-   */
+  /** Adds to a counter whose key is given as UTF-8, and which gets a TTL if this creates it. */
   public KvBatch increment(String key, long delta, Duration ttlIfNew) {
     return increment(utf8(key), delta, ttlIfNew);
   }

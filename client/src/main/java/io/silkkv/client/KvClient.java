@@ -156,8 +156,8 @@ public final class KvClient implements AutoCloseable {
   }
 
   /**
-   * Like {@link #increment(byte[], long)}, but a counter that this creates gets a TTL: the
-   * window of a rate limit.
+   * Like {@link #increment(byte[], long)}, but a counter that this creates gets a TTL: the window
+   * of a rate limit.
    */
   public long increment(byte[] key, long delta, Duration ttlIfNew) {
     return core.call(Requests.increment(key, delta, Objects.requireNonNull(ttlIfNew), deadline()));

@@ -118,8 +118,8 @@ public final class KvTransaction {
   }
 
   /**
-   * Sets the value of a key, which keeps its TTL. An absent or expired key gets none. A later
-   * get of the key reads it, for the time left.
+   * Sets the value of a key, which keeps its TTL. An absent or expired key gets none. A later get
+   * of the key reads it, for the time left.
    */
   public synchronized void putKeepingTtl(byte[] key, byte[] value) {
     checkRunning();

@@ -127,9 +127,7 @@ final class LockCall<T> extends CompoundCall<T> {
       deleteOrphan(lock.value());
       waitOn(
           new KvException.DeadlineExceeded(
-              "the lock's TTL had ended when the answer came: give it a longer one",
-              false,
-              null));
+              "the lock's TTL had ended when the answer came: give it a longer one", false, null));
       return;
     }
     taken = lock;

@@ -50,8 +50,7 @@ public enum EngineOption {
       count(0, 64),
       "10",
       Live.YES,
-      "Bloom filter bits per key in the last level; 0 suits reads of keys that"
-              + " exist"),
+      "Bloom filter bits per key in the last level; 0 suits reads of keys that" + " exist"),
   PREFIXES(
       PREFIX_RULE,
       "none",
@@ -62,13 +61,12 @@ public enum EngineOption {
       "none,lz4,zstd",
       Live.YES,
       "compression of the upper, middle and last levels; an SST file that moves to"
-              + " a level with another compression is rewritten"),
+          + " a level with another compression is rewritten"),
   DICTIONARY_BYTES(
       bytes(0, 1 << 20),
       "0",
       Live.YES,
-      "size of the trained zstd dictionary in each SST file of the last level; 0"
-              + " for none"),
+      "size of the trained zstd dictionary in each SST file of the last level; 0" + " for none"),
   TARGET_FILE_BYTES(
       bytes(1 << 10, UNLIMITED),
       "32MiB",
@@ -86,7 +84,7 @@ public enum EngineOption {
       "0",
       Live.YES,
       "during a load peak, level 0 is not compacted until this share of its keys"
-              + " are duplicates; 0 for no wait"),
+          + " are duplicates; 0 for no wait"),
   MAX_APPENDED_RUNS(
       count(0, 4),
       "0",
@@ -123,7 +121,7 @@ public enum EngineOption {
       "30d",
       Live.YES,
       "a file whose oldest data has this age is compacted towards the last level; 0"
-              + " for never"),
+          + " for never"),
   SCRUB_PERIOD_SECONDS(
       seconds(0, HUNDRED_YEARS),
       "14d",
@@ -140,8 +138,11 @@ public enum EngineOption {
       Live.YES,
       "rate at which obsolete files are removed; 0 for no limit"),
   KEY_VERSIONS(
-      FLAG, "true", Live.NO, "whether values in the last level keep their sequence number, which is the"
-              + " key's version"),
+      FLAG,
+      "true",
+      Live.NO,
+      "whether values in the last level keep their sequence number, which is the"
+          + " key's version"),
   MANIFEST_ROLL_BYTES(
       bytes(1 << 10, Integer.MAX_VALUE),
       "4MiB",

@@ -78,7 +78,10 @@ final class CatalogCommands {
     private final Console console;
     @Mixin private Destination destination = new Destination();
 
-    @Option(names = "--backup", paramLabel = "ID", description = "Verify only this backup; may be repeated.")
+    @Option(
+        names = "--backup",
+        paramLabel = "ID",
+        description = "Verify only this backup; may be repeated.")
     private List<String> named = new ArrayList<>();
 
     Verify(Console console) {
@@ -128,7 +131,10 @@ final class CatalogCommands {
                 + " Given twice, keep what either keeps.")
     private List<String> keep = new ArrayList<>();
 
-    @Option(names = "--backup", paramLabel = "ID", description = "Delete this backup; may be repeated.")
+    @Option(
+        names = "--backup",
+        paramLabel = "ID",
+        description = "Delete this backup; may be repeated.")
     private List<String> named = new ArrayList<>();
 
     @Option(names = "--dry-run", description = "Only show what would be deleted.")

@@ -49,7 +49,10 @@ final class EventsCommand implements Callable<Integer> {
       description = "Only the events of this shard and of its group (default: all).")
   private long shardId;
 
-  @Option(names = "--last", paramLabel = "N", description = "Maximum number of events (default: 50).")
+  @Option(
+      names = "--last",
+      paramLabel = "N",
+      description = "Maximum number of events (default: 50).")
   private int last = 50;
 
   EventsCommand(Console console) {

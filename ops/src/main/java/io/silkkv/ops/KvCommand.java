@@ -190,10 +190,7 @@ final class KvCommand {
   int incr(
       @Mixin Cluster cluster,
       @Mixin Notation notation,
-      @Option(
-              names = "--ttl",
-              paramLabel = "TIME",
-              description = "TTL, if this creates the key.")
+      @Option(names = "--ttl", paramLabel = "TIME", description = "TTL, if this creates the key.")
           @Nullable DataArgument ttl,
       @Parameters(paramLabel = "KEY") DataArgument key,
       @Parameters(

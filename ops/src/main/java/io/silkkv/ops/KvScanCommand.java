@@ -54,7 +54,10 @@ final class KvScanCommand implements Callable<Integer> {
       description = "Resume after this key, given in hex. A failed scan prints the key to use.")
   private @Nullable DataArgument after;
 
-  @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys; 0 is no limit.")
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Maximum number of keys; 0 is no limit.")
   private long limit;
 
   @Option(names = "--reverse", description = "From the last key to the first.")

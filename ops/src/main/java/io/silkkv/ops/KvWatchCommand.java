@@ -60,7 +60,10 @@ final class KvWatchCommand implements Callable<Integer> {
   @Option(names = "--scan", description = "Print the existing entries first, as puts.")
   private boolean scan;
 
-  @Option(names = "--after", paramLabel = "TOKEN", description = "Resume from the token of an earlier watch.")
+  @Option(
+      names = "--after",
+      paramLabel = "TOKEN",
+      description = "Resume from the token of an earlier watch.")
   private @Nullable String after;
 
   @Option(

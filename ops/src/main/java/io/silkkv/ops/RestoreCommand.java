@@ -56,7 +56,10 @@ final class RestoreCommand implements Callable<Integer> {
   @Mixin private Cluster cluster = new Cluster();
   @Mixin private Confirmation confirmation = new Confirmation();
 
-  @Option(names = "--backup", paramLabel = "ID", description = "The backup to restore (default: the newest).")
+  @Option(
+      names = "--backup",
+      paramLabel = "ID",
+      description = "The backup to restore (default: the newest).")
   private @Nullable String id;
 
   @Option(
@@ -81,7 +84,8 @@ final class RestoreCommand implements Callable<Integer> {
 
   @Option(
       names = "--keep-ttl",
-      description = "Give keys the TTL that they had left at the backup. By default, the backup's"
+      description =
+          "Give keys the TTL that they had left at the backup. By default, the backup's"
               + " age is subtracted from it.")
   private boolean keepTtl;
 

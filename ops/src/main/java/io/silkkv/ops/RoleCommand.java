@@ -60,7 +60,8 @@ final class RoleCommand {
     RoleGrant parse() {
       if (!List.of("read", "write", "readwrite").contains(right)) {
         throw new OpsException(
-            ExitCode.BAD_INPUT, "PERMISSION is '" + right + "', but must be read, write or readwrite");
+            ExitCode.BAD_INPUT,
+            "PERMISSION is '" + right + "', but must be read, write or readwrite");
       }
       // An unset shell variable must not grant everything.
       if (prefix.typed().isEmpty() != allKeys) {

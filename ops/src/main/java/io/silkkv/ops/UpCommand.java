@@ -117,12 +117,18 @@ final class UpCommand implements Callable<Integer> {
       checkRespPort(respPort);
     }
     Path accountHome = Path.of(System.getProperty("user.home", ""));
-    Path root = dir == null ? ClusterDirectory.defaultRoot(console.environment(), accountHome) : dir;
+    Path root =
+        dir == null ? ClusterDirectory.defaultRoot(console.environment(), accountHome) : dir;
     ClusterWish wish =
         new ClusterWish(nodes, basePort, shards, splitAt, groups, UUID::randomUUID, tls);
     long started = console.nanoClock().getAsLong();
     try (LocalCluster cluster =
-        LocalCluster.open(root, wish, Launcher.ofThisProcess(), console.nanoClock(), port -> FreePorts.allFree(port, 1))) {
+        LocalCluster.open(
+            root,
+            wish,
+            Launcher.ofThisProcess(),
+            console.nanoClock(),
+            port -> FreePorts.allFree(port, 1))) {
       Thread hook = new Thread(() -> stop(cluster), "stop-cluster");
       Runtime.getRuntime().addShutdownHook(hook);
       console

@@ -41,7 +41,9 @@ public final class SilkKvAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   KvClient silkkvClient(
-      SilkKvProperties properties, ObjectProvider<KvClientCustomizer> customizers, Environment environment) {
+      SilkKvProperties properties,
+      ObjectProvider<KvClientCustomizer> customizers,
+      Environment environment) {
     // No failure: the application may keep properties of its own under the same prefix.
     for (String name : SilkKvProperties.unknownIn(environment)) {
       LOG.warn("The SilkKV client ignores the unknown property " + name + "; check its spelling.");

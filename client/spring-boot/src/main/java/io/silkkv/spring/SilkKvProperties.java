@@ -22,8 +22,8 @@ import org.springframework.util.StringUtils;
  * The properties of the client. IDEs show the texts of the parameters as they stand.
  *
  * @param endpoints Nodes to ask for the shard map, as host:port. The default is 127.0.0.1:7400.
- * @param endpoint Another name for endpoints, as in the variable SILKKV_ENDPOINT. It applies only if
- *     endpoints is not set.
+ * @param endpoint Another name for endpoints, as in the variable SILKKV_ENDPOINT. It applies only
+ *     if endpoints is not set.
  * @param deadline Limit for a call with its retries. The client's default is 5s.
  * @param token Bearer token. Implies TLS.
  * @param tokenFile File with the bearer token, which may change. Implies TLS.
@@ -64,7 +64,9 @@ record SilkKvProperties(
     return endpoint == null || endpoint.isEmpty() ? List.of("127.0.0.1:7400") : endpoint;
   }
 
-  /** The names under {@code silkkv} that no property has. Variables are left out: nodes have many. */
+  /**
+   * The names under {@code silkkv} that no property has. Variables are left out: nodes have many.
+   */
   static List<String> unknownIn(Environment environment) {
     BindHandler strict =
         new NoUnboundElementsBindHandler(BindHandler.DEFAULT, new UnboundElementsSourceFilter());

@@ -132,7 +132,8 @@ public final class SilkKvExtension
   /** An application's own qualifier counts too: it is annotated with one of Spring's. */
   private static boolean isInjectedByAnother(AnnotatedElement element) {
     return Stream.of(element.getAnnotations())
-        .flatMap(own -> Stream.concat(Stream.of(own), Stream.of(own.annotationType().getAnnotations())))
+        .flatMap(
+            own -> Stream.concat(Stream.of(own), Stream.of(own.annotationType().getAnnotations())))
         .anyMatch(each -> FOREIGN_INJECTIONS.contains(each.annotationType().getName()));
   }
 

@@ -46,7 +46,8 @@ final class Copying implements AutoCloseable {
       source.read(at, piece.clear().limit(count), IoClass.TRANSFER);
     } catch (IOException e) {
       table.setMovable(false);
-      LOG.warn("the SST file {} stays where it is until the next start: {}", table.id(), e.toString());
+      LOG.warn(
+          "the SST file {} stays where it is until the next start: {}", table.id(), e.toString());
       return false;
     }
     try {

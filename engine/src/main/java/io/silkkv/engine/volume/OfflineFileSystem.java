@@ -50,7 +50,8 @@ public final class OfflineFileSystem extends ForwardingFileSystem {
       }
     }
     throw new IOException(
-        file + " refers to an SST file on another volume; read it within its node's data directory");
+        file
+            + " refers to an SST file on another volume; read it within its node's data directory");
   }
 
   private Path find(Path file, UUID id, Path root, VolumeList list) throws IOException {

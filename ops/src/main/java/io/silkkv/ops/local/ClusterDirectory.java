@@ -124,7 +124,8 @@ public final class ClusterDirectory implements AutoCloseable {
       return FileChannel.open(
           root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
-      String why = e instanceof FileAlreadyExistsException ? "Not a directory" : UserFiles.reason(e);
+      String why =
+          e instanceof FileAlreadyExistsException ? "Not a directory" : UserFiles.reason(e);
       throw new OpsException(
           ExitCode.BAD_INPUT,
           "cannot write to " + root + ": " + why + "; name another directory with --dir",

@@ -73,8 +73,7 @@ public sealed interface Update {
 
   private static void checkLifetime(long millis, long least) {
     if (millis < least || millis > MAX_LIFETIME_MILLIS) {
-      throw new IllegalArgumentException(
-          "a TTL must be " + least + " to 2^42 ms, not " + millis);
+      throw new IllegalArgumentException("a TTL must be " + least + " to 2^42 ms, not " + millis);
     }
   }
 }

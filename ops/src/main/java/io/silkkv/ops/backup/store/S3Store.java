@@ -207,7 +207,8 @@ public final class S3Store implements ObjectStore {
     }
     return switch (answer.statusCode()) {
       case 401, 403 ->
-          new FileSystemException(path, null, said + "; check the credentials and their permissions");
+          new FileSystemException(
+              path, null, said + "; check the credentials and their permissions");
       case 301, 400, 404 ->
           new FileSystemException(
               path, null, said + "; check the bucket, --s3-region and --s3-endpoint");

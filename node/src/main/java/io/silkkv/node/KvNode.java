@@ -129,6 +129,7 @@ public final class KvNode implements AutoCloseable {
     FileSystem files = descriptors.over(new LocalFileSystem(firstIo, Options.directIo(config)));
     directory = closers.add("data directory", openDirectory(files));
     AdminHttp http = closers.add("HTTP", startHttp());
+    http.allowHosts(config.get(Setting.NODE_HTTP_HOSTS));
     logs = closers.add("log directory", openLogs(files));
     volumes = new NodeVolumes(config, files, descriptors, directory, logs, closers, nanoTime);
     Host.loadLibraries(directory.root());

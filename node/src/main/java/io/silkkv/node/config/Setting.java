@@ -194,6 +194,13 @@ public final class Setting<T> {
 
   public static final Setting<String> NODE_LISTEN_HOST =
       of("node.listen-host", text(), "advertised", "Host to bind. Use `0.0.0.0` in a container.");
+  public static final Setting<List<String>> NODE_HTTP_HOSTS =
+      of(
+          "node.http-hosts",
+          ValueType.hostNames(),
+          "",
+          "Further names under which an HTTP port on loopback answers, such as that of a reverse"
+              + " proxy.");
   public static final Setting<Boolean> NODE_ALLOW_NON_LOOPBACK =
       of(
           "node.allow-non-loopback",

@@ -3,11 +3,8 @@ package io.silkkv.client;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -20,21 +17,20 @@ final class Callbacks implements Executor {
   static final int MAX_THREADS = 512;
 
   private static final int PERIOD_MILLIS = 5;
-  private static final int IDLE_SECONDS = 5;
+
+  /** Runs each task on a thread of its own. */
+  interface Threads extends Executor {
+    /** Runs short tasks after a delay, even when the I/O thread has ended. */
+    Executor delayed(long millis);
+
+    /** From now on a thread ends as soon as it has nothing to do. */
+    void keepNone();
+  }
 
   private final Executor soon;
   private final Runnable wake;
   private final Executor nextPeriod;
-
-  /** Bounded by {@link #running}. Never shut down: a closed client still has futures to fail. */
-  private final ThreadPoolExecutor threads =
-      new ThreadPoolExecutor(
-          0,
-          Integer.MAX_VALUE,
-          IDLE_SECONDS,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          task -> ClientLoop.thread(task, "silkkv-client-callbacks"));
+  private final Threads threads;
 
   /** Bounded by {@link ClientCore}, which starts no calls while it is long. */
   @GuardedBy("this")
@@ -57,11 +53,11 @@ final class Callbacks implements Executor {
    *     all replies of a message
    * @param wake does what {@link #wakesLater} promises
    */
-  Callbacks(Executor soon, Runnable wake) {
+  Callbacks(Threads threads, Executor soon, Runnable wake) {
+    this.threads = threads;
     this.wake = wake;
     this.soon = soon;
-    this.nextPeriod =
-        CompletableFuture.delayedExecutor(PERIOD_MILLIS, TimeUnit.MILLISECONDS, Runnable::run);
+    this.nextPeriod = threads.delayed(PERIOD_MILLIS);
   }
 
   @Override
@@ -98,11 +94,6 @@ final class Callbacks implements Executor {
     var reached = new CountDownLatch(1);
     execute(reached::countDown);
     boolean unused = reached.await(nanos, TimeUnit.NANOSECONDS);
-  }
-
-  /** From now on a thread ends as soon as it has nothing to do. */
-  void keepNoThreads() {
-    threads.setKeepAliveTime(0, TimeUnit.SECONDS);
   }
 
   private void add(Runnable task, boolean first) {

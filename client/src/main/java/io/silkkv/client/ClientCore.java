@@ -22,24 +22,26 @@ final class ClientCore {
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   private final ClientOptions options;
-  private final SystemSources sources;
+  private final ClientRuntime runtime;
   private final InFlightLimit limit;
-  private final ClientLoop loop = new ClientLoop();
-  private final Callbacks callbacks = new Callbacks(loop::whenIdle, loop::wake);
+  private final ClientLoop loop;
+  private final Callbacks callbacks;
   private final Dispatcher dispatcher;
   private final Timers timers;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  private ClientCore(ClientOptions options, SystemSources sources) {
+  private ClientCore(ClientOptions options, ClientRuntime runtime) {
     this.options = options;
-    this.sources = sources;
+    this.runtime = runtime;
+    this.loop = runtime.loops().get();
+    this.callbacks = new Callbacks(runtime.callbackThreads(), loop::whenIdle, loop::wake);
     this.limit = new InFlightLimit(options.maxInFlightCalls(), options.maxInFlightBytes());
-    this.dispatcher = new Dispatcher(loop, sources, options, limit);
-    this.timers = new Timers(loop, new RetryPolicy(sources.random()));
+    this.dispatcher = new Dispatcher(loop, runtime, options, limit);
+    this.timers = new Timers(loop, new RetryPolicy(runtime.random()));
   }
 
-  static ClientCore start(ClientOptions options, SystemSources sources) {
-    return new ClientCore(options, sources);
+  static ClientCore start(ClientOptions options, ClientRuntime runtime) {
+    return new ClientCore(options, runtime);
   }
 
   ClientOptions options() {
@@ -59,7 +61,7 @@ final class ClientCore {
   }
 
   long now() {
-    return sources.nanoTime().getAsLong();
+    return runtime.nanoTime().getAsLong();
   }
 
   /** The moment after which a call that starts now has failed. */
@@ -69,7 +71,7 @@ final class ClientCore {
 
   /** 16 bytes that no other client has. */
   ByteString freshId() {
-    return sources.sessionIds().get();
+    return runtime.sessionIds().get();
   }
 
   /** Only for the I/O thread; null before the first call. */
@@ -303,7 +305,7 @@ final class ClientCore {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    callbacks.keepNoThreads();
+    runtime.callbackThreads().keepNone();
     loop.execute(timers::close);
     loop.execute(dispatcher::close);
     try {

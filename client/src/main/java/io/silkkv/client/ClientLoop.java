@@ -2,21 +2,7 @@ package io.silkkv.client;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
-import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
-import io.silkkv.router.Limits;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadFactory;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * The client's one thread: it reads and writes the sockets, packs calls, routes, and repeats. It
@@ -24,168 +10,31 @@ import java.util.concurrent.atomic.AtomicInteger;
  * confined to it, so there are no locks, and a call crosses threads once in each direction. While
  * the thread is busy with replies, new calls queue up and then travel in one message.
  */
-final class ClientLoop implements Executor {
-  private static final int CONNECT_TIMEOUT_MILLIS = 1000;
-  private static final int KEEP_ALIVE_SECONDS = 10;
-  private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 3;
-
-  /** A page of a scan or a batch get may exceed its soft limit by one value. */
-  private static final int MAX_INBOUND_BYTES = 4 * Limits.MESSAGE_BYTES;
-
-  private static final long TERMINATION_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-  /** A look-up of a name that hangs for longer finds nobody; it takes seconds at most. */
-  private static final int TERMINATION_POLLS = 30_000;
-
-  /** A channel has one under way at most. */
-  private static final int MAX_LOOK_UPS = 4096;
-
-  private static final int LOOK_UP_IDLE_SECONDS = 5;
-
-  private final SleepingLoop loop = new SleepingLoop();
-
-  /** Looks up the names of nodes, which may block. */
-  private final ThreadPoolExecutor lookUps;
-
-  private final AtomicInteger lookUpsUnderWay = new AtomicInteger();
-
-  /** All that were made; confined to the thread. */
-  private final List<ManagedChannel> channels = new ArrayList<>();
-
-  ClientLoop() {
-
-    lookUps =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            LOOK_UP_IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(MAX_LOOK_UPS),
-            task -> thread(task, "silkkv-client-names"));
-    lookUps.allowCoreThreadTimeOut(true);
-  }
-
-  static Thread thread(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
-  }
-
+interface ClientLoop extends Executor {
   /** Runs a task soon; also from the thread itself, then after the present task. */
   @Override
-  public void execute(Runnable task) {
-    loop.execute(task);
-  }
+  void execute(Runnable task);
 
   /** Like {@link #execute}, but a sleeping thread sleeps on until it has other work. */
-  void executeWhenAwake(Runnable task) {
-    loop.lazyExecute(task);
-  }
+  void executeWhenAwake(Runnable task);
 
-  void wake() {
-    try {
-      loop.execute(() -> {});
-    } catch (RejectedExecutionException ended) {
-      // It ran all its tasks before it ended.
-    }
-  }
+  /** Makes the thread run the tasks of {@link #executeWhenAwake}. */
+  void wake();
 
   /** Runs a task now, or from the thread itself after its present task. */
-  void whenIdle(Runnable task) {
-    if (loop.inEventLoop() && !loop.isShuttingDown()) {
-      loop.execute(task);
-    } else {
-      task.run();
-    }
-  }
+  void whenIdle(Runnable task);
 
-  void schedule(Runnable task, long delayNanos) {
-    var unused = loop.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-  }
+  void schedule(Runnable task, long delayNanos);
 
   /**
    * A channel to one node. Its callbacks run on this loop. It connects when it is first used, and
    * fails calls at once while the node is unreachable: repeating them elsewhere is our business.
    */
-  ManagedChannel channel(Endpoint endpoint, ChannelCredentials credentials) {
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port(), credentials)
-            .eventLoopGroup(loop)
-            .channelType(NioSocketChannel.class)
-            .executor(this)
-            .offloadExecutor(this::lookUp)
-            .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
-            // Finds a connection for bulk that is dead although the node answers small calls.
-            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-            .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-            .maxInboundMessageSize(MAX_INBOUND_BYTES)
-            .proxyDetector(address -> null)
-            .disableRetry()
-            .disableServiceConfigLookUp()
-            .build();
-    channels.add(channel);
-    return channel;
-  }
+  ManagedChannel channel(Endpoint endpoint, ChannelCredentials credentials);
 
-  private void lookUp(Runnable task) {
-    lookUpsUnderWay.incrementAndGet();
-    lookUps.execute(
-        () -> {
-          try {
-            task.run();
-          } finally {
-            lookUpsUnderWay.decrementAndGet();
-          }
-        });
-  }
-
-  /**
-   * Ends the channels, and the thread once they have ended. A channel that is still connecting, or
-   * looking its node's address up, comes back to this thread from others, and would meet a thread
-   * that is gone.
-   */
-  void shutdown() {
-    execute(
-        () -> {
-          channels.forEach(ManagedChannel::shutdownNow);
-          endWithChannels(TERMINATION_POLLS);
-        });
-  }
+  /** Ends the channels, and then the thread, which rejects all further tasks. */
+  void shutdown();
 
   /** Waits for the end of the thread, or for a time. */
-  void awaitEnd(long nanos) throws InterruptedException {
-    loop.terminationFuture().await(nanos, TimeUnit.NANOSECONDS);
-  }
-
-  private void endWithChannels(int polls) {
-    boolean ended =
-        channels.stream().allMatch(ManagedChannel::isTerminated) && lookUpsUnderWay.get() == 0;
-    if (ended || polls == 0) {
-      lookUps.shutdown();
-      var unused = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
-    } else {
-      schedule(() -> endWithChannels(polls - 1), TERMINATION_POLL_NANOS);
-    }
-  }
-
-  /**
-   * Netty rounds its sleep to milliseconds, and so spins through the last half of one before each
-   * timer. A busy client has hundreds a second. Here it sleeps, and they are up to 1 ms late.
-   */
-  private static final class SleepingLoop extends SingleThreadIoEventLoop {
-    private static final long HALF_A_MILLISECOND = TimeUnit.MICROSECONDS.toNanos(500);
-
-    SleepingLoop() {
-      super(null, (ThreadFactory) task -> thread(task, "silkkv-client"), NioIoHandler.newFactory());
-    }
-
-    @Override
-    protected long delayNanos(long nowNanos) {
-      long delay = super.delayNanos(nowNanos);
-      // The largest value means no timer.
-      return delay <= 0 || delay > Long.MAX_VALUE - HALF_A_MILLISECOND
-          ? delay
-          : delay + HALF_A_MILLISECOND;
-    }
-  }
+  void awaitEnd(long nanos) throws InterruptedException;
 }

@@ -21,20 +21,21 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings calls from their start to their outcome: route, send, repeat, give up. Deadlines and
- * attempts that take too long are found by a tick every ten milliseconds while calls are in flight,
- * which is cheaper than a timer per call; so a call may end up to one tick after its deadline.
+ * Brings calls from their start to their outcome: route, send, give up. {@link Retries} decides
+ * what follows a failed attempt. Deadlines and attempts that take too long are found by a tick
+ * every ten milliseconds while calls are in flight, which is cheaper than a timer per call; so a
+ * call may end up to one tick after its deadline.
  *
  * <p>Confined to the I/O thread.
  */
-final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
+final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.Calls {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /** How long the client tries to close a session. */
   private static final long CLOSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ClientLoop loop;
-  private final SystemSources sources;
+  private final ClientRuntime runtime;
   private final ClientOptions options;
   private final InFlightLimit limit;
   private final RetryPolicy retryPolicy;
@@ -47,35 +48,39 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
   private final Hedges hedges;
   private final WatchStreams watches;
   private final WriteOrder order;
+  private final Retries retries;
   private final Set<Operation<?>> active = new LinkedHashSet<>();
   private boolean ticking;
   private boolean closed;
   private long lastCallId;
 
-  Dispatcher(ClientLoop loop, SystemSources sources, ClientOptions options, InFlightLimit limit) {
+  Dispatcher(ClientLoop loop, ClientRuntime runtime, ClientOptions options, InFlightLimit limit) {
     this.loop = loop;
-    this.sources = sources;
+    this.runtime = runtime;
     this.options = options;
     this.limit = limit;
-    this.retryPolicy = new RetryPolicy(sources.random());
-    this.sessions = new WriteSessions(sources.sessionIds(), this::closeSession);
+    this.retryPolicy = new RetryPolicy(runtime.random());
+    this.sessions = new WriteSessions(runtime.sessionIds(), this::closeSession);
     this.streams = new NodeStreams(this::open);
     this.routes =
         new RouteCache(
             options.endpoints(),
             streams,
             loop,
-            sources.nanoTime(),
+            runtime.nanoTime(),
             retryPolicy,
             this::dispatch,
             sessions::retain);
-    this.nodes = new NodeChoice(routes, streams, sources.nanoTime());
-    this.probes = new Probes(streams, routes, loop, sources.nanoTime());
+    this.nodes = new NodeChoice(routes, streams, runtime.nanoTime());
+    this.probes = new Probes(streams, routes, loop, runtime.nanoTime());
     this.late = new LateAttempts(options, streams, routes);
-    this.watches = new WatchStreams(loop, routes, streams, retryPolicy, options.endpoints());
+    this.watches =
+        new WatchStreams(
+            loop, routes, streams, retryPolicy, options.endpoints(), runtime.random().nextInt());
     this.order = new WriteOrder(this, loop);
+    this.retries = new Retries(this, loop, routes, sessions, retryPolicy);
     this.hedges =
-        new Hedges(options.hedgePercent(), nodes, sources.nanoTime(), loop::schedule, this::hedge);
+        new Hedges(options.hedgePercent(), nodes, runtime.nanoTime(), loop::schedule, this::hedge);
   }
 
   @Nullable ShardMap map() {
@@ -207,55 +212,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
       operation.setHedge(null);
       return;
     }
-    ShardMap map = routes.map();
-    operation.endAttempt();
-    if (operation.isObsolete() || map == null) {
-      finish(operation, () -> {});
-      return;
-    }
-    RetryPolicy.Advice advice = RetryPolicy.advice(failure.getReason());
-    // A session that is gone tells nothing new about a write.
-    boolean unclear =
-        failure.getApplied() != Applied.NEVER && advice != RetryPolicy.Advice.NEW_SESSION;
-    operation.failed(failure, unclear);
-    if (!unclear && operation instanceof WriteOperation<?> write && write.ticket() != null) {
-      write.ticket().settle();
-    }
-    switch (advice) {
-      case FAIL -> refuse(operation, failure);
-      case NEW_ROUTE -> reroute(operation, attempt, map, failure);
-      case OTHER_NODE -> {
-        if (attempt.isAbandoned()) {
-          // A late leader still leads. Other nodes would only forward its calls to it.
-          routes.refresh();
-        } else {
-          routes.suspect(attempt.nodeId());
-        }
-        operation.avoid(attempt.nodeId());
-        retry(operation, failure);
-      }
-      case SECOND_OPINION -> {
-        if (2 * operation.deniedBy(attempt.nodeId()) > attempt.shard().replicas().size()) {
-          refuse(operation, failure);
-        } else {
-          retry(operation, failure);
-        }
-      }
-      case OTHER_REPLICA -> {
-        operation.staleNodes().add(attempt.nodeId());
-        operation.avoid(null);
-        retry(operation, failure);
-      }
-      case LATER -> {
-        if (failure.getReason() == Reason.NO_LEADER) {
-          // The node may be cut off from those that know one.
-          routes.refresh();
-        }
-        operation.avoid(null);
-        retry(operation, failure);
-      }
-      case NEW_SESSION -> renewSession(operation, failure);
-    }
+    retries.after(attempt, failure);
   }
 
   @Override
@@ -341,62 +298,12 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
     return true;
   }
 
-  private void refuse(Operation<?> operation, ErrorDetail failure) {
+  @Override
+  public void refuse(Operation<?> operation, ErrorDetail failure) {
     if (failure.getReason() == Reason.BATCH_TOO_LARGE && startParts(operation.splitSmaller())) {
       return;
     }
     fail(operation, KvException.of(failure, operation.maybeApplied()));
-  }
-
-  private void reroute(Operation<?> operation, Attempt attempt, ShardMap map, ErrorDetail failure) {
-    // All calls in flight are refused together, and the first refusal heals the map for the rest.
-    boolean healed =
-        !operation.target(map).equals(attempt.shard()) || routes.heal(attempt.shard(), failure);
-    boolean wrongNode = !healed && failure.getReason() != Reason.STALE_EPOCH;
-    operation.avoid(wrongNode ? attempt.nodeId() : null);
-    if (!healed && failure.getReason() != Reason.NOT_LEADER) {
-      long delay = retryPolicy.delayNanos(operation, failure);
-      later(operation, failure, delay, () -> routes.await(operation));
-      return;
-    }
-    if (!healed) {
-      routes.refresh();
-    }
-    retry(operation, failure);
-  }
-
-  /**
-   * When no attempt before may have applied the write, it starts over under a new session; else
-   * only the application can tell whether to repeat it.
-   */
-  private void renewSession(Operation<?> operation, ErrorDetail failure) {
-    if (operation instanceof WriteOperation<?> write && !operation.maybeApplied()) {
-      WriteSessions.Ticket ticket = write.ticket();
-      if (ticket != null && write.renewTicket()) {
-        sessions.expire(ticket);
-        sessions.finish(ticket);
-        retry(operation, failure);
-        return;
-      }
-    }
-    fail(operation, KvException.of(failure, operation.maybeApplied()));
-  }
-
-  private void retry(Operation<?> operation, ErrorDetail failure) {
-    long delay = retryPolicy.delayNanos(operation, failure);
-    later(operation, failure, delay, () -> dispatch(operation));
-  }
-
-  private void later(Operation<?> operation, ErrorDetail failure, long delayNanos, Runnable next) {
-    operation.blocked(failure);
-    if (delayNanos == 0) {
-      // Not from here: a caller may be in the middle of a list of failures.
-      loop.execute(next);
-    } else if (delayNanos >= remainingNanos(operation)) {
-      expire(operation);
-    } else {
-      loop.schedule(next, delayNanos);
-    }
   }
 
   private void tick() {
@@ -529,7 +436,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
         address,
         loop.channel(Endpoint.parse(address), options.credentials()),
         loop,
-        sources.nanoTime(),
+        runtime.nanoTime(),
         retryPolicy,
         options.bulk().windowBytes(),
         this);
@@ -541,6 +448,6 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls {
 
   @Override
   public long now() {
-    return sources.nanoTime().getAsLong();
+    return runtime.nanoTime().getAsLong();
   }
 }

@@ -230,7 +230,7 @@ public final class KvClientBuilder {
    * @throws IllegalArgumentException when no endpoint was given, or a TLS file cannot be used
    */
   public KvClient build() {
-    return new KvClient(ClientCore.start(options(), SystemSources.create()));
+    return new KvClient(ClientCore.start(options(), ClientRuntime.system()));
   }
 
   ClientOptions options() {

@@ -1,7 +1,7 @@
 package io.silkkv.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -15,7 +15,7 @@ final class Timers {
 
   /** A few for each lock, lease and transaction of the application; none waits over a second. */
   @GuardedBy("this")
-  private final Set<Timer> pending = new HashSet<>();
+  private final Set<Timer> pending = new LinkedHashSet<>();
 
   @GuardedBy("this")
   private boolean closed;

@@ -49,13 +49,14 @@ final class WatchStreams {
       RouteCache routes,
       NodeStreams nodes,
       RetryPolicy retryPolicy,
-      List<Endpoint> endpoints) {
+      List<Endpoint> endpoints,
+      int favourite) {
     this.loop = loop;
     this.routes = routes;
     this.nodes = nodes;
     this.retryPolicy = retryPolicy;
     this.endpoints = endpoints.stream().map(Endpoint::toString).toList();
-    this.favourite = System.identityHashCode(this);
+    this.favourite = favourite;
   }
 
   void start(WatchRun run) {

@@ -101,9 +101,8 @@ final class FakeCluster implements AutoCloseable {
   }
 
   KvClient client(KvClientBuilder builder, LongSupplier nanoTime) {
-    SystemSources sources =
-        new SystemSources(nanoTime, new Random(1), SystemSources.create().sessionIds());
-    return new KvClient(ClientCore.start(builder.options(), sources));
+    ClientRuntime runtime = ClientRuntime.system(nanoTime, new Random(1));
+    return new KvClient(ClientCore.start(builder.options(), runtime));
   }
 
   FakeNode node(String id) {

@@ -1,0 +1,154 @@
+package io.silkkv.client;
+
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+
+/**
+ * Follows the {@link RetryPolicy} after a failed attempt: corrects the route or the session, and
+ * has the call sent again or ended. Confined to the I/O thread.
+ */
+final class Retries {
+  /** What the dispatcher does for it. */
+  interface Calls {
+    /** The client's clock, in nanoseconds. */
+    long now();
+
+    /** Sends a call again. */
+    void dispatch(Operation<?> operation);
+
+    /** Ends a call, unless it has ended. */
+    void finish(Operation<?> operation, Runnable completion);
+
+    /** Ends a call that cannot be sent before its deadline. */
+    void expire(Operation<?> operation);
+
+    /** Fails a call with a node's error, unless smaller calls can replace it. */
+    void refuse(Operation<?> operation, ErrorDetail failure);
+  }
+
+  private final Calls calls;
+  private final ClientLoop loop;
+  private final RouteCache routes;
+  private final WriteSessions sessions;
+  private final RetryPolicy retryPolicy;
+
+  Retries(
+      Calls calls,
+      ClientLoop loop,
+      RouteCache routes,
+      WriteSessions sessions,
+      RetryPolicy retryPolicy) {
+    this.calls = calls;
+    this.loop = loop;
+    this.routes = routes;
+    this.sessions = sessions;
+    this.retryPolicy = retryPolicy;
+  }
+
+  /** Ends a call's present attempt, and takes the call's next step. */
+  void after(Attempt attempt, ErrorDetail failure) {
+    Operation<?> operation = attempt.operation();
+    ShardMap map = routes.map();
+    operation.endAttempt();
+    if (operation.isObsolete() || map == null) {
+      calls.finish(operation, () -> {});
+      return;
+    }
+    RetryPolicy.Advice advice = RetryPolicy.advice(failure.getReason());
+    // A session that is gone tells nothing new about a write.
+    boolean unclear =
+        failure.getApplied() != Applied.NEVER && advice != RetryPolicy.Advice.NEW_SESSION;
+    operation.failed(failure, unclear);
+    if (!unclear && operation instanceof WriteOperation<?> write && write.ticket() != null) {
+      write.ticket().settle();
+    }
+    switch (advice) {
+      case FAIL -> calls.refuse(operation, failure);
+      case NEW_ROUTE -> reroute(operation, attempt, map, failure);
+      case OTHER_NODE -> {
+        if (attempt.isAbandoned()) {
+          // A late leader still leads. Other nodes would only forward its calls to it.
+          routes.refresh();
+        } else {
+          routes.suspect(attempt.nodeId());
+        }
+        operation.avoid(attempt.nodeId());
+        retry(operation, failure);
+      }
+      case SECOND_OPINION -> {
+        if (2 * operation.deniedBy(attempt.nodeId()) > attempt.shard().replicas().size()) {
+          calls.refuse(operation, failure);
+        } else {
+          retry(operation, failure);
+        }
+      }
+      case OTHER_REPLICA -> {
+        operation.staleNodes().add(attempt.nodeId());
+        operation.avoid(null);
+        retry(operation, failure);
+      }
+      case LATER -> {
+        if (failure.getReason() == Reason.NO_LEADER) {
+          // The node may be cut off from those that know one.
+          routes.refresh();
+        }
+        operation.avoid(null);
+        retry(operation, failure);
+      }
+      case NEW_SESSION -> renewSession(operation, failure);
+    }
+  }
+
+  private void reroute(Operation<?> operation, Attempt attempt, ShardMap map, ErrorDetail failure) {
+    // All calls in flight are refused together, and the first refusal heals the map for the rest.
+    boolean healed =
+        !operation.target(map).equals(attempt.shard()) || routes.heal(attempt.shard(), failure);
+    boolean wrongNode = !healed && failure.getReason() != Reason.STALE_EPOCH;
+    operation.avoid(wrongNode ? attempt.nodeId() : null);
+    if (!healed && failure.getReason() != Reason.NOT_LEADER) {
+      long delay = retryPolicy.delayNanos(operation, failure);
+      later(operation, failure, delay, () -> routes.await(operation));
+      return;
+    }
+    if (!healed) {
+      routes.refresh();
+    }
+    retry(operation, failure);
+  }
+
+  /**
+   * When no attempt before may have applied the write, it starts over under a new session; else
+   * only the application can tell whether to repeat it.
+   */
+  private void renewSession(Operation<?> operation, ErrorDetail failure) {
+    if (operation instanceof WriteOperation<?> write && !operation.maybeApplied()) {
+      WriteSessions.Ticket ticket = write.ticket();
+      if (ticket != null && write.renewTicket()) {
+        sessions.expire(ticket);
+        sessions.finish(ticket);
+        retry(operation, failure);
+        return;
+      }
+    }
+    calls.refuse(operation, failure);
+  }
+
+  private void retry(Operation<?> operation, ErrorDetail failure) {
+    long delay = retryPolicy.delayNanos(operation, failure);
+    later(operation, failure, delay, () -> calls.dispatch(operation));
+  }
+
+  private void later(Operation<?> operation, ErrorDetail failure, long delayNanos, Runnable next) {
+    operation.blocked(failure);
+    if (delayNanos == 0) {
+      // Not from here: a caller may be in the middle of a list of failures.
+      loop.execute(next);
+    } else if (delayNanos >= operation.deadlineNanos() - calls.now()) {
+      calls.expire(operation);
+    } else {
+      loop.schedule(next, delayNanos);
+    }
+  }
+}

@@ -8,8 +8,9 @@ import io.silkkv.raftsm.ReplicaServerOptions;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.log.LogDamagedException;
 import io.silkkv.raftsm.ratis.log.Votes;
-import io.silkkv.raftsm.ratis.transport.PeerAddresses;
+import io.silkkv.raftsm.ratis.transport.PeerConnections;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
+import io.silkkv.raftsm.ratis.transport.RatisMember;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transport.ReplicationMeter;
@@ -143,6 +144,7 @@ public final class RaftHost implements AutoCloseable {
       StateMachine.Registry machines,
       ReplicaListener listener)
       throws IOException {
+    RatisMember.checkAll();
     checkPort(options.raftHost(), options.raftPort());
     keepLibraryFromExiting();
     Files.createDirectories(options.raftDirectory());
@@ -295,7 +297,7 @@ public final class RaftHost implements AutoCloseable {
   }
 
   public void introduce(List<PeerSpec> peers) {
-    PeerAddresses.set(server, peers(peers));
+    PeerConnections.of(server).setAddresses(peers(peers));
   }
 
   private int groupCount() {

@@ -13,6 +13,6 @@ public final class CacheEviction {
 
   /** For a log that is about to close. The caller must not hold its lock. */
   public static void stop(RaftLog log) {
-    ((AwaitToRun) PrivateField.of(log, "cacheEviction").get()).close();
+    ((AwaitToRun) RatisMember.EVICTION_THREAD.get(log)).close();
   }
 }

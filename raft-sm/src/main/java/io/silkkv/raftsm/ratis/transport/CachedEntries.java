@@ -18,7 +18,7 @@ public final class CachedEntries {
   private static final int PERIOD_TICKS = 10;
 
   private final RaftServer.Division division;
-  private final PrivateField openSegment;
+  private final Object cache;
   private int ticks;
 
   /** Entries up to this index are never evicted again, so that a reader loads their file once. */
@@ -29,8 +29,7 @@ public final class CachedEntries {
 
   public CachedEntries(RaftServer.Division division) {
     this.division = division;
-    this.openSegment =
-        PrivateField.of(PrivateField.of(division.getRaftLog(), "cache").get(), "openSegment");
+    this.cache = RatisMember.LOG_CACHE.get(division.getRaftLog());
   }
 
   /** Call it every 100 ms, except while a replay is expected. Never waits. */
@@ -39,7 +38,7 @@ public final class CachedEntries {
     if (ticks != 0) {
       return;
     }
-    Object segment = openSegment.get();
+    Object segment = RatisMember.OPEN_SEGMENT.get(cache);
     if (segment != null && due > evicted) {
       evictFrom(segment);
       evicted = due;
@@ -60,8 +59,8 @@ public final class CachedEntries {
   }
 
   private void evictFrom(Object segment) {
-    Map<?, ?> entries = (Map<?, ?>) PrivateField.of(segment, "entryCache").get();
-    AtomicLong bytes = (AtomicLong) PrivateField.of(segment, "totalCacheSize").get();
+    Map<?, ?> entries = (Map<?, ?>) RatisMember.CACHED_ENTRIES.get(segment);
+    AtomicLong bytes = (AtomicLong) RatisMember.CACHED_BYTES.get(segment);
     entries.forEach(
         (key, value) -> {
           LogEntryProto entry = (LogEntryProto) value;

@@ -35,10 +35,16 @@ final class CandidateServices implements GrpcServices {
 
   private final GrpcServicesImpl grpc;
   private final RaftTransport transport;
+  private final PeerConnections connections;
 
   CandidateServices(GrpcServicesImpl grpc, RaftTransport transport) {
     this.grpc = grpc;
     this.transport = transport;
+    this.connections = new PeerConnections(grpc);
+  }
+
+  PeerConnections connections() {
+    return connections;
   }
 
   /** The library's own services of a server that was built with {@link SilkGrpcFactory}. */

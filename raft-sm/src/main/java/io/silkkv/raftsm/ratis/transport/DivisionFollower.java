@@ -1,15 +1,12 @@
 package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.consensus.LeaderWatch;
-import io.silkkv.router.SuppressForbidden;
-import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,10 +33,10 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
       synchronized (division) {
         if (isIdleFollower(division) && due.getAsBoolean()) {
           LOG.info("{}: its leader has hung up, so it stands for election", division.getMemberId());
-          var unused = call(division, "changeToCandidate", boolean.class, false);
+          var unused = RatisMember.BECOME_CANDIDATE.call(division, false);
         }
       }
-    } catch (ReflectiveOperationException | LinkageError failure) {
+    } catch (ReflectiveOperationException failure) {
       LOG.warn("{}: its election waits for the timeout", division.getMemberId(), failure);
     }
   }
@@ -47,18 +44,9 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
   /** All that Ratis' timer asks but the time; above all, that no append is under way. */
   private static boolean isIdleFollower(RaftServer.Division division)
       throws ReflectiveOperationException {
-    Object role = PrivateField.of(division, "role").get();
-    Object state = ((AtomicReference<?>) PrivateField.of(role, "followerState").get()).get();
+    Object role = RatisMember.ROLE.get(division);
+    Object state = ((AtomicReference<?>) RatisMember.FOLLOWER_STATE.get(role)).get();
     return state != null
-        && Boolean.TRUE.equals(
-            call(state, "roleChangeChecking", TimeDuration.class, TimeDuration.ZERO));
-  }
-
-  @SuppressForbidden(reason = "Ratis offers no other way")
-  private static @Nullable Object call(Object owner, String name, Class<?> type, Object argument)
-      throws ReflectiveOperationException {
-    Method method = owner.getClass().getDeclaredMethod(name, type);
-    method.setAccessible(true);
-    return method.invoke(owner, argument);
+        && Boolean.TRUE.equals(RatisMember.IS_ELECTION_DUE.call(state, TimeDuration.ZERO));
   }
 }

@@ -14,8 +14,6 @@ import org.apache.ratis.server.raftlog.RaftLog;
  * monitor is a leaf.
  */
 public final class Probation {
-  private static final String GAP = "stagingCatchupGap";
-
   @GuardedBy("this")
   private boolean lasts;
 
@@ -56,12 +54,11 @@ public final class Probation {
       follower.setAttemptedToInstallSnapshot();
       follower.setNextIndex(index + 1);
     }
-    PrivateField gap = PrivateField.of(leader, GAP);
     int usual = RaftServerConfigKeys.stagingCatchupGap(server.getRaftServer().getProperties());
-    gap.set(lasts ? Integer.MIN_VALUE : usual);
+    RatisMember.CATCH_UP_GAP.set(leader, lasts ? Integer.MIN_VALUE : usual);
     release =
         () -> {
-          gap.set(usual);
+          RatisMember.CATCH_UP_GAP.set(leader, usual);
           wake.run();
         };
   }

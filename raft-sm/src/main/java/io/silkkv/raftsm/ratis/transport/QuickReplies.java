@@ -1,11 +1,9 @@
 package io.silkkv.raftsm.ratis.transport;
 
-import java.io.IOException;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
@@ -14,9 +12,6 @@ import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwarding
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
-import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
-import org.apache.ratis.util.PeerProxyMap;
-import org.apache.ratis.util.function.CheckedFunction;
 
 /**
  * Lets a leader count a follower's acknowledgement on the event loop. A refusal may wait for the
@@ -38,21 +33,6 @@ final class QuickReplies implements ClientInterceptor {
     this.lease = lease;
     this.readsWait = readsWait;
     this.pool = pool;
-  }
-
-  /** Intercepts all connections that Ratis makes from now on. Call it before the server starts. */
-  void install(PeerProxyMap<?> proxies) {
-    PrivateField factory = PrivateField.of(proxies, "createProxy");
-    @SuppressWarnings("unchecked") // The declared type of that field.
-    var plain = (CheckedFunction<RaftPeer, ?, IOException>) factory.get();
-    CheckedFunction<RaftPeer, Object, IOException> intercepted =
-        peer -> {
-          Object client = plain.apply(peer);
-          PrivateField stub = PrivateField.of(client, "asyncStub");
-          stub.set(((AbstractStub<?>) stub.get()).withInterceptors(this));
-          return client;
-        };
-    factory.set(intercepted);
   }
 
   @Override

@@ -212,8 +212,7 @@ public final class RaftTransport {
   /** Tells which server the parameters were used for. Call it before the server starts. */
   public void attach(RaftServer raftServer) {
     server = raftServer;
-    new QuickReplies(this::readsWait, lease, streams)
-        .install(CandidateServices.grpc(raftServer).getProxies());
+    PeerConnections.of(raftServer).install(new QuickReplies(this::readsWait, lease, streams));
   }
 
   /** The gate of a group; created when it is asked for the first time. */

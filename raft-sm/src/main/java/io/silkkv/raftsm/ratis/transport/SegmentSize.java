@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import java.util.function.LongConsumer;
 import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
@@ -17,18 +18,20 @@ public final class SegmentSize {
   /** The mean size is taken over so many entries. */
   private static final int SAMPLE = 256;
 
-  private final PrivateField field;
+  private final LongConsumer resize;
   private final long mostBytes;
   private long index = -1;
   private long bytes;
 
   public SegmentSize(RaftLog log) {
-    this(PrivateField.of(log, "segmentMaxSize"));
+    this(
+        (Long) RatisMember.SEGMENT_BYTES.get(log),
+        size -> RatisMember.SEGMENT_BYTES.set(log, size));
   }
 
-  SegmentSize(PrivateField field) {
-    this.field = field;
-    this.mostBytes = (Long) field.get();
+  SegmentSize(long mostBytes, LongConsumer resize) {
+    this.resize = resize;
+    this.mostBytes = mostBytes;
   }
 
   /** Takes note of how far the log is applied, and of the bytes of its entries so far. */
@@ -40,7 +43,7 @@ public final class SegmentSize {
     // Without bytes, the index has moved by a start or a checkpoint.
     if (index >= 0 && appliedBytes > bytes) {
       long mean = (appliedBytes - bytes) / entries + FRAME_BYTES;
-      field.set(Math.min(mostBytes, mostBytes * mean / LEAST_ENTRY_BYTES));
+      resize.accept(Math.min(mostBytes, mostBytes * mean / LEAST_ENTRY_BYTES));
     }
     index = appliedIndex;
     bytes = appliedBytes;

@@ -25,8 +25,8 @@ final class TransferTimer implements TimeoutExecutor {
 
   /** Takes the place of Ratis' timer. May be repeated. */
   void install(RaftServer.Division division) {
-    Object transfers = PrivateField.of(division, "transferLeadership").get();
-    PrivateField.of(transfers, "scheduler").set(this);
+    Object transfers = RatisMember.TRANSFERS.get(division);
+    RatisMember.TRANSFER_TIMER.set(transfers, this);
   }
 
   @Override

@@ -8,7 +8,7 @@ class SegmentSizeTest {
   private static final long USUAL = 8 << 20;
 
   private long segmentBytes = USUAL;
-  private final SegmentSize size = new SegmentSize(PrivateField.of(this, "segmentBytes"));
+  private final SegmentSize size = new SegmentSize(USUAL, bytes -> segmentBytes = bytes);
 
   @Test
   void aSegmentHasNoMoreSmallEntriesThanItWouldHaveOf512Bytes() {

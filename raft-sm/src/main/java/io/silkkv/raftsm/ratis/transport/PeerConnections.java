@@ -1,0 +1,68 @@
+package io.silkkv.raftsm.ratis.transport;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
+import org.apache.ratis.util.PeerProxyMap;
+import org.apache.ratis.util.function.CheckedFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides where a server connects to, and intercepts its calls. Ratis keeps the first address that
+ * it sees of a peer, even through a change of members, and has no call that replaces it.
+ * Thread-safe.
+ */
+public final class PeerConnections {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
+
+  private final GrpcServicesImpl grpc;
+
+  /** Each peer that Ratis knows, with the address of its next connection. */
+  private final Map<RaftPeerId, RaftPeer> current = new ConcurrentHashMap<>();
+
+  PeerConnections(GrpcServicesImpl grpc) {
+    this.grpc = grpc;
+  }
+
+  /** Those of a server that was built with {@link SilkGrpcFactory}. */
+  public static PeerConnections of(RaftServer server) {
+    return ((CandidateServices) server.getServerRpc()).connections();
+  }
+
+  /** Takes over all connections that Ratis makes from now on. Call it before the server starts. */
+  void install(ClientInterceptor interceptor) {
+    PeerProxyMap<?> proxies = grpc.getProxies();
+    @SuppressWarnings("unchecked") // The declared type of that field.
+    var plain = (CheckedFunction<RaftPeer, ?, IOException>) RatisMember.CONNECTOR.get(proxies);
+    CheckedFunction<RaftPeer, Object, IOException> connector =
+        firstSeen -> {
+          RaftPeer peer = current.computeIfAbsent(firstSeen.getId(), id -> firstSeen);
+          Object client = plain.apply(peer);
+          var stub = (AbstractStub<?>) RatisMember.ASYNC_STUB.get(client);
+          RatisMember.ASYNC_STUB.set(client, stub.withInterceptors(interceptor));
+          return client;
+        };
+    RatisMember.CONNECTOR.set(proxies, connector);
+  }
+
+  /** Closes the connections to old addresses, which may take seconds. */
+  public void setAddresses(List<RaftPeer> peers) {
+    PeerProxyMap<?> proxies = grpc.getProxies();
+    proxies.addRaftPeers(peers);
+    for (RaftPeer peer : peers) {
+      RaftPeer before = current.put(peer.getId(), peer);
+      if (before != null && !peer.getAddress().equals(before.getAddress())) {
+        LOG.info("peer {} is at {} now", peer.getId(), peer.getAddress());
+        proxies.resetProxy(peer.getId());
+      }
+    }
+  }
+}

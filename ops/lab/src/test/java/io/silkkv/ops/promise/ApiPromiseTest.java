@@ -20,13 +20,14 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 class ApiPromiseTest {
   @Test
   void javaClasses() throws IOException {
-    assertKept("java.txt", JavaApi.facts());
+    assertClassesKept(
+        "java.txt", "io.silkkv.client", "io.silkkv.router", "io.silkkv.engine", "io.silkkv.raftsm");
   }
 
   @Test
   @DisabledIfSystemProperty(named = "no-release", matches = ".*", disabledReason = "not built")
   void testKit() throws IOException {
-    assertKept("testkit.txt", JavaApi.factsOf("io.silkkv.testkit"));
+    assertClassesKept("testkit.txt", "io.silkkv.testkit");
   }
 
   @Test
@@ -48,6 +49,10 @@ class ApiPromiseTest {
   @Test
   void settings() throws IOException {
     assertKept("settings.txt", Stream.of(Setting.values()).map(Setting::key));
+  }
+
+  private static void assertClassesKept(String name, String... packages) throws IOException {
+    assertKept(name, new JavaApi(Path.of("../api", name)).factsOf(packages));
   }
 
   private static void assertKept(String name, Stream<String> facts) throws IOException {

@@ -3,54 +3,63 @@ package io.silkkv.ops.promise;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a program may rely on in the classes that the modules' READMEs offer. */
+/**
+ * What a program may rely on in the offered classes. A class is offered, with its nested classes,
+ * when its list in {@code ops/api} names it. To offer another, add the line {@code NAME: class} or
+ * {@code NAME: interface}, and record the rest.
+ */
 final class JavaApi {
-  private static final Pattern OFFERED =
-      Pattern.compile(
-          """
-          io\\.silkkv\\.(
-              (client | testkit | router | engine | engine\\.api)\\.\\w+
-            | engine\\.io\\.(\\w*FileSystem | ReadableFile | WritableFile | DirectIo | IoClass | IoCounters)
-            | raftsm\\.(ReplicaServer\\w* | ShardReplica | ReplicaListener | ReplicaEvent | \\w+Spec | \\w+Options)
-            | raftsm\\.command\\.(Command | CommandResult | Condition | SessionStamp | RosterChange | Split)
-            | raftsm\\.(GroupReplica | ReleasedShard)
-          )(\\$.*)?
-          """,
-          Pattern.COMMENTS);
+  /** Applications import these packages, so none of their public classes may go unlisted. */
+  private static final Pattern FOR_APPLICATIONS =
+      Pattern.compile("io\\.silkkv\\.(client|testkit)\\..*");
 
   /** Public only because a record shows its component and its interfaces. */
   private static final Pattern INTERNAL =
       Pattern.compile(
           "^engine\\.EngineOptions: (is engine\\.compaction|.*Map<engine\\.EngineOption)");
 
-  private JavaApi() {}
+  /** Names of top-level classes. */
+  private final Set<String> listed;
 
-  static Stream<String> facts() {
-    return factsOf("io.silkkv.client", "io.silkkv.router", "io.silkkv.engine", "io.silkkv.raftsm");
+  JavaApi(Path list) throws IOException {
+    listed =
+        Files.readAllLines(list).stream()
+            .map(fact -> "io.silkkv." + fact.replaceFirst("[$:].*", ""))
+            .collect(Collectors.toSet());
   }
 
-  static Stream<String> factsOf(String... packages) {
+  private boolean isOffered(String className) {
+    return listed.contains(className.replaceFirst("\\$.*", ""))
+        || FOR_APPLICATIONS.matcher(className).matches();
+  }
+
+  Stream<String> factsOf(String... packages) {
     return new ClassFileImporter()
             .withImportOption(new ImportOption.DoNotIncludeTests())
             .withImportOption(location -> !location.contains("-tests.jar"))
             .importPackages(packages)
             .stream()
-            .filter(type -> OFFERED.matcher(type.getName()).matches())
+            .filter(type -> isOffered(type.getName()))
             .<Class<?>>map(JavaClass::reflect)
             .filter(JavaApi::isVisible)
-            .flatMap(JavaApi::facts);
+            .flatMap(this::facts);
   }
 
-  private static Stream<String> facts(Class<?> type) {
+  private Stream<String> facts(Class<?> type) {
     List<String> facts = new ArrayList<>();
     facts.add(type.isInterface() ? "interface" : "class");
     Stream.concat(
@@ -77,10 +86,10 @@ final class JavaApi {
   }
 
   /** A method that moves into an interface is still there for its callers. */
-  private static Stream<String> inheritedDefaults(Class<?> type) {
+  private Stream<String> inheritedDefaults(Class<?> type) {
     return Stream.of(type.getMethods())
         .filter(method -> method.isDefault() && !method.isSynthetic())
-        .filter(method -> OFFERED.matcher(method.getDeclaringClass().getName()).matches())
+        .filter(method -> isOffered(method.getDeclaringClass().getName()))
         .map(
             method ->
                 method.toGenericString().replace(method.getDeclaringClass().getName() + ".", ""));

@@ -155,11 +155,6 @@ public final class StatusSnapshot {
         said.getHarmSeconds());
   }
 
-  /** Nodes that can take a new replica. */
-  Set<String> withRoom() {
-    return nodes(status -> !status.getDisk().getFull());
-  }
-
   /** Whether every node that answered understands a withdrawal; older ones would go on changing. */
   public boolean allowsWithdrawal() {
     return nodes(status -> status.getSupportedFeatureLevel() == 0).isEmpty();

@@ -183,12 +183,6 @@ final class Round {
     return map.atRest(shard.shardId()) && !isReserved(shard.groupNumber()) && canFinish(shard);
   }
 
-  /** Unlike a split, a merge rewrites tables on all nodes of the shard. */
-  boolean canMerge(Shard shard) {
-    return canSplit(shard)
-        && shard.replicas().stream().noneMatch(r -> nodes.says(r.nodeId(), NodeFigures::full));
-  }
-
   Plan finish() {
     return new Plan(map, steps, notes, alarms, watch.memory());
   }

@@ -10,15 +10,17 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
+import io.silkkv.ops.base.Units;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -118,7 +120,11 @@ final class CatalogCommands {
       description = "Deletes old backups, and the files that no other backup needs.",
       mixinStandardHelpOptions = true)
   private static final class Prune implements Callable<Integer> {
-    private static final Pattern AGE = Pattern.compile("([0-9]{1,6})([hdw])");
+    /** Who writes 6m may mean months, and would lose all backups but the newest. */
+    private static final Pattern MAYBE_MONTHS = Pattern.compile("(?i)[^a-z]*m\\s*");
+
+    /** Older than any backup, and within what a date can hold. */
+    private static final long LONGEST_AGE_SECONDS = TimeUnit.DAYS.toSeconds(10_000_000);
 
     private final Console console;
     @Mixin private Destination destination = new Destination();
@@ -174,17 +180,11 @@ final class CatalogCommands {
 
     private Retention retention() {
       int last = 1;
-      long hours = 0;
+      long seconds = 0;
       for (String rule : keep) {
-        Matcher age = AGE.matcher(rule);
-        if (age.matches()) {
-          int unit =
-              switch (age.group(2)) {
-                case "h" -> 1;
-                case "d" -> 24;
-                default -> 7 * 24;
-              };
-          hours = Math.max(hours, Long.parseLong(age.group(1)) * unit);
+        OptionalLong age = Units.duration(rule, TimeUnit.SECONDS);
+        if (age.isPresent() && !MAYBE_MONTHS.matcher(rule).matches()) {
+          seconds = Math.max(seconds, Math.min(age.getAsLong(), LONGEST_AGE_SECONDS));
         } else if (rule.matches("[1-9][0-9]{0,8}")) {
           last = Math.max(last, Integer.parseInt(rule));
         } else {
@@ -193,7 +193,7 @@ final class CatalogCommands {
               "--keep '" + rule + "' must be a count from 1, or an age such as 12h, 30d or 8w");
         }
       }
-      return new Retention(last, Duration.ofHours(hours));
+      return new Retention(last, Duration.ofSeconds(seconds));
     }
   }
 }

@@ -5,6 +5,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.certs.CertificateDirectory;
 import io.silkkv.ops.certs.CertificateDirectory.State;
 import io.silkkv.ops.certs.Subject;
@@ -54,6 +55,7 @@ final class CertsCommand {
     @Option(
         names = "--days",
         paramLabel = "N",
+        converter = Units.Days.class,
         description =
             "Days of validity (default: "
                 + CertificateDirectory.CA_DAYS

@@ -9,6 +9,7 @@ import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.router.tls.CredentialFileException;
 import java.time.Duration;
@@ -45,6 +46,7 @@ final class Cluster {
   @Option(
       names = "--deadline",
       paramLabel = "SECONDS",
+      converter = Units.Seconds.class,
       description =
           "How long a call may take with all its attempts (default: 5, resp: 10, load: 60).")
   private double deadlineSeconds;

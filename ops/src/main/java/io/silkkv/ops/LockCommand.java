@@ -8,6 +8,7 @@ import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,6 +66,7 @@ final class LockCommand implements Callable<Integer> {
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
+      converter = Units.Seconds.class,
       description = "How long to wait for the lock; 0 tries once (default: no limit).")
   private double waitSeconds = Double.POSITIVE_INFINITY;
 

@@ -7,6 +7,7 @@ import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.router.KvErrors;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -27,6 +28,7 @@ final class MemberOptions {
   @Option(
       names = "--wait",
       paramLabel = "SECONDS",
+      converter = Units.LongSeconds.class,
       description =
           "How long to wait until the data has moved (default: 600); 0 returns as soon as the change"
               + " is decided.")

@@ -4,14 +4,15 @@ import io.silkkv.client.KvClient;
 import io.silkkv.client.ReadMode;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
 
 /** How fresh reads of a command are. */
 final class ReadArguments {
-  private static final Pattern STALE = Pattern.compile("stale:([0-9]{1,7})(ms|s)");
+  private static final String STALE = "stale:";
 
   @Option(
       names = "--read",
@@ -29,13 +30,11 @@ final class ReadArguments {
   }
 
   private static ReadMode parse(String mode) {
-    Matcher stale = STALE.matcher(mode);
-    if (stale.matches()) {
-      long age = Long.parseLong(stale.group(1));
-      Duration maxAge =
-          stale.group(2).equals("s") ? Duration.ofSeconds(age) : Duration.ofMillis(age);
+    String age = mode.startsWith(STALE) ? mode.substring(STALE.length()) : "";
+    OptionalLong millis = Units.duration(age, TimeUnit.MILLISECONDS);
+    if (millis.isPresent()) {
       try {
-        return ReadMode.stale(maxAge);
+        return ReadMode.stale(Duration.ofMillis(millis.getAsLong()));
       } catch (IllegalArgumentException e) {
         throw new OpsException(ExitCode.BAD_INPUT, "--read " + mode + ": " + e.getMessage(), e);
       }

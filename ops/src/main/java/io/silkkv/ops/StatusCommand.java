@@ -5,6 +5,7 @@ import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.status.ClusterStatus;
 import io.silkkv.ops.status.PlacementText;
 import io.silkkv.ops.status.StatusJson;
@@ -56,6 +57,7 @@ final class StatusCommand implements Callable<Integer> {
   @Option(
       names = "--interval",
       paramLabel = "SECONDS",
+      converter = Units.Seconds.class,
       defaultValue = "1",
       description = "Time between two updates of --watch (default ${DEFAULT-VALUE}).")
   private double interval;

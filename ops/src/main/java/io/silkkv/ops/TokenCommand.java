@@ -5,6 +5,7 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.base.UserFiles;
 import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.CreateTokenResponse;
@@ -16,9 +17,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +31,6 @@ import picocli.CommandLine.Parameters;
     description = "Manages the tokens of users.",
     mixinStandardHelpOptions = true)
 final class TokenCommand {
-  private static final Pattern TTL = Pattern.compile("([1-9][0-9]{0,8})([smhd])");
   private static final Duration LONGEST_TTL = Duration.ofDays(3650);
 
   private final Console console;
@@ -93,12 +92,9 @@ final class TokenCommand {
   }
 
   private static int seconds(String ttl) {
-    Matcher parts = TTL.matcher(ttl);
-    if (parts.matches()) {
-      Duration time = Duration.parse((parts.group(2).equals("d") ? "P" : "PT") + ttl);
-      if (time.compareTo(LONGEST_TTL) <= 0) {
-        return (int) time.toSeconds();
-      }
+    long seconds = Units.duration(ttl, TimeUnit.SECONDS).orElse(0);
+    if (seconds > 0 && seconds <= LONGEST_TTL.toSeconds()) {
+      return (int) seconds;
     }
     throw new OpsException(
         ExitCode.BAD_INPUT,

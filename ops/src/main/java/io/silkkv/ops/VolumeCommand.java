@@ -1,5 +1,6 @@
 package io.silkkv.ops;
 
+import io.silkkv.ops.base.Units;
 import io.silkkv.node.Volume;
 import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.node.storage.DataVolumes;
@@ -121,6 +122,7 @@ final class VolumeCommand implements Runnable {
     @Option(
         names = "--millis",
         paramLabel = "N",
+      converter = Units.Millis.class,
         defaultValue = "2000",
         description =
             "How long each of the three parts takes: writes, reads, both (default"

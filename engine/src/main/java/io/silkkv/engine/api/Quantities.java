@@ -2,6 +2,7 @@ package io.silkkv.engine.api;
 
 import java.math.BigDecimal;
 import java.math.RoundingMode;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -9,14 +10,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the sizes, rates and durations of settings. Case and spaces around a number do not matter.
+ * Reads the sizes, rates and durations of settings and flags. Case and spaces around a number do
+ * not matter.
  *
  * <pre>
  * size     = number ["B" | prefix ["B" | "i" | "iB"]]
  * prefix   = "K" | "M" | "G" | "T"
  * rate     = size ["/s"]
  * duration = number | number unit {number unit}
- * unit     = "ns" | "us" | "ms" | "s" | "m" | "min" | "h" | "d"
+ * unit     = "ns" | "us" | "ms" | "s" | "m" | "min" | "h" | "d" | "w"
  * number   = ["+"] digits ["." digits]
  * </pre>
  *
@@ -28,19 +30,20 @@ public final class Quantities {
   private static final String NUMBER = "\\+?(\\d{1,40}(?:\\.\\d{1,40})?)\\s*";
   private static final Pattern PLAIN = Pattern.compile(NUMBER);
   private static final Pattern SIZE = Pattern.compile(NUMBER + "(?:b?|([kmgt])(i?b?))");
-  private static final Pattern RATE = Pattern.compile(SIZE.pattern() + "(?:/s)?");
+  private static final Pattern RATE = Pattern.compile(SIZE.pattern() + "\\s*(?:/s)?");
   private static final Pattern PERIOD = Pattern.compile(NUMBER + "([a-z]+)\\s*");
 
-  private static final Map<String, TimeUnit> TIME_UNITS =
+  private static final Map<String, Duration> TIME_UNITS =
       Map.of(
-          "ns", TimeUnit.NANOSECONDS,
-          "us", TimeUnit.MICROSECONDS,
-          "ms", TimeUnit.MILLISECONDS,
-          "s", TimeUnit.SECONDS,
-          "m", TimeUnit.MINUTES,
-          "min", TimeUnit.MINUTES,
-          "h", TimeUnit.HOURS,
-          "d", TimeUnit.DAYS);
+          "ns", Duration.ofNanos(1),
+          "us", Duration.ofNanos(1000),
+          "ms", Duration.ofMillis(1),
+          "s", Duration.ofSeconds(1),
+          "m", Duration.ofMinutes(1),
+          "min", Duration.ofMinutes(1),
+          "h", Duration.ofHours(1),
+          "d", Duration.ofDays(1),
+          "w", Duration.ofDays(7));
 
   private Quantities() {}
 
@@ -83,11 +86,11 @@ public final class Quantities {
     BigDecimal nanos = BigDecimal.ZERO;
     Matcher part = PERIOD.matcher(normalized);
     do {
-      TimeUnit given = part.lookingAt() ? TIME_UNITS.get(part.group(2)) : null;
+      Duration given = part.lookingAt() ? TIME_UNITS.get(part.group(2)) : null;
       if (given == null) {
         throw refused(text, "is not a duration; write " + units + ", or for example 10s or 1h30m");
       }
-      nanos = nanos.add(new BigDecimal(part.group(1)).multiply(new BigDecimal(given.toNanos(1))));
+      nanos = nanos.add(new BigDecimal(part.group(1)).multiply(new BigDecimal(given.toNanos())));
       part.region(part.end(), normalized.length());
     } while (part.regionStart() < normalized.length());
     return whole(text, nanos, unit.toNanos(1), units);

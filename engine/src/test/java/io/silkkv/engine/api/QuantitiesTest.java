@@ -38,6 +38,7 @@ class QuantitiesTest {
     "1h30m, 5400000",
     "2min, 120000",
     "1d, 86400000",
+    "1w, 604800000",
     "2000us, 2"
   })
   void durations(String text, long millis) {

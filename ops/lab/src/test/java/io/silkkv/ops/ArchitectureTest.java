@@ -1,5 +1,7 @@
 package io.silkkv.ops;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
+import io.silkkv.engine.api.Quantities;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
@@ -73,8 +75,8 @@ class ArchitectureTest {
           .and()
           .resideOutsideOfPackages(ENGINE_BENCH, ENGINE_COMMANDS, INGEST, RESTORE, "..chaos.backup")
           .should()
-          .dependOnClassesThat()
-          .resideInAPackage(ENGINE)
+          .dependOnClassesThat(
+              resideInAPackage(ENGINE).and(DescribedPredicate.not(equivalentTo(Quantities.class))))
           .allowEmptyShould(true);
 
   @ArchTest

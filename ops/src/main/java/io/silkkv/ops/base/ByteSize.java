@@ -1,40 +1,19 @@
 package io.silkkv.ops.base;
 
+import io.silkkv.engine.api.Quantities;
 import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/**
- * Sizes as people write them: {@code 2GB}, {@code 64MiB}, {@code 1024}. KB, MB and GB count in
- * thousands as disks do, KiB, MiB and GiB in 1024s as memory does. A rate is a size with {@code /s}
- * behind it, which may be left out.
- */
+/** Reads the sizes and rates of flags by the grammar of {@link Quantities}, and prints sizes. */
 public final class ByteSize {
-  private static final Pattern FORM =
-      Pattern.compile("\\s*(\\d+(?:\\.\\d+)?)\\s*([a-z]*)\\s*(/s)?\\s*", Pattern.CASE_INSENSITIVE);
-
-  private static final Map<String, Long> UNITS =
-      Map.of(
-          "",
-          1L,
-          "b",
-          1L,
-          "kb",
-          1_000L,
-          "mb",
-          1_000_000L,
-          "gb",
-          1_000_000_000L,
-          "kib",
-          1L << 10,
-          "mib",
-          1L << 20,
-          "gib",
-          1L << 30);
+  /**
+   * Unlike a setting, a flag may have a fraction of a byte, such as a rate that a script computed.
+   */
+  private static final Pattern FRACTIONAL_BYTES =
+      Pattern.compile("(?i)^\\s*\\d+\\.\\d+(?=[\\sb]*(/s\\s*)?$)");
 
   /** Sums of a few sizes still fit into a long. */
-  private static final double MOST_BYTES = 1e18;
+  private static final long MOST_BYTES = 1_000_000_000_000_000_000L;
 
   private ByteSize() {}
 
@@ -53,16 +32,20 @@ public final class ByteSize {
   }
 
   private static long parse(String name, String text, boolean rate) {
-    Matcher matcher = FORM.matcher(text);
-    Long unit = matcher.matches() ? UNITS.get(matcher.group(2).toLowerCase(Locale.ROOT)) : null;
-    if (unit == null || (matcher.group(3) != null && !rate)) {
+    String whole =
+        FRACTIONAL_BYTES
+            .matcher(text)
+            .replaceFirst(number -> Long.toString(Math.round(Double.parseDouble(number.group()))));
+    long bytes;
+    try {
+      bytes = rate ? Quantities.bytesPerSecond(whole) : Quantities.bytes(whole);
+    } catch (IllegalArgumentException e) {
       throw refused(name, text, rate);
     }
-    double bytes = Double.parseDouble(matcher.group(1)) * unit;
     if (bytes > MOST_BYTES) {
       throw refused(name, text, rate);
     }
-    return Math.round(bytes);
+    return bytes;
   }
 
   private static OpsException refused(String name, String text, boolean rate) {

@@ -15,6 +15,11 @@ class ByteSizeTest {
     "0, 0",
     "1024, 1024",
     "7b, 7",
+    "7.5, 8",
+    "7.25 B, 7",
+    "2g, 2147483648",
+    "64Mi, 67108864",
+    "1TB, 1000000000000",
     "2GB, 2000000000",
     "64MiB, 67108864",
     "64 mib, 67108864",
@@ -27,6 +32,7 @@ class ByteSizeTest {
 
   @Test
   void aRateMaySaySo() {
+    assertThat(ByteSize.parseRate("--x", "1000.4 B /s")).isEqualTo(1000);
     assertThat(ByteSize.parseRate("--x", "200MB/s")).isEqualTo(200_000_000);
     assertThat(ByteSize.parseRate("--x", "200MB")).isEqualTo(200_000_000);
   }

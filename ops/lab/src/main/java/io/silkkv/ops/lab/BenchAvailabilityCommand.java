@@ -1,6 +1,7 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.availability.AvailabilityBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
 import io.silkkv.ops.bench.frame.Benchmark;
@@ -67,6 +68,7 @@ final class BenchAvailabilityCommand extends BenchmarkCommand {
   @Option(
       names = "--value",
       paramLabel = "BYTES",
+      converter = Units.Bytes.class,
       defaultValue = "1024",
       description = "Size of a value (default ${DEFAULT-VALUE}).")
   private int valueBytes;
@@ -81,6 +83,7 @@ final class BenchAvailabilityCommand extends BenchmarkCommand {
   @Option(
       names = "--warm-up-seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "45",
       description = "Load before anything happens (default ${DEFAULT-VALUE}).")
   private double warmUpSeconds;
@@ -88,6 +91,7 @@ final class BenchAvailabilityCommand extends BenchmarkCommand {
   @Option(
       names = "--calm-seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "3",
       description = "Load between two events (default ${DEFAULT-VALUE}).")
   private double calmSeconds;

@@ -2,6 +2,7 @@ package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.bulk.BulkBench;
 import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Flags;
@@ -47,6 +48,7 @@ final class BenchBulkCommand extends BenchmarkCommand {
   @Option(
       names = "--calm-seconds",
       paramLabel = "S",
+      converter = Units.WholeSeconds.class,
       description = "Live traffic alone, after the puts and at the end (default ${DEFAULT-VALUE}).")
   private int calmSeconds = 20;
 

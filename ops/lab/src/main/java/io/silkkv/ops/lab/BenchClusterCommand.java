@@ -1,5 +1,6 @@
 package io.silkkv.ops.lab;
 
+import io.silkkv.ops.base.Units;
 import static io.silkkv.ops.bench.frame.Flags.bad;
 import static io.silkkv.ops.bench.frame.Flags.within;
 
@@ -193,6 +194,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
   @Option(
       names = "--value",
       paramLabel = "BYTES",
+      converter = Units.Bytes.class,
       defaultValue = "1024",
       description = "Size of a value (default ${DEFAULT-VALUE}).")
   private int valueBytes;
@@ -224,6 +226,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
   @Option(
       names = "--seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "10",
       description = "Load per system, operation and round (default ${DEFAULT-VALUE}).")
   private double seconds;
@@ -231,6 +234,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
   @Option(
       names = "--warm-up-seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "45",
       description =
           "Load before, per system and operation, with the fewest calls under way and then the most;"

@@ -1,6 +1,7 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.transactions.TransactionBench;
@@ -37,6 +38,7 @@ final class BenchTransactionsCommand extends BenchmarkCommand {
   @Option(
       names = "--seconds",
       paramLabel = "S",
+      converter = Units.WholeSeconds.class,
       description = "Of each of a round's six phases (default ${DEFAULT-VALUE}).")
   private int seconds = 3;
 

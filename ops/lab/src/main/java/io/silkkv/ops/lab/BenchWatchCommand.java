@@ -1,6 +1,7 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.frame.Benchmark;
 import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.watch.WatchBench;
@@ -43,6 +44,7 @@ final class BenchWatchCommand extends BenchmarkCommand {
   @Option(
       names = "--seconds",
       paramLabel = "S",
+      converter = Units.WholeSeconds.class,
       description = "Of each phase (default ${DEFAULT-VALUE}).")
   private int seconds = 10;
 

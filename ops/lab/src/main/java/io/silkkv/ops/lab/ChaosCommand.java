@@ -1,5 +1,6 @@
 package io.silkkv.ops.lab;
 
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
@@ -89,6 +90,7 @@ final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--minutes",
       paramLabel = "N",
+      converter = Units.Minutes.class,
       defaultValue = "10",
       description = "How long faults strike (default 10).")
   private double minutes;
@@ -104,6 +106,7 @@ final class ChaosCommand implements Callable<Integer> {
   @Option(
       names = "--quiet",
       paramLabel = "SECONDS",
+      converter = Units.Seconds.class,
       defaultValue = "4",
       description = "Longest pause between two strikes (default 4).")
   private double quiet;

@@ -1,6 +1,7 @@
 package io.silkkv.ops.lab;
 
 import io.silkkv.ops.base.ByteSize;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.cluster.Fault;
 import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.cluster.Peaks;
@@ -81,10 +82,18 @@ final class PeakOptions {
       description = "Data that a workload reads and overwrites (default ${DEFAULT-VALUE}).")
   private String prefill = "";
 
-  @Option(names = "--peak-seconds", paramLabel = "S", description = "Length of a round's peak.")
+  @Option(
+      names = "--peak-seconds",
+      paramLabel = "S",
+      converter = Units.WholeSeconds.class,
+      description = "Length of a round's peak.")
   private @Nullable Integer peakSeconds;
 
-  @Option(names = "--valley-seconds", paramLabel = "S", description = "Length of its valley.")
+  @Option(
+      names = "--valley-seconds",
+      paramLabel = "S",
+      converter = Units.WholeSeconds.class,
+      description = "Length of its valley.")
   private @Nullable Integer valleySeconds;
 
   @Option(

@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.engine;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.load.Schedule;
 import java.util.List;
@@ -54,6 +55,7 @@ final class LoadOptions {
   @Option(
       names = "--seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "180",
       description = "Length of the measured phase (default ${DEFAULT-VALUE}).")
   private double seconds;
@@ -75,6 +77,7 @@ final class LoadOptions {
   @Option(
       names = "--warm-up-seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "15",
       description = "Load at the peak's rate before the measured phase (default ${DEFAULT-VALUE}).")
   private double warmUpSeconds;
@@ -82,6 +85,7 @@ final class LoadOptions {
   @Option(
       names = "--settle-seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "600",
       description =
           "Longest wait, before the measured phase, for the tree to settle (default"
@@ -91,6 +95,7 @@ final class LoadOptions {
   @Option(
       names = "--drain-seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "600",
       description =
           "Longest wait, after it, for the debt to be worked off (default ${DEFAULT-VALUE}).")
@@ -108,10 +113,18 @@ final class LoadOptions {
       description = "How keys are chosen: uniform, zipfian or latest.")
   private @Nullable String keys;
 
-  @Option(names = "--key", paramLabel = "BYTES", description = "Length of keys, 8 or more.")
+  @Option(
+      names = "--key",
+      paramLabel = "BYTES",
+      converter = Units.Bytes.class,
+      description = "Length of keys, 8 or more.")
   private @Nullable Integer keyBytes;
 
-  @Option(names = "--value", paramLabel = "BYTES", description = "Length of all values.")
+  @Option(
+      names = "--value",
+      paramLabel = "BYTES",
+      converter = Units.Bytes.class,
+      description = "Length of all values.")
   private @Nullable Integer valueBytes;
 
   @Option(
@@ -123,11 +136,16 @@ final class LoadOptions {
   @Option(
       names = "--peak-seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       split = ",",
       description = "Lengths of the peaks, one after the other.")
   private @Nullable List<Double> peakSeconds;
 
-  @Option(names = "--valley-seconds", paramLabel = "S", description = "Length of the valleys.")
+  @Option(
+      names = "--valley-seconds",
+      paramLabel = "S",
+      converter = Units.Seconds.class,
+      description = "Length of the valleys.")
   private @Nullable Double valleySeconds;
 
   @Option(

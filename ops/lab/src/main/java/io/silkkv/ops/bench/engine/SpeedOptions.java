@@ -1,6 +1,7 @@
 package io.silkkv.ops.bench.engine;
 
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.frame.Benchmark;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ public final class SpeedOptions {
   @Option(
       names = "--seconds",
       paramLabel = "S",
+      converter = Units.Seconds.class,
       defaultValue = "3",
       description = "Length of a turn that reads (default ${DEFAULT-VALUE}).")
   private double seconds;

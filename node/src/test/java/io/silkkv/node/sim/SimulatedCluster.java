@@ -3,6 +3,7 @@ package io.silkkv.node.sim;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
@@ -124,6 +125,11 @@ public final class SimulatedCluster {
   /** A connection from outside. */
   Channel to(SimulatedNode node) {
     return ports.connect(outside, node.name);
+  }
+
+  /** A connection from a client's own machine. */
+  public ManagedChannel connect(Host from, String address) {
+    return ports.connect(from, address);
   }
 
   /** Names the session of a new client. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.sim.ClusterSimulation;
 import io.silkkv.node.sim.ReshapeSimulation;
+import io.silkkv.ops.chaos.client.ClientSimulation;
 import io.silkkv.ops.chaos.txn.TransactionSimulation;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The simulation proves itself: it finds each known bug above Raft. Seeds are tried from 0 until
@@ -26,16 +28,17 @@ class SimulationSabotageIT {
 
   @TempDir private Path dir;
 
-  @Test
-  void oneSeedGivesOneTraceInEveryProcess() throws Exception {
+  @ParameterizedTest
+  @ValueSource(classes = {ClusterSimulation.class, ClientSimulation.class})
+  void oneSeedGivesOneTraceInEveryProcess(Class<?> simulation) throws Exception {
     String seed = Long.toString(Math.floorMod(Long.getLong("silkkv.seed", 0), 1L << 40));
 
-    String first = simulate(ClusterSimulation.class, List.of(), seed, "3", MINUTES);
+    String first = simulate(simulation, List.of(), seed, "3", minutes(simulation));
 
     assertThat(first).contains("findings=[]");
     // Also with other identity hashes.
     List<String> other = List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=0");
-    assertThat(simulate(ClusterSimulation.class, other, seed, "3", MINUTES)).isEqualTo(first);
+    assertThat(simulate(simulation, other, seed, "3", minutes(simulation))).isEqualTo(first);
   }
 
   @ParameterizedTest
@@ -81,6 +84,18 @@ class SimulationSabotageIT {
         .containsPattern(finding);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "writes-overtake, out of order|misses write",
+    "range-deletes-overtaken, misses write",
+    "no-fence, out of order|misses write",
+    "scan-ends-early, a scan misses write"
+  })
+  void findsASabotageThroughTheClient(String bug, String finding) throws Exception {
+    assertThat(search(ClientSimulation.class, ClientAgent.class, bug, "KILL"))
+        .containsPattern(finding);
+  }
+
   @Test
   void findsAParentThatFlushesPastASplitBeforeItsChild() throws Exception {
     assertThat(search(ReshapeSimulation.class, RegressionAgent.class, "parent-flushes-early", ""))
@@ -93,13 +108,11 @@ class SimulationSabotageIT {
     SabotagedLauncher.writeAgent(jar, agent);
     // Nothing else happens while an advice waits.
     var options = List.of("-javaagent:" + jar + "=" + argument, "-Dsilkkv.sabotage.polls=1");
-    return simulate(
-        simulation,
-        options,
-        "0",
-        "200",
-        simulation == ClusterSimulation.class ? MINUTES : "1",
-        strikes);
+    return simulate(simulation, options, "0", "200", minutes(simulation), strikes);
+  }
+
+  private static String minutes(Class<?> simulation) {
+    return simulation == ClusterSimulation.class ? MINUTES : "1";
   }
 
   private String simulate(Class<?> simulation, List<String> options, String... arguments)

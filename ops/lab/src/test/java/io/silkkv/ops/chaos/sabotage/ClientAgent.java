@@ -1,0 +1,73 @@
+package io.silkkv.ops.chaos.sabotage;
+
+import static net.bytebuddy.matcher.ElementMatchers.named;
+
+import io.silkkv.v1.ScanPage;
+import java.lang.instrument.Instrumentation;
+import net.bytebuddy.asm.Advice;
+import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
+
+/**
+ * Puts a bug into the client or the scans that it reads, as {@link SabotageAgent} does elsewhere.
+ */
+public final class ClientAgent {
+  private static final String ORDER = "io.silkkv.client.WriteOrder";
+
+  private ClientAgent() {}
+
+  /** Called by the JVM; the argument names the bug. */
+  public static void premain(String bug, Instrumentation instrumentation) {
+    switch (bug) {
+      case "writes-overtake" ->
+          SabotageAgent.change(instrumentation, ORDER, named("holdingUp"), NoWait.class);
+      case "range-deletes-overtaken" ->
+          SabotageAgent.change(instrumentation, ORDER, named("rangeHoldingUp"), NoWait.class);
+      case "no-fence" ->
+          SabotageAgent.change(instrumentation, ORDER, named("ended"), NoDoubt.class);
+      case "scan-ends-early" ->
+          SabotageAgent.change(
+              instrumentation,
+              "io.silkkv.node.rpc.ScanPath$PassingPage",
+              named("answer"),
+              EmptyPageEnds.class);
+      default -> throw new IllegalArgumentException(bug);
+    }
+  }
+
+  /** A write waits for no earlier one. */
+  public static final class NoWait {
+    private NoWait() {}
+
+    // What is assigned becomes the method's result.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodExit
+    static void exit(@Advice.Return(readOnly = false, typing = Typing.DYNAMIC) Object earlier) {
+      earlier = null;
+    }
+  }
+
+  /** A write with an unknown outcome counts as refused, and so is not fenced. */
+  public static final class NoDoubt {
+    private NoDoubt() {}
+
+    // What is assigned becomes the method's argument.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodEnter
+    static void enter(
+        @Advice.Argument(value = 1, readOnly = false, typing = Typing.DYNAMIC) Object doubt) {
+      doubt = null;
+    }
+  }
+
+  /** A page without entries ends its scan, though other shards follow. */
+  public static final class EmptyPageEnds {
+    private EmptyPageEnds() {}
+
+    // What is assigned becomes the method's argument.
+    @SuppressWarnings("UnusedVariable")
+    @Advice.OnMethodEnter
+    static void enter(@Advice.Argument(value = 0, readOnly = false) ScanPage page) {
+      page = page.getEntriesCount() == 0 ? ScanPage.getDefaultInstance() : page;
+    }
+  }
+}

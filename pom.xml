@@ -23,6 +23,7 @@
     <module>raft-sm</module>
     <module>client</module>
     <module>client/resp</module>
+    <module>client/cluster</module>
     <module>node</module>
     <module>ops</module>
     <module>ops/lab</module>
@@ -180,6 +181,11 @@
       <dependency>
         <groupId>io.silkkv</groupId>
         <artifactId>silkkv-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.silkkv</groupId>
+        <artifactId>silkkv-testkit-cluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

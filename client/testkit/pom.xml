@@ -27,6 +27,10 @@
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-sdk</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.silkkv</groupId>
+      <artifactId>silkkv-testkit-cluster</artifactId>
+    </dependency>
     <!-- The application chooses the versions of these two, and needs only the one that it uses. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
@@ -115,7 +119,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <configuration>
           <includeScope>runtime</includeScope>
-          <excludeArtifactIds>silkkv-sdk,silkkv-client</excludeArtifactIds>
+          <excludeArtifactIds>silkkv-sdk,silkkv-client,silkkv-testkit-cluster</excludeArtifactIds>
         </configuration>
         <executions>
           <execution>

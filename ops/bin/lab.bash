@@ -1,5 +1,13 @@
 # shellcheck shell=bash disable=SC2154  # the launcher sets what this reads
-# The launcher's part for the processes that benchmarks start: silkkv bench-worker ROLE.
+# The launcher's part for chaos, and for the processes that benchmarks start: silkkv bench-worker ROLE.
+
+# Adds Testcontainers. Unless the user says otherwise, it pulls no images of its own.
+container_settings() {
+  [[ -d "$dist/containers" ]] || fail "'chaos --containers' needs a source checkout; run it from one."
+  classpath="$classpath:$dist/containers/*"
+  export TESTCONTAINERS_RYUK_DISABLED="${TESTCONTAINERS_RYUK_DISABLED:-true}"
+  export TESTCONTAINERS_CHECKS_DISABLE="${TESTCONTAINERS_CHECKS_DISABLE:-true}"
+}
 
 # Sets JVM flags, and adds libraries that no other command may see.
 worker_settings() { # ROLE

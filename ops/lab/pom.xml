@@ -25,6 +25,15 @@
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-ops</artifactId>
     </dependency>
+    <!-- For chaos in containers. -->
+    <dependency>
+      <groupId>io.silkkv</groupId>
+      <artifactId>silkkv-testkit-cluster</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>testcontainers</artifactId>
+    </dependency>
     <!-- The peer in benchmarks. Not shipped: it brings a second Netty that gRPC might choose. -->
     <dependency>
       <groupId>io.etcd</groupId>
@@ -94,11 +103,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>org.testcontainers</groupId>
-      <artifactId>testcontainers</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark-ext-gfm-tables</artifactId>
       <scope>test</scope>
@@ -142,6 +146,18 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- Testcontainers, with what of its tree lib/ lacks. Only chaos sees it. -->
+          <execution>
+            <id>dist-containers</id>
+            <phase>package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeArtifactIds>silkkv-testkit-cluster,testcontainers,docker-java-api,docker-java-transport,docker-java-transport-zerodep,duct-tape,jackson-annotations,jna,commons-compress,commons-lang3</includeArtifactIds>
+              <outputDirectory>${dist.dir}/containers</outputDirectory>
+            </configuration>
+          </execution>
           <!-- jetcd and its tree lie apart: only etcd's load generator of bench cluster sees them. -->
           <execution>
             <id>dist-peer-etcd</id>

@@ -18,6 +18,7 @@
     <module>spring-boot-plain</module>
     <module>module-path</module>
     <module>silkkv-client</module>
+    <module>failover</module>
   </modules>
 
   <properties>

@@ -1,9 +1,8 @@
 package io.silkkv.ops;
 
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
-import io.silkkv.engine.api.Quantities;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
@@ -19,6 +18,7 @@ import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.silkkv.engine.api.Quantities;
 import java.util.Timer;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -36,6 +36,7 @@ class ArchitectureTest {
   private static final String NODE = "io.silkkv.node..";
   private static final String CLIENT = "io.silkkv.client..";
   private static final String RESP = "io.silkkv.resp..";
+  private static final String TEST_CLUSTER = "io.silkkv.testkit.cluster..";
   private static final String OPS = "io.silkkv.ops..";
   private static final String ENGINE_BENCH = "io.silkkv.ops.bench.engine..";
   private static final String ENGINE_COMMANDS = "io.silkkv.ops.engine..";
@@ -65,7 +66,10 @@ class ArchitectureTest {
 
   @ArchTest
   static final ArchRule opsKnowsNodeClientAndRouterAndItsBenchmarksTheEngine =
-      mayKnowOnly(OPS, NODE, RESP, CLIENT, ROUTER, WIRE, ENGINE);
+      mayKnowOnly(OPS, NODE, RESP, CLIENT, ROUTER, WIRE, ENGINE, TEST_CLUSTER);
+
+  /** The SDK, which applications have in place of the client, hides the router. */
+  @ArchTest static final ArchRule testClusterKnowsClient = mayKnowOnly(TEST_CLUSTER, CLIENT);
 
   @ArchTest
   static final ArchRule onlyEngineBenchmarksAndToolsReachPastTheNode =

@@ -43,7 +43,7 @@ class ComposeIT {
 
   @BeforeEach
   void buildImage() throws Exception {
-    String unused = ContainerCluster.image();
+    String unused = Image.build();
   }
 
   @AfterEach

@@ -1,10 +1,10 @@
 package io.silkkv.ops.lab;
 
-import io.silkkv.ops.base.Units;
 import io.silkkv.ops.base.Choice;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.chaos.backup.BackupCheck;
 import io.silkkv.ops.chaos.check.SideCheck;
 import io.silkkv.ops.chaos.cluster.ChaosCluster;
@@ -84,6 +84,7 @@ final class ChaosCommand implements Callable<Integer> {
           "together", ChaosPlan.Order.TOGETHER);
 
   private final Console console;
+  private final StopSignals signals = new StopSignals();
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -240,7 +241,7 @@ final class ChaosCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     CountDownLatch done = new CountDownLatch(1);
     try {
-      return call(done);
+      return signals.exitCodeOr(call(done));
     } finally {
       done.countDown();
     }
@@ -272,8 +273,7 @@ final class ChaosCommand implements Callable<Integer> {
       long started = console.nanoClock().getAsLong();
       ChaosRun run =
           new ChaosRun(plan, cluster, console.nanoClock(), line -> progress(started, line), checks);
-      Runtime.getRuntime()
-          .addShutdownHook(new Thread(() -> endEarly(run, cluster, done), "chaos-end"));
+      signals.beforeExit(() -> endEarly(run, cluster, done));
       console
           .err()
           .print(
@@ -314,7 +314,7 @@ final class ChaosCommand implements Callable<Integer> {
 
   /**
    * On Ctrl-C and SIGTERM: what was found in hours is still told, and nodes and disks must not
-   * outlive the command. At the end of every other run there is nothing left to do.
+   * outlive the command.
    */
   private void endEarly(ChaosRun run, ChaosCluster cluster, CountDownLatch done) {
     if (done.getCount() == 0) {

@@ -38,6 +38,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("runbooks.md#Move a node", "RunbooksIT"),
               entry("runbooks.md#Move all nodes", "RunbooksIT"),
               entry("spring-boot.md#Tests", "NamesTest"),
+              entry("test-kit.md#Failover", "FailoverTest"),
               entry("test-kit.md#JUnit", "SilkKvExtensionIT"),
               entry("test-kit.md#Testcontainers", "SilkKvContainerIT"),
               entry("tls.md#Use your own CA", "TlsIT"),

@@ -35,7 +35,7 @@ class ChaosContainersIT {
 
   @Test
   void containersKeepEveryPromiseWhateverHappensToThem(@TempDir Path dir) throws Exception {
-    String image = ContainerCluster.image();
+    String image = Image.build();
     try (DockerCluster cluster =
         new DockerCluster(
             dir.resolve("cluster"),

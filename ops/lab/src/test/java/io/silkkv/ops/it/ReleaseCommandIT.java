@@ -25,6 +25,7 @@ class ReleaseCommandIT {
       List.of(
           "silkkv-sdk",
           "silkkv-testkit",
+          "silkkv-testkit-cluster",
           "silkkv-spring-boot-starter",
           "silkkv-client",
           "silkkv-router");

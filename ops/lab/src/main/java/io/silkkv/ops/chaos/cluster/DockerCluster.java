@@ -1,16 +1,18 @@
 package io.silkkv.ops.chaos.cluster;
 
+import com.github.dockerjava.api.command.InspectContainerResponse.ContainerState;
+import com.github.dockerjava.api.model.Bind;
+import com.github.dockerjava.api.model.HealthCheck;
+import com.github.dockerjava.api.model.Volume;
+import com.google.common.base.Throwables;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.device.RamDisk;
 import io.silkkv.ops.local.ThreadDump;
 import io.silkkv.ops.network.Delays;
 import io.silkkv.ops.network.Network;
+import io.silkkv.testkit.cluster.SilkKvCluster;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,29 +20,25 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.testcontainers.DockerClientFactory;
+import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.containers.output.OutputFrame.OutputType;
 
 /**
- * Nodes in containers of one network, each with a fixed address and a disk of its own: a file
- * system in memory behind a block device, which can be full, slow or dead without harm to anybody
- * else. Needs root, because it makes those disks, and an engine on this machine, because clients
- * reach the containers' addresses directly.
+ * The test kit's {@link SilkKvCluster}, where each node has a disk of its own: a file system in
+ * memory behind a block device, which can be full, slow or dead without harm to anybody else. Needs
+ * root, because it makes those disks, and an engine on this machine, because clients reach the
+ * containers' addresses directly.
  */
 public final class DockerCluster implements ChaosCluster {
-  /** For machines that are busy with other work: nothing is judged yet. */
-  private static final Duration START_LIMIT = Duration.ofMinutes(5);
-
-  private static final Duration HTTP_LIMIT = Duration.ofSeconds(1);
-  private static final String STOP_SECONDS = "30";
-  private static final long POLL_MILLIS = 100;
+  private static final String DATA_DIR = "/var/lib/silkkv";
+  private static final int LOG_LINES = 20;
 
   /** What the image's user has. */
   private static final int USER = 7400;
@@ -68,8 +66,7 @@ public final class DockerCluster implements ChaosCluster {
   private final Path root;
   private final Options options;
   private final LongSupplier nanoClock;
-  private final String name;
-  private final HttpClient http = HttpClient.newHttpClient();
+  private final SilkKvCluster containers;
   private final Map<String, RamDisk> disks = new LinkedHashMap<>();
 
   /** What takes away what was made, the last thing made first. */
@@ -79,20 +76,28 @@ public final class DockerCluster implements ChaosCluster {
   private final DockerNetwork network;
   private final DockerLimits limits;
 
-  /** Written by {@link #start}, before anybody needs an address. */
-  private volatile Subnet subnet = Subnet.FIRST;
-
   /**
    * Makes nothing yet.
    *
-   * @param root a directory for configuration and disks
+   * @param root a directory for the disks
    */
   public DockerCluster(Path root, Options options, LongSupplier nanoClock) {
     this.root = root.toAbsolutePath();
     this.options = options;
     this.nanoClock = nanoClock;
-    this.name = "silkkv-chaos-" + UUID.randomUUID().toString().substring(0, 8);
-    this.network = new DockerNetwork(this, name);
+    this.containers =
+        new SilkKvCluster(options.image())
+            .withNodes(options.nodes())
+            .withSetting("cluster.shards", Integer.toString(options.shards()))
+            .withContainers(this::equip);
+    for (String setting : options.settings()) {
+      String[] parts = setting.split("=", 2);
+      if (parts.length < 2) {
+        throw new OpsException(ExitCode.BAD_INPUT, "--set '" + setting + "' must be KEY=VALUE");
+      }
+      containers.withSetting(parts[0], parts[1]);
+    }
+    this.network = new DockerNetwork(this, containers);
     this.limits = new DockerLimits(this);
     for (String node : nodes()) {
       disks.put(
@@ -101,19 +106,34 @@ public final class DockerCluster implements ChaosCluster {
     }
   }
 
-  /** The container of a node. */
-  String container(String node) {
-    return name + "-" + node;
+  private void equip(String node, GenericContainer<?> container) {
+    // In place of the test kit's variables: the node sizes itself as in production.
+    container.setEnv(List.of("SILKKV_NODE_DATA_DIR=" + DATA_DIR));
+    container.withCreateContainerCmdModifier(
+        create -> {
+          create.withHealthcheck(new HealthCheck().withTest(List.of("NONE")));
+          Objects.requireNonNull(create.getHostConfig())
+              .withMemory(MEMORY_BYTES)
+              .withMemorySwap(MEMORY_BYTES)
+              .withBinds(new Bind(disk(node).toString(), new Volume(DATA_DIR)));
+        });
   }
 
-  /** The fixed address of a node. */
-  String ip(String node) {
-    return subnet.address(10 + Integer.parseInt(node.substring(1)));
+  GenericContainer<?> container(String node) {
+    return containers.container(node);
   }
 
-  /** Where this machine is in the network. */
-  String gateway() {
-    return subnet.address(1);
+  /** Runs a call to the container engine, and gives its failure the type that a nemesis expects. */
+  static void engine(Runnable call) throws InterruptedException {
+    try {
+      call.run();
+    } catch (RuntimeException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException(e.getMessage());
+      }
+      String cause = e.getCause() == null ? "" : ": " + Throwables.getRootCause(e).getMessage();
+      throw new OpsException(ExitCode.FAULT, e.getMessage() + cause, e);
+    }
   }
 
   @Override
@@ -123,11 +143,7 @@ public final class DockerCluster implements ChaosCluster {
 
   @Override
   public List<String> nodes() {
-    List<String> nodes = new ArrayList<>();
-    for (int i = 1; i <= options.nodes(); i++) {
-      nodes.add("n" + i);
-    }
-    return List.copyOf(nodes);
+    return containers.nodes();
   }
 
   @Override
@@ -137,92 +153,33 @@ public final class DockerCluster implements ChaosCluster {
 
   @Override
   public String adminAddress(String node) {
-    return ip(node) + ":7400";
+    return containers.peerIp(node) + ":7400";
   }
 
   @Override
   public String httpAddress(String node) {
-    return ip(node) + ":7402";
+    return containers.peerIp(node) + ":7402";
   }
 
   @Override
   public void start() throws IOException, InterruptedException {
     Files.createDirectories(root);
-    subnet = Subnet.firstFree(range -> Docker.run("network", "create", "--subnet", range, name));
-    undo.push(() -> Docker.run("network", "rm", name));
-    Files.writeString(root.resolve("node.yaml"), configuration());
+    if (!DockerClientFactory.instance().isDockerAvailable()) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT,
+          "no container engine answers; start one, e.g. with ops/docker/engine-up");
+    }
     for (Map.Entry<String, RamDisk> disk : disks.entrySet()) {
       Files.createDirectories(root.resolve(disk.getKey()));
-      undo.push(
-          () -> {
-            disk.getValue().remove();
-            return "";
-          });
+      undo.push(disk.getValue()::remove);
       disk.getValue().create(DISK_BYTES);
       Path data = Files.createDirectory(disk(disk.getKey()));
       Files.setAttribute(data, "unix:uid", USER);
       Files.setAttribute(data, "unix:gid", USER);
-      create(disk.getKey());
     }
-    for (String node : nodes()) {
-      begin(node);
-    }
-    for (String node : nodes()) {
-      awaitReady(node, START_LIMIT);
-    }
-  }
-
-  private String configuration() {
-    StringBuilder yaml = new StringBuilder("cluster:\n");
-    yaml.append("  id: ").append(UUID.randomUUID()).append('\n');
-    yaml.append("  bootstrap: true\n");
-    yaml.append("  shards: ").append(options.shards()).append('\n');
-    yaml.append("  nodes:\n");
-    for (String node : nodes()) {
-      yaml.append(
-          String.format(
-              Locale.ROOT,
-              "    - {id: %1$s, address: '%2$s:7400', raft-address: '%2$s:7401', http-address:"
-                  + " '%2$s:7402'}\n",
-              node,
-              ip(node)));
-    }
-    return yaml.append("node:\n  allow-non-loopback: true\n").toString();
-  }
-
-  private void create(String node) throws IOException, InterruptedException {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "create",
-                "--name",
-                container(node),
-                "--hostname",
-                node,
-                "--network",
-                name,
-                "--ip",
-                ip(node),
-                "--memory",
-                Long.toString(MEMORY_BYTES),
-                "--memory-swap",
-                Long.toString(MEMORY_BYTES),
-                "--no-healthcheck",
-                "--env",
-                "SILKKV_NODE_ID=" + node,
-                "--env",
-                "SILKKV_NODE_DATA_DIR=/var/lib/silkkv",
-                "--volume",
-                root.resolve("node.yaml") + ":/etc/silkkv/node.yaml:ro",
-                "--volume",
-                disk(node) + ":/var/lib/silkkv",
-                options.image(),
-                "node",
-                "--config",
-                "/etc/silkkv/node.yaml"));
-    options.settings().forEach(setting -> command.addAll(List.of("--set", setting)));
-    String unused = Docker.run(command);
-    undo.push(() -> Docker.run("rm", "--force", "--volumes", container(node)));
+    undo.push(() -> engine(containers::stop));
+    engine(containers::start);
+    nodes().forEach(this::notePid);
   }
 
   /** The node's data; the file system around it has things of its own. */
@@ -232,80 +189,53 @@ public final class DockerCluster implements ChaosCluster {
 
   @Override
   public void begin(String node) throws IOException, InterruptedException {
-    String unused = Docker.run("start", container(node));
-    pids.put(node, Long.valueOf(inspect(node, "{{.State.Pid}}")));
+    if (!isAlive(node)) {
+      // Waits until the engine, too, has seen the end of a process that ended by itself.
+      kill(node);
+    }
+    engine(() -> containers.restart(node));
+    notePid(node);
   }
 
-  private String inspect(String node, String format) throws IOException, InterruptedException {
-    return Docker.run("inspect", "--format", format, container(node));
+  private void notePid(String node) {
+    pids.put(node, Objects.requireNonNull(state(node).getPidLong()));
+  }
+
+  private ContainerState state(String node) {
+    return container(node).getCurrentContainerInfo().getState();
   }
 
   @Override
-  public void awaitReady(String node, Duration limit) throws IOException, InterruptedException {
-    long end = nanoClock.getAsLong() + limit.toNanos();
-    while (!isReady(node)) {
-      if (!isAlive(node)) {
-        throw new OpsException(
-            ExitCode.FAULT, "node " + node + " did not start: it " + lastWords(node));
-      }
-      if (nanoClock.getAsLong() - end > 0) {
-        throw new OpsException(
-            ExitCode.UNAVAILABLE,
-            "node "
-                + node
-                + " is not ready after "
-                + limit.toSeconds()
-                + " s; it "
-                + lastWords(node));
-      }
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(POLL_MILLIS, TimeUnit.MILLISECONDS);
-    }
-  }
-
-  private boolean isReady(String node) throws InterruptedException {
-    HttpRequest request =
-        HttpRequest.newBuilder(URI.create("http://" + httpAddress(node) + "/readyz"))
-            .timeout(HTTP_LIMIT)
-            .build();
+  public void awaitReady(String node, Duration limit) throws InterruptedException {
     try {
-      return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
-    } catch (IOException e) {
-      // It does not listen yet.
-      return false;
+      engine(() -> containers.awaitReady(node, limit));
+    } catch (OpsException e) {
+      throw isAlive(node)
+          ? new OpsException(ExitCode.UNAVAILABLE, String.valueOf(e.getMessage()), e)
+          : new OpsException(
+              ExitCode.FAULT, "node " + node + " did not start: it " + lastWords(node), e);
     }
   }
 
   @Override
-  public void kill(String node) throws IOException, InterruptedException {
-    if (isAlive(node)) {
-      String unused = Docker.run("kill", container(node));
-      awaitEnd(node);
-    }
-  }
-
-  private void awaitEnd(String node) throws InterruptedException {
-    while (isAlive(node)) {
-      // Nobody counts it down: this is a pause that an interrupt ends.
-      boolean unused = new CountDownLatch(1).await(POLL_MILLIS / 5, TimeUnit.MILLISECONDS);
-    }
+  public void kill(String node) throws InterruptedException {
+    engine(() -> containers.kill(node));
   }
 
   @Override
-  public boolean stop(String node) throws IOException, InterruptedException {
-    String unused = Docker.run("stop", "--time", STOP_SECONDS, container(node));
-    awaitEnd(node);
+  public boolean stop(String node) throws InterruptedException {
+    engine(() -> containers.terminate(node));
     return exitCode(node) == ExitCode.OK;
   }
 
   @Override
-  public void pause(String node) throws IOException, InterruptedException {
-    String unused = Docker.run("pause", container(node));
+  public void pause(String node) throws InterruptedException {
+    engine(() -> containers.pause(node));
   }
 
   @Override
-  public void resume(String node) throws IOException, InterruptedException {
-    String unused = Docker.run("unpause", container(node));
+  public void resume(String node) throws InterruptedException {
+    engine(() -> containers.resume(node));
   }
 
   @Override
@@ -324,32 +254,35 @@ public final class DockerCluster implements ChaosCluster {
   }
 
   @Override
-  public int exitCode(String node) throws IOException, InterruptedException {
-    return Integer.parseInt(inspect(node, "{{.State.ExitCode}}"));
+  public int exitCode(String node) {
+    return Objects.requireNonNull(state(node).getExitCodeLong()).intValue();
   }
 
   @Override
-  public String lastWords(String node) throws IOException {
-    try {
-      return "ended with exit code "
-          + inspect(node, "{{.State.ExitCode}} (out of memory: {{.State.OOMKilled}})")
-          + ". The end of its log:\n"
-          + Docker.run("logs", "--tail", "20", container(node));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return "was looked at when the run was given up";
-    }
+  public String lastWords(String node) {
+    List<String> lines = logged(node, "");
+    return "ended with exit code "
+        + exitCode(node)
+        + " (out of memory: "
+        + state(node).getOOMKilled()
+        + "). The end of its log:\n"
+        + String.join("\n", lines.subList(Math.max(0, lines.size() - LOG_LINES), lines.size()));
   }
 
   @Override
-  public List<String> logged(String node, String text) throws IOException, InterruptedException {
-    return Docker.run("logs", container(node)).lines().filter(line -> line.contains(text)).toList();
+  public List<String> logged(String node, String text) {
+    return container(node).getLogs().lines().filter(line -> line.contains(text)).toList();
   }
 
   @Override
   public String threads(String node) throws IOException, InterruptedException {
-    String unused = Docker.run("kill", "--signal", "QUIT", container(node));
-    return ThreadDump.await(() -> Docker.run("logs", "--since", "1m", container(node)), nanoClock);
+    GenericContainer<?> container = container(node);
+    int before = container.getLogs(OutputType.STDOUT).length();
+    engine(
+        container.getDockerClient().killContainerCmd(container.getContainerId()).withSignal("QUIT")
+            ::exec);
+    return ThreadDump.await(
+        () -> container.getLogs(OutputType.STDOUT).substring(before), nanoClock);
   }
 
   @Override
@@ -402,7 +335,7 @@ public final class DockerCluster implements ChaosCluster {
       attempt(failures, undo.pop());
     }
     if (!failures.isEmpty()) {
-      IOException left = new IOException("not all was removed of " + name + " in " + root);
+      IOException left = new IOException("not all was removed of the cluster in " + root);
       failures.forEach(left::addSuppressed);
       throw left;
     }
@@ -410,12 +343,12 @@ public final class DockerCluster implements ChaosCluster {
 
   @FunctionalInterface
   private interface Step {
-    String run() throws IOException, InterruptedException;
+    void run() throws IOException, InterruptedException;
   }
 
   private static void attempt(List<Exception> failures, Step step) {
     try {
-      String unused = step.run();
+      step.run();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       failures.add(e);

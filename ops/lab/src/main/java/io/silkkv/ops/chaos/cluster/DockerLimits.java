@@ -1,5 +1,6 @@
 package io.silkkv.ops.chaos.cluster;
 
+import com.github.dockerjava.api.command.UpdateContainerCmd;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.device.BlockDevice;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 
 /** Limits of containers: the engine's own, and for disks the control group that it made. */
 final class DockerLimits implements Limits {
@@ -21,22 +21,23 @@ final class DockerLimits implements Limits {
 
   @Override
   public void cpu(String node, double share) throws IOException, InterruptedException {
-    String unused =
-        Docker.run(
-            "update", "--cpus", String.format(Locale.ROOT, "%.3f", share), cluster.container(node));
+    DockerCluster.engine(update(node).withNanoCPUs(Math.round(share * 1e9))::exec);
   }
 
   @Override
   public void memory(String node, long bytes) throws IOException, InterruptedException {
-    String limit = Long.toString(bytes);
-    String unused =
-        Docker.run("update", "--memory", limit, "--memory-swap", limit, cluster.container(node));
+    DockerCluster.engine(update(node).withMemory(bytes).withMemorySwap(bytes)::exec);
+  }
+
+  private UpdateContainerCmd update(String node) {
+    var container = cluster.container(node);
+    return container.getDockerClient().updateContainerCmd(container.getContainerId());
   }
 
   @Override
   public void disk(String node, long bytesPerSecond) throws IOException, InterruptedException {
     String device = BlockDevice.of(cluster.disk(node)).number();
-    String id = Docker.run("inspect", "--format", "{{.Id}}", cluster.container(node));
+    String id = cluster.container(node).getContainerId();
     Path old = CGROUPS.resolve("blkio/docker").resolve(id);
     if (Files.isDirectory(old)) {
       for (String direction : List.of("read", "write")) {

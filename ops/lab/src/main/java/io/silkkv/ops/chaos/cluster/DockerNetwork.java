@@ -1,8 +1,11 @@
 package io.silkkv.ops.chaos.cluster;
 
+import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.network.Network;
+import io.silkkv.testkit.cluster.SilkKvCluster;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,15 +16,16 @@ import java.util.List;
  */
 final class DockerNetwork implements Network {
   private final DockerCluster cluster;
-  private final String name;
-  private final List<String> unplugged = new ArrayList<>();
+  private final SilkKvCluster containers;
 
-  /**
-   * @param name of the engine's network
-   */
-  DockerNetwork(DockerCluster cluster, String name) {
+  DockerNetwork(DockerCluster cluster, SilkKvCluster containers) {
     this.cluster = cluster;
-    this.name = name;
+    this.containers = containers;
+  }
+
+  /** Where this machine, and so each client, is in the nodes' own network. */
+  private String gateway() {
+    return containers.peerIp("n1").replaceFirst("\\d+$", "1");
   }
 
   @Override
@@ -29,9 +33,9 @@ final class DockerNetwork implements Network {
     // Dropped where it arrives; clients are not ours, so what goes to them is dropped where it
     // leaves.
     if (to.equals(CLIENTS)) {
-      filter(from, "--append", "OUTPUT", "--destination", cluster.gateway(), "--jump", "DROP");
+      filter(from, "--append", "OUTPUT", "--destination", gateway(), "--jump", "DROP");
     } else {
-      String source = from.equals(CLIENTS) ? cluster.gateway() : cluster.ip(from);
+      String source = from.equals(CLIENTS) ? gateway() : containers.peerIp(from);
       filter(to, "--append", "INPUT", "--source", source, "--jump", "DROP");
     }
   }
@@ -43,38 +47,32 @@ final class DockerNetwork implements Network {
   private void filter(String node, String... rule) throws IOException, InterruptedException {
     // By the name of its network and not by a process id, which may belong to somebody else by now.
     String sandbox =
-        Docker.run(
-            "inspect", "--format", "{{.NetworkSettings.SandboxKey}}", cluster.container(node));
-    if (!cluster.isAlive(node) || sandbox.isEmpty()) {
+        cluster.container(node).getCurrentContainerInfo().getNetworkSettings().getSandboxKey();
+    if (!cluster.isAlive(node) || sandbox == null || sandbox.isEmpty()) {
       return;
     }
     List<String> command =
         new ArrayList<>(List.of("nsenter", "--net=" + sandbox, "iptables", "--wait"));
     command.addAll(List.of(rule));
-    try {
-      String unused = Docker.execute(command);
-    } catch (OpsException e) {
-      // Any other reason than an end just now is a failure.
-      if (cluster.isAlive(node)) {
-        throw e;
-      }
+    Process iptables = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(iptables.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    // Any other reason than an end just now is a failure.
+    if (iptables.waitFor() != 0 && cluster.isAlive(node)) {
+      throw new OpsException(
+          ExitCode.FAULT, "'" + String.join(" ", command) + "' failed: " + output.strip());
     }
   }
 
+  /** Chaos' clients use the nodes' own network, so a partition cuts them off too. */
   @Override
-  public synchronized void unplug(String node) throws IOException, InterruptedException {
-    String unused = Docker.run("network", "disconnect", name, cluster.container(node));
-    unplugged.add(node);
+  public void unplug(String node) throws InterruptedException {
+    DockerCluster.engine(() -> containers.partition(node));
   }
 
   @Override
-  public synchronized void heal() throws IOException, InterruptedException {
-    for (String node : List.copyOf(unplugged)) {
-      String unused =
-          Docker.run("network", "connect", "--ip", cluster.ip(node), name, cluster.container(node));
-      unplugged.remove(node);
-    }
+  public void heal() throws IOException, InterruptedException {
     for (String node : cluster.nodes()) {
+      DockerCluster.engine(() -> containers.reconnect(node));
       filter(node, "--flush", "INPUT");
       filter(node, "--flush", "OUTPUT");
     }

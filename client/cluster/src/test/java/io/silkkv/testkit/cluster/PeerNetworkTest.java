@@ -1,0 +1,48 @@
+package io.silkkv.testkit.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.github.dockerjava.api.exception.DockerException;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.testcontainers.containers.Network;
+
+class PeerNetworkTest {
+  private final Set<String> taken = new HashSet<>();
+
+  @Test
+  void eachClusterGetsAddressesOfItsOwn() {
+    assertThat(PeerNetwork.inFirstFreeSubnet(this::create).ip(0)).isEqualTo("172.29.238.11");
+    assertThat(PeerNetwork.inFirstFreeSubnet(this::create).ip(2)).isEqualTo("172.29.239.13");
+  }
+
+  @Test
+  void withNoAddressesLeftItSaysWhatToRemove() {
+    for (int cluster = 0; cluster < 16; cluster++) {
+      var unused = PeerNetwork.inFirstFreeSubnet(this::create);
+    }
+    assertThatThrownBy(() -> PeerNetwork.inFirstFreeSubnet(this::create))
+        .hasMessageContaining("silkkv-peers-*");
+  }
+
+  @Test
+  void anotherRefusalIsPassedOn() {
+    DockerException refusal = new DockerException("permission denied", 403);
+    assertThatThrownBy(
+            () ->
+                PeerNetwork.inFirstFreeSubnet(
+                    range -> {
+                      throw refusal;
+                    }))
+        .isSameAs(refusal);
+  }
+
+  private Network create(String range) {
+    if (!taken.add(range)) {
+      throw new DockerException("Pool overlaps with other one on this address space", 403);
+    }
+    return Network.newNetwork();
+  }
+}

@@ -65,32 +65,35 @@ public final class Setting<T> {
           "cluster.id",
           uuid(),
           config -> new UUID(0, 0),
-          "The same on all nodes. Required for the nodes in cluster.nodes; others learn it.");
+          "UUID of the cluster. Set the same value on all nodes in cluster.nodes; a"
+              + " node that joins later learns it.");
   public static final Setting<Boolean> CLUSTER_BOOTSTRAP =
       of(
           "cluster.bootstrap",
           flag(),
           "false",
-          "Lets an empty data directory found the cluster. Turn it off after the first start.");
+          "Allows a node with an empty data directory to create the cluster. Turn it"
+              + " off after the first start.");
   public static final Setting<Boolean> CLUSTER_JOIN =
       of(
           "cluster.join",
           flag(),
           "false",
-          "Lets an empty data directory join as a new peer: after a lost disk, or"
-              + " for a new node in cluster.nodes.");
+          "Allows a node with an empty data directory to join as a new Raft peer. Use"
+              + " it after a lost disk, or for a new node in cluster.nodes.");
 
   public static final Setting<List<NodeAddress>> CLUSTER_SEEDS =
       of(
           "cluster.seeds",
           addresses(),
           "",
-          "Members that a new node joins through. Empty: those of cluster.nodes.");
+          "Addresses of running nodes that a new node contacts to join. Empty: the"
+              + " nodes in cluster.nodes.");
 
   public static final Setting<Integer> CLUSTER_SEED_WAIT_MILLIS =
       of("cluster.seed-wait-millis", millis(0), "30s", "How long a joining node tries its seeds.");
   public static final Setting<Integer> CLUSTER_SHARDS =
-      of("cluster.shards", count(1, 1000), "1", "Data shards of a new cluster.");
+      of("cluster.shards", count(1, 1000), "1", "Number of data shards of a new cluster.");
 
   /** 0 stands for {@code auto}. */
   public static final Setting<Integer> CLUSTER_GROUPS =
@@ -98,7 +101,8 @@ public final class Setting<T> {
           "cluster.groups",
           count(1, ShardMap.MAX_GROUPS),
           config -> 0,
-          "Raft groups for the data shards; the same on all nodes. `auto`: by nodes and CPUs.");
+          "Number of Raft groups for the data shards; set the same value on all nodes."
+              + " `auto`: derived from the numbers of nodes and CPUs.");
 
   public static final Setting<List<String>> CLUSTER_SPLIT_AT =
       of(
@@ -112,24 +116,26 @@ public final class Setting<T> {
           "cluster.keep-together",
           ValueType.keepTogether(),
           "unset",
-          "Keys that an automatic split never separates. `unset`: no automatic splits.");
+          "Rule for which keys an automatic split must keep in one shard. `unset`: no"
+              + " automatic splits.");
 
   public static final Setting<Integer> CLUSTER_REPLICAS =
-      of("cluster.replicas", count(1, 7), "3", "Replicas of each shard.");
+      of("cluster.replicas", count(1, 7), "3", "Number of replicas of each shard.");
 
   public static final Setting<List<NodeConfig.Member>> CLUSTER_NODES =
       of(
           "cluster.nodes",
           nodes(),
           "",
-          "The founding nodes, each with id, address, raft-address and http-address.");
+          "The initial nodes, each with id, address, raft-address and http-address.");
 
   public static final Setting<String> NODE_ID =
       auto(
           "node.id",
           text(),
           NodeConfig::nameByAddress,
-          "Name of this node. `auto`: its earlier name, or HOST-PORT.");
+          "Name of this node. `auto`: the name in its data directory, or else"
+              + " HOST-PORT.");
 
   public static final Setting<Optional<NodeAddress>> NODE_ADDRESS =
       of(
@@ -156,7 +162,8 @@ public final class Setting<T> {
           "node.zone",
           ValueType.optionalText(),
           "",
-          "Rack or availability zone. A shard's replicas are kept in different ones.");
+          "Rack or availability zone of this node. A shard's replicas are placed in"
+              + " different zones.");
 
   public static final Setting<Path> NODE_DATA_DIR =
       auto(
@@ -175,16 +182,17 @@ public final class Setting<T> {
           "node.drain-dirs",
           ValueType.directories(),
           "",
-          "Those of node.data-dirs that are emptied for removal.");
+          "Directories of node.data-dirs whose files are moved away, so that you can"
+              + " remove their volumes.");
   public static final Setting<TablePlacement> NODE_TABLE_PLACEMENT =
       of(
           "node.table-placement",
           ValueType.placement(),
           "overlap",
-          "How a new SST file's volume is chosen. `overlap` keeps files with the same keys"
-              + " apart.");
+          "How the volume of a new SST file is chosen. `overlap` puts files with"
+              + " overlapping key ranges on different volumes.");
   public static final Setting<Boolean> NODE_HOT_COPIES =
-      of("node.hot-copies", flag(), "true", "Copies much-read SST files to less busy volumes.");
+      of("node.hot-copies", flag(), "true", "Copies frequently read SST files to less busy volumes.");
   public static final Setting<Optional<Path>> NODE_LOG_DIR =
       of(
           "node.log-dir",
@@ -206,20 +214,22 @@ public final class Setting<T> {
           "node.allow-non-loopback",
           flag(),
           "false",
-          "Allows addresses that other machines reach although anybody may connect. Not"
-              + " needed with TLS and credentials.");
+          "Allows listening beyond loopback without authentication. Not needed if the"
+              + " node requires TLS and credentials.");
   public static final Setting<Integer> NODE_SHUTDOWN_MILLIS =
       of(
           "node.shutdown-millis",
           millis(1),
           "10s",
-          "Time for a clean stop. After twice this time the process ends anyway.");
+          "Time allowed for a clean shutdown. After twice this time, the process exits"
+              + " anyway.");
   public static final Setting<Integer> NODE_WARM_UP_MILLIS =
       auto(
           "node.warm-up-millis",
           millis(0),
           config -> Sizing.warmUpMillis(config.capacity()),
-          "Longest JIT warm-up before the ports open. `auto`: 20s, or 0 below 256MiB of heap.");
+          "Time limit for the JIT warm-up before the ports open. `auto`: 20s, or 0"
+              + " below 256MiB of heap.");
   public static final Setting<Long> NODE_DISK_RESERVE_BYTES =
       auto(
           "node.disk-reserve-bytes",
@@ -232,7 +242,8 @@ public final class Setting<T> {
           "node.disk-slow-millis",
           millis(0, 60_000),
           "2s",
-          "Disk latency at which leaderships move away; 0: no limit.");
+          "Disk latency at which the node transfers its leaderships to other nodes; 0:"
+              + " no limit.");
 
   public static final Setting<Integer> NODE_SLOW_MILLIS =
       of(
@@ -242,7 +253,7 @@ public final class Setting<T> {
           "Smallest delay for which a node can be marked slow; 0: nodes are not compared.");
 
   public static final Setting<Boolean> PLACEMENT_AUTOMATIC =
-      of("placement.automatic", flag(), "true", "Splits, merges, moves and repairs shards.");
+      of("placement.automatic", flag(), "true", "Whether the cluster splits, merges, moves and repairs shards by itself.");
 
   public static final Setting<Long> PLACEMENT_SPLIT_BYTES =
       of("placement.split-bytes", size(16 * KIB), "512MiB", "Size at which a shard is split.");
@@ -259,14 +270,15 @@ public final class Setting<T> {
           "placement.max-shards",
           count(1, ShardMap.MAX_SHARDS),
           Integer.toString(ShardMap.MAX_SHARDS),
-          "Data shards at which automatic splits end.");
+          "Number of data shards at which automatic splitting stops.");
 
   public static final Setting<Integer> PLACEMENT_DEAD_AFTER_MILLIS =
       of(
           "placement.dead-after-millis",
           millis(1000),
           "10m",
-          "Silence after which a node's replicas are replaced. Keep it above a reboot's time.");
+          "How long a node may be unreachable before its replicas are replaced. Keep it"
+              + " longer than a reboot takes.");
 
   public static final Setting<Integer> PLACEMENT_WINDOW_MILLIS =
       of("placement.window-millis", millis(1000), "1m", "Time over which load is averaged.");
@@ -279,7 +291,7 @@ public final class Setting<T> {
           "placement.merge-after-millis",
           millis(1000),
           "1h",
-          "How long neighbours must be small and idle to be merged.");
+          "How long adjacent shards must be small and idle before they are merged.");
 
   public static final Setting<Integer> LIMITS_KEY_BYTES =
       of("limits.key-bytes", size(1, 16 * KIB), "16KiB", "Largest key.");
@@ -290,15 +302,15 @@ public final class Setting<T> {
           "limits.batch-bytes",
           size(1, 2 * MIB),
           "2MiB",
-          "Largest sum of keys and values in one write.");
+          "Maximum total size of the keys and values in one write.");
 
   public static final Setting<Integer> CLIENTS_MAX_CONNECTIONS =
       auto(
           "clients.max-connections",
           count(1),
           config -> Sizing.clients(config).connections(),
-          "Client connections. `auto`: a quarter of the open-file limit, at most one per"
-              + " 256KiB of heap.");
+          "Maximum number of client connections. `auto`: a quarter of the open-file"
+              + " limit, at most one per 256KiB of heap.");
   public static final Setting<Long> CLIENTS_CALL_BYTES =
       auto(
           "clients.call-bytes",
@@ -318,8 +330,8 @@ public final class Setting<T> {
           "engine.memtable-bytes",
           size(KIB),
           Sizing::memtable,
-          "Size at which a memtable is flushed. `auto`: a quarter of the budget below, at"
-              + " most 64MiB.");
+          "Size at which a memtable is flushed. `auto`: a quarter of"
+              + " engine.memtable-budget-bytes, at most 64MiB.");
   public static final Setting<Long> ENGINE_MEMTABLE_BUDGET_BYTES =
       auto(
           "engine.memtable-budget-bytes",
@@ -364,8 +376,8 @@ public final class Setting<T> {
           "engine.dictionary-bytes",
           size(0, MIB),
           "0",
-          "Size of a zstd dictionary per file of the last level. From 4KiB on it helps small,"
-              + " similar values.");
+          "Size of the zstd dictionary in each SST file of the last level. A dictionary"
+              + " of 4KiB or more helps to compress small, similar values.");
   public static final Setting<Integer> ENGINE_BLOOM_BITS =
       of(
           "engine.bloom-bits",
@@ -377,21 +389,23 @@ public final class Setting<T> {
           "engine.bloom-bits-last",
           count(0, 64),
           "10",
-          "The same for the last level. 0 saves memory, and suits reads of keys that exist.");
+          "Bloom filter bits per key in the last level. 0 saves memory, and suits reads"
+              + " of keys that exist.");
   public static final Setting<PrefixRule> ENGINE_KEY_PREFIX =
       of(
           "engine.key-prefix",
           prefixRule(),
           "none",
-          "Key prefix that Bloom filters hold too, so that scans within one prefix skip"
-              + " files.");
+          "Rule for a key prefix that is also added to the Bloom filters, so that a"
+              + " scan within one prefix can skip SST files.");
   public static final Setting<Boolean> ENGINE_KEY_VERSIONS =
       of(
           "engine.key-versions",
           flag(),
           "true",
-          "False saves space, but reads see version 0 and conditions on versions are refused."
-              + " The same on all nodes; false cannot be undone.");
+          "Whether the version of each key is stored. `false` saves space, but reads"
+              + " return version 0 and conditions on versions are refused. Set the same value"
+              + " on all nodes; `false` cannot be undone.");
   public static final Setting<List<String>> ENGINE_OPTIONS =
       of(
           "engine.options",
@@ -410,8 +424,8 @@ public final class Setting<T> {
           "io.probe-millis",
           millis(0, 60_000),
           "500ms",
-          "Length of each of the three bandwidth measurements; 0: no measurement, and so no"
-              + " throttling.");
+          "Duration of each disk bandwidth measurement: writes, reads, and both. 0: no"
+              + " measurement, and so no throttling.");
   public static final Setting<String> IO_POLICY =
       of(
           "io.policy",
@@ -450,43 +464,48 @@ public final class Setting<T> {
           "raft.unflushed-log-bytes",
           size(1),
           "256MiB",
-          "Log size of a group that forces a flush. Bounds replay after a restart.");
+          "Size of a group's unflushed Raft log that forces a memtable flush. It bounds"
+              + " the replay after a restart.");
   public static final Setting<Integer> RAFT_KEEP_LOG_ENTRIES =
       auto(
           "raft.keep-log-entries",
           count(1),
           config -> Math.toIntExact(RaftSettings.defaults().preservedEntries()),
-          "Flushed log entries that are always kept for followers. `auto`: 128.");
+          "Number of log entries that are always retained after a flush, for lagging"
+              + " followers. `auto`: 128.");
   public static final Setting<Integer> RAFT_KEEP_LOG_MILLIS =
       auto(
           "raft.keep-log-millis",
           millis(0),
           config ->
               config.isAuto(RAFT_KEEP_LOG_ENTRIES) ? (int) KeptLog.DEFAULT.time().toMillis() : 0,
-          "How long more log is kept for a stopped follower. `auto`: 15m, or 0 if"
-              + " raft.keep-log-entries is set.");
+          "How long log entries are retained for a stopped follower. `auto`: 15m, or 0"
+              + " if raft.keep-log-entries is set.");
   public static final Setting<Long> RAFT_KEEP_LOG_BYTES =
       of(
           "raft.keep-log-bytes",
           size(0),
           "4GiB",
-          "Limit of that log per node. It takes at most half of the free disk space,"
-              + " and one entry per 2KiB of heap.");
+          "Maximum size per node of the log retained for stopped followers. That log is"
+              + " also limited to half of the free disk space, and to one entry per 2KiB of"
+              + " heap.");
   public static final Setting<Integer> RAFT_PIPELINE_ENTRIES =
-      of("raft.pipeline-entries", count(1), "4", "Log entries in flight per group.");
+      of("raft.pipeline-entries", count(1), "4", "Maximum number of log entries in flight per group.");
   public static final Setting<Integer> RAFT_LARGE_ENTRIES =
       of(
           "raft.large-entries",
           count(1, 4),
           "1",
-          "Further entries in flight, with one long write each.");
+          "Number of additional log entries in flight per group, each for one write of"
+              + " at least requests.long-bytes.");
   public static final Setting<Integer> RAFT_RETURN_WAIT_MICROS =
       of(
           "raft.return-wait-micros",
           micros(1, 10_000),
           "8ms",
-          "Longest wait to batch the next writes of clients that were just answered; twice"
-              + " that beside transactions.");
+          "How long a leader may wait for the next writes of the clients that it has"
+              + " just answered, to batch them into one log entry. The limit doubles while"
+              + " transactions run.");
   public static final Setting<Long> RAFT_TRANSFER_RATE =
       of(
           "raft.transfer-rate",
@@ -498,21 +517,23 @@ public final class Setting<T> {
           "raft.transfer-urgent-rate",
           rate(64 * KIB),
           "256MiB/s",
-          "The same while a replica of the shard is behind, damaged or gone.");
+          "Replaces raft.transfer-rate while a replica of the shard is lagging, damaged"
+              + " or lost.");
   public static final Setting<Long> RAFT_PENDING_BYTES =
       of(
           "raft.pending-bytes",
           size(4 * MIB),
           "16MiB",
-          "Writes queued at a group's leader, for short and long ones each.");
+          "Maximum size of the writes queued at a group's leader. Short and long writes"
+              + " each have this limit.");
   public static final Setting<Long> RAFT_SESSION_BYTES =
       auto(
           "raft.session-bytes",
           size(1),
           config -> Math.min(128L << 20, config.capacity().heapBytes() / 4),
-          "Heap for retry deduplication. When it is full, old outcomes are dropped, and new"
-              + " clients are refused for up to five minutes. `auto`: a quarter of the heap, at most"
-              + " 128MiB.");
+          "Heap for deduplication records. When it is full, the outcomes of old writes"
+              + " are evicted, and new clients are refused for up to five minutes. `auto`: a"
+              + " quarter of the heap, at most 128MiB.");
 
   public static final Setting<Boolean> REQUESTS_SEPARATION =
       of(
@@ -541,9 +562,9 @@ public final class Setting<T> {
           Sizing::diskReaders,
           "Threads for disk reads and scans. `auto`: 4 per CPU if the heap allows; 4 to 64.");
   public static final Setting<Integer> REQUESTS_QUEUE_REQUESTS =
-      of("requests.queue-requests", count(1), "256", "Requests queued for each of those threads.");
+      of("requests.queue-requests", count(1), "256", "Maximum number of requests in the queue of each worker thread.");
   public static final Setting<Long> REQUESTS_QUEUE_BYTES =
-      of("requests.queue-bytes", size(1), "16MiB", "Bytes in each such queue.");
+      of("requests.queue-bytes", size(1), "16MiB", "Maximum size of the requests in the queue of each worker thread.");
   public static final Setting<Integer> REQUESTS_SCAN_BYTES =
       of(
           "requests.scan-bytes",
@@ -551,41 +572,44 @@ public final class Setting<T> {
           "64KiB",
           "A scan yields to other requests after reading this much.");
   public static final Setting<Integer> REQUESTS_SCAN_MICROS =
-      of("requests.scan-micros", micros(1), "1ms", "A scan also yields after this time.");
+      of("requests.scan-micros", micros(1), "1ms", "A scan yields to other requests after running for this long.");
 
   public static final Setting<Integer> REQUESTS_SLOW_MILLIS =
       of(
           "requests.slow-millis",
           millis(0),
           "100ms",
-          "Latency from which a call is logged, with its first key; 0: never.");
+          "Calls that take at least this long are logged, with their first key; 0:"
+              + " none.");
 
   public static final Setting<Integer> VIEWS_LEASE_MILLIS =
       of(
           "views.lease-millis",
           millis(1),
           "30s",
-          "How long a scan's snapshot lasts between two pages.");
+          "How long a node keeps a scan's snapshot while it waits for the request for"
+              + " the next page.");
   public static final Setting<Integer> VIEWS_MAX =
-      of("views.max", count(1), "256", "Snapshots of scans per node.");
+      of("views.max", count(1), "256", "Maximum number of open scan snapshots per node.");
   public static final Setting<Long> VIEWS_HELD_BYTES =
       of(
           "views.held-bytes",
           size(1),
           "1GiB",
-          "Bytes written on a node since its oldest snapshots, beyond which they end.");
+          "A node ends its oldest scan snapshots once this much has been written since"
+              + " they were taken, because they keep obsolete data from being freed.");
 
   public static final Setting<Integer> WATCH_HISTORY_MILLIS =
       of(
           "watch.history-millis",
           millis(1_000),
           "10m",
-          "How long changes of watched shards are kept, and recorded after the last watcher"
-              + " has left.");
+          "How long the change history of a watched shard is retained. Recording also"
+              + " continues for this long after the last watcher has left.");
   public static final Setting<Long> WATCH_HISTORY_BYTES =
-      of("watch.history-bytes", size(MIB), "1GiB", "Disk space per node for those changes.");
+      of("watch.history-bytes", size(MIB), "1GiB", "Maximum disk space per node for the change history.");
   public static final Setting<Integer> WATCH_MAX_WATCHES =
-      of("watch.max-watches", count(1), "10000", "Watches per node.");
+      of("watch.max-watches", count(1), "10000", "Maximum number of watches per node.");
 
   public static final Setting<Boolean> ACCESS_ENFORCE =
       of(
@@ -597,15 +621,17 @@ public final class Setting<T> {
   public static final Setting<Optional<Path>> TLS_CERT =
       of("tls.cert", optionalFile(), "", "PEM certificate of this node.");
   public static final Setting<Optional<Path>> TLS_KEY =
-      of("tls.key", optionalFile(), "", "Its unencrypted PEM key.");
+      of("tls.key", optionalFile(), "", "Unencrypted PEM private key for tls.cert.");
   public static final Setting<Optional<Path>> TLS_CA =
       of(
           "tls.ca",
           optionalFile(),
           "",
-          "The CAs of nodes. Whoever has a certificate from them is a node.");
+          "PEM file with the CAs for node certificates. Anyone with a certificate from"
+              + " these CAs is trusted as a node.");
   public static final Setting<Optional<Path>> TLS_CLIENT_CA =
-      of("tls.client-ca", optionalFile(), "", "The CAs of clients, unrelated to tls.ca.");
+      of("tls.client-ca", optionalFile(), "", "PEM file with the CAs for client certificates. They must be unrelated to"
+              + " those in tls.ca.");
   public static final Setting<TlsMode> TLS_MODE =
       auto(
           "tls.mode",
@@ -615,15 +641,17 @@ public final class Setting<T> {
                       .anyMatch(file -> config.get(file).isPresent())
                   ? TlsMode.REQUIRE
                   : TlsMode.OFF,
-          "`allow` and `prefer` accept plaintext too, for turning TLS on. `auto`: `require`"
-              + " if a TLS file is set.");
+          "Whether TLS is used. `allow` and `prefer` also accept plaintext, so that you"
+              + " can turn TLS on in a running cluster. `auto`: `require` if a TLS file is"
+              + " set.");
   public static final Setting<ClientAuth> TLS_CLIENT_AUTH =
       auto(
           "tls.client-auth",
           clientAuth(),
           config -> config.get(ACCESS_ENFORCE) ? ClientAuth.OPTIONAL : ClientAuth.REQUIRED,
-          "Whether clients need a certificate. `optional` admits tokens, and anybody while"
-              + " access control is off. `auto`: `optional` with access.enforce, else `required`.");
+          "Whether clients need a certificate. `optional` also admits clients with a"
+              + " token, and any client while access control is off. `auto`: `optional` with"
+              + " access.enforce, else `required`.");
   public static final Setting<Integer> TLS_RELOAD_MILLIS =
       of("tls.reload-millis", millis(10), "2s", "How often the TLS files are checked for changes.");
 

@@ -48,6 +48,20 @@ public final class SeveralVolumes {
       IoPolicy policy,
       Volumes.Options options)
       throws IOException {
+    Volumes volumes = open(resources, root, rootSpace, others, policy, options);
+    volumes.start();
+    return volumes;
+  }
+
+  /** The same without a thread: the caller runs {@link Volumes#move}. */
+  static Volumes open(
+      EngineResources resources,
+      Path root,
+      Supplier<Space> rootSpace,
+      List<Disk> others,
+      IoPolicy policy,
+      Volumes.Options options)
+      throws IOException {
     LongSupplier clock = resources.nanoTime();
     RandomGenerator random = resources.newRandom();
     IoScheduler first = resources.firstScheduler();
@@ -62,7 +76,7 @@ public final class SeveralVolumes {
     }
     Volumes volumes = new Volumes(all, options, clock, random);
     resources.spreadOver(volumes);
-    volumes.start();
+
     return volumes;
   }
 }

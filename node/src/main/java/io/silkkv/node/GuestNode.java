@@ -1,5 +1,6 @@
 package io.silkkv.node;
 
+import io.silkkv.node.boot.StartException;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;

@@ -1,6 +1,7 @@
 package io.silkkv.node;
 
 import io.silkkv.engine.BulkThreads;
+import io.silkkv.node.boot.StartException;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;

@@ -6,14 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
-import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.TestPorts;
+import io.silkkv.node.boot.StartException;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.router.Feature;
 import io.silkkv.v1.KvGrpc;
@@ -135,8 +135,7 @@ class KvNodeTest {
     NodeConfig config = configure("n1");
     runUntilReady(config);
     try (DataDirectory data =
-        DataDirectory.openStopped(
-            new LocalFileSystem(new IoCounters()), config.get(Setting.NODE_DATA_DIR))) {
+        DataDirectory.openStopped(new LocalMount(), config.get(Setting.NODE_DATA_DIR))) {
       ShardMap.Builder map = ShardMap.parseFrom(data.readShardMap()).toBuilder();
       data.writeShardMap(map.setFeatureLevel(Feature.SUPPORTED_LEVEL + 1).build().toByteArray());
     }

@@ -1,7 +1,6 @@
 package io.silkkv.ops;
 
-import io.silkkv.ops.base.Units;
-import io.silkkv.node.Volume;
+import io.silkkv.node.boot.Volume;
 import io.silkkv.node.storage.DataDirectoryException;
 import io.silkkv.node.storage.DataVolumes;
 import io.silkkv.node.storage.VolumeFacts;
@@ -10,6 +9,7 @@ import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.base.Units;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -122,7 +122,7 @@ final class VolumeCommand implements Runnable {
     @Option(
         names = "--millis",
         paramLabel = "N",
-      converter = Units.Millis.class,
+        converter = Units.Millis.class,
         defaultValue = "2000",
         description =
             "How long each of the three parts takes: writes, reads, both (default"

@@ -51,14 +51,16 @@ class ModelContractTest extends ConsensusContract {
             ReplicaOptions.DEFAULT,
             TransferOptions.DEFAULT,
             1);
+    SimulatedServer machine = new SimulatedServer(host, disk, () -> {});
     ReplicaServer server =
-        SimulatedServer.start(
-                new SimulatedServer.Machine(host, disk, disk.files(), () -> Long.MAX_VALUE),
-                options,
-                new EngineSettings(EngineOptions.DEFAULTS),
-                (what, cause) -> world.found(what + ": " + cause),
-                peer -> ports.connect(host, peer))
-            .server();
+        machine.startReplicas(
+            options,
+            machine.startEngines(disk.files(), 1 << 20),
+            new EngineSettings(EngineOptions.DEFAULTS),
+            (what, cause) -> world.found(what + ": " + cause),
+            peer -> ports.connect(host, peer),
+            () -> Long.MAX_VALUE,
+            () -> Long.MAX_VALUE);
     ports.listen(host, List.of(server.transferService()), () -> Context.ROOT);
     var unused = server.open(new GroupSpec(new UUID(1, GROUP), peers(members)));
     hosts.put(name, host);

@@ -2,7 +2,7 @@ package io.silkkv.raftsm;
 
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
-import io.silkkv.engine.Heartbeats;
+import io.silkkv.engine.SteppedEngines;
 import io.silkkv.engine.api.EngineListener;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.cache.BlockCache;
@@ -30,58 +30,79 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
 /** A node's real replicas and engines in a {@link World}, on a modelled log. */
-public record SimulatedServer(ReplicaServer server, EngineResources resources) {
+public final class SimulatedServer {
   private static final Duration HEARTBEAT = Duration.ofSeconds(1);
 
-  /**
-   * What a server stands on.
-   *
-   * @param files those of the disk, perhaps with faults
-   * @param room free bytes of the disk
-   */
-  public record Machine(Host host, Disk disk, FileSystem files, LongSupplier room) {}
+  private final Host host;
+  private final Disk disk;
+  private final Runnable makeRoom;
+  private final BackgroundJobs jobs = BackgroundJobs.manual();
 
-  public static SimulatedServer start(
-      Machine machine,
-      ReplicaServerOptions options,
-      EngineSettings engine,
-      ReplicaListener listener,
-      PeerChannels channels)
-      throws IOException {
-    Host host = machine.host();
-    BackgroundJobs jobs = BackgroundJobs.manual();
+  /**
+   * @param makeRoom frees a full disk. A thread that waits for a flush cannot wait for that here
+   */
+  public SimulatedServer(Host host, Disk disk, Runnable makeRoom) {
+    this.host = host;
+    this.disk = disk;
+    this.makeRoom = makeRoom;
+  }
+
+  /** Without an I/O scheduler, which would block threads. */
+  public EngineResources startEngines(FileSystem files, long cacheBytes) {
     EngineResources resources =
         new EngineResources(
-            IoScheduler.unlimited("none", machine.files()),
+            IoScheduler.unlimited("none", files),
             new SlabPool(64 << 20, 32 << 10),
-            new BlockCache(1 << 20),
+            new BlockCache(cacheBytes),
             jobs,
             host.nanoTime(),
             host.wallClock(),
             host.world().random().nextLong());
     ScheduledExecutorService threads = host.timer("engine");
-    new PeriodicTask("the heartbeat", () -> Heartbeats.beat(resources))
+    new PeriodicTask("the heartbeat", () -> SteppedEngines.beat(resources))
         .repeat(threads, HEARTBEAT::toMillis);
     new PeriodicTask("background jobs", () -> Stream.of(Lane.values()).forEach(jobs::runOne))
         .repeat(threads, () -> host.world().between(1, 300).toMillis());
+    return resources;
+  }
+
+  public ReplicaServer startReplicas(
+      ReplicaServerOptions options,
+      EngineResources resources,
+      EngineSettings engine,
+      ReplicaListener listener,
+      PeerChannels channels,
+      LongSupplier room,
+      LongSupplier logRoom)
+      throws IOException {
     LsmOpener engines =
         new LsmOpener(engine, resources, options.shardDirectory(ShardMap.META_SHARD_ID));
     var around =
         new ReplicaServer.Surroundings(
             host,
-            (settings, environment, meter, logRoom) ->
-                new ModelConsensus(host, machine.disk(), settings, environment),
+            (settings, environment, meter, keptLog) ->
+                new ModelConsensus(host, disk, settings, environment),
             resources.files(),
-            new Stepped(engines, jobs),
+            new Stepped(engines, () -> flushOne(resources)),
             engines,
             channels,
-            machine.room(),
-            machine.room());
-    return new SimulatedServer(ReplicaServer.start(options, listener, around), resources);
+            room,
+            logRoom);
+    return ReplicaServer.start(options, listener, around);
+  }
+
+  private void flushOne(EngineResources resources) {
+    if (!jobs.runOne(Lane.FLUSH)) {
+      makeRoom.run();
+      SteppedEngines.beat(resources);
+      if (!jobs.runOne(Lane.FLUSH)) {
+        throw new IllegalStateException("a flush is awaited that no job will end");
+      }
+    }
   }
 
   /** Opens engines for which whoever waits for a flush does it: there is no other thread. */
-  private record Stepped(LsmOpener engines, BackgroundJobs jobs) implements EngineOpener {
+  private record Stepped(LsmOpener engines, Runnable flushOne) implements EngineOpener {
     @Override
     public StorageEngine open(Path directory, EngineListener listener) {
       StorageEngine engine = engines.open(directory, listener);
@@ -93,7 +114,7 @@ public record SimulatedServer(ReplicaServer server, EngineResources resources) {
                 try {
                   Object result = method.invoke(engine, arguments);
                   return result instanceof CompletableFuture<?> flush
-                      ? Flush.of(flush, jobs)
+                      ? Flush.of(flush, flushOne)
                       : result;
                 } catch (InvocationTargetException e) {
                   throw e.getCause();
@@ -114,14 +135,14 @@ public record SimulatedServer(ReplicaServer server, EngineResources resources) {
 
   /** A flush, or what follows from one. */
   private static final class Flush<T> extends CompletableFuture<T> {
-    private final BackgroundJobs jobs;
+    private final Runnable flushOne;
 
-    Flush(BackgroundJobs jobs) {
-      this.jobs = jobs;
+    Flush(Runnable flushOne) {
+      this.flushOne = flushOne;
     }
 
-    static <T> Flush<T> of(CompletableFuture<T> flush, BackgroundJobs jobs) {
-      Flush<T> own = new Flush<>(jobs);
+    static <T> Flush<T> of(CompletableFuture<T> flush, Runnable flushOne) {
+      Flush<T> own = new Flush<>(flushOne);
       var unused =
           flush.whenComplete(
               (position, failure) -> {
@@ -136,15 +157,13 @@ public record SimulatedServer(ReplicaServer server, EngineResources resources) {
 
     @Override
     public <U> CompletableFuture<U> newIncompleteFuture() {
-      return new Flush<>(jobs);
+      return new Flush<>(flushOne);
     }
 
     @Override
     public T join() {
       while (!isDone()) {
-        if (!jobs.runOne(Lane.FLUSH)) {
-          throw new IllegalStateException("a flush is awaited that no job will end");
-        }
+        flushOne.run();
       }
       return super.join();
     }

@@ -220,6 +220,19 @@ public final class MemFileSystem implements FileSystem {
     }
   }
 
+  /** The bytes of all files below a directory. Hard links count once. */
+  public long usedBytes(Path directory) {
+    synchronized (lock) {
+      return find(directory) instanceof Directory top
+          ? top.withAllBelow().stream()
+              .flatMap(each -> each.names().stream().map(each::get))
+              .distinct()
+              .mapToLong(node -> node instanceof RegularFile file ? file.size() : 0)
+              .sum()
+          : 0;
+    }
+  }
+
   /** Flips bits of one byte of a file, on "disk" too, as rot would. */
   public void corrupt(Path file, long offset, int mask) throws IOException {
     synchronized (lock) {

@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.tls.BearerToken;
 import io.silkkv.router.tls.NodeTls;
@@ -42,16 +43,19 @@ public final class AccessControl implements ServerInterceptor, MeterBinder, Auto
   private final AccessService service;
   private final Caller.Checks checks;
 
-  public AccessControl(
-      Options options,
-      DataDirectory directory,
-      RulesStore store,
-      InstantSource clock,
-      ControlLoop loop)
+  public AccessControl(Options options, DataDirectory directory, RulesStore store, ControlLoop loop)
       throws IOException {
+    Platform platform = loop.platform();
+    InstantSource clock = platform.wallClock();
     this.cache = new PolicyCache(store, new RulesFile(directory), options, clock, loop);
-    this.audit = new AuditLog(directory.root().resolve("audit"), AuditLog.FILE_BYTES, clock);
-    this.service = new AccessService(store, cache, options, clock);
+    this.audit =
+        new AuditLog(
+            directory.mount(),
+            directory.root().resolve("audit"),
+            AuditLog.FILE_BYTES,
+            clock,
+            platform);
+    this.service = new AccessService(store, cache, options, platform);
     this.checks = new Caller.Checks(cache::policy, audit, clock);
   }
 

@@ -7,7 +7,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.shard.MetaStore;
 import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.Feature;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ShardMap;
@@ -51,16 +51,16 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
 
   private final AccessControl.Options options;
   private final InstantSource clock;
-  private final ExecutorService changes =
-      Threads.pool(Threads.named("silkkv-access-change"), 1, WAITING_CHANGES);
+  private final ExecutorService changes;
 
   AccessService(
-      RulesStore store, PolicyCache cache, AccessControl.Options options, InstantSource clock) {
+      RulesStore store, PolicyCache cache, AccessControl.Options options, Platform platform) {
     this.store = store;
     this.cache = cache;
 
     this.options = options;
-    this.clock = clock;
+    this.clock = platform.wallClock();
+    this.changes = platform.pool("silkkv-access-change", 1, WAITING_CHANGES);
   }
 
   @Override
@@ -195,7 +195,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
       throw KvErrors.toStatus(KvErrors.notLeader(ShardMap.META_SHARD_ID, store.leaderNode()));
     }
     require(Feature.ACCESS_CONTROL, "users and roles");
-    AccessRules rules = RulesStore.await(cache.refresh()).rules();
+    AccessRules rules = store.await(cache.refresh()).rules();
     // An earlier change in the queue may have removed the caller.
     ErrorDetail refusal = caller.refusal(Right.ADMIN);
     if (refusal != null) {
@@ -228,7 +228,7 @@ final class AccessService extends AccessGrpc.AccessImplBase implements AutoClose
         .forEach(
             (node, answer) -> {
               try {
-                answers.put(node, Optional.of(RulesStore.await(answer)));
+                answers.put(node, Optional.of(store.await(answer)));
               } catch (CompletionException e) {
                 answers.put(node, Optional.empty());
               }

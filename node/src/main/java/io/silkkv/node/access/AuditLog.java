@@ -10,21 +10,21 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
 import com.google.protobuf.util.Values;
 import io.grpc.Status;
+import io.silkkv.node.runtime.Mount;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.KeyText;
 import io.silkkv.v1.ErrorDetail;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,10 +48,12 @@ final class AuditLog implements AutoCloseable {
   private static final Set<String> KEY_FIELDS =
       Set.of("at", "prefix", "start", "end", "first_key", "last_key");
 
+  private final Mount files;
   private final Path directory;
   private final long fileBytes;
   private final InstantSource clock;
-  private final ThreadPoolExecutor writer = Threads.pool(Threads.named("silkkv-audit"), 1, QUEUE);
+  private final ExecutorService writer;
+  private final AtomicInteger queued = new AtomicInteger();
   private final LongAdder refusals = new LongAdder();
   private final LongAdder dropped = new LongAdder();
 
@@ -71,7 +73,9 @@ final class AuditLog implements AutoCloseable {
    */
   record Origin(String user, String via, String remote, String call) {}
 
-  AuditLog(Path directory, long fileBytes, InstantSource clock) {
+  AuditLog(Mount files, Path directory, long fileBytes, InstantSource clock, Platform platform) {
+    this.files = files;
+    this.writer = platform.pool("silkkv-audit", 1, QUEUE);
     this.directory = directory;
     this.fileBytes = fileBytes;
     this.clock = clock;
@@ -95,7 +99,7 @@ final class AuditLog implements AutoCloseable {
     long now = clock.millis() / 1000;
     refusalsInSecond = now == second ? refusalsInSecond + 1 : 1;
     second = now;
-    return refusalsInSecond <= REFUSALS_PER_SECOND && writer.getQueue().size() < QUEUE / 2;
+    return refusalsInSecond <= REFUSALS_PER_SECOND && queued.get() < QUEUE / 2;
   }
 
   long refusals() {
@@ -158,6 +162,7 @@ final class AuditLog implements AutoCloseable {
   private void add(String name, Struct.Builder line) {
     try {
       writer.execute(() -> append(directory.resolve(name), line));
+      queued.incrementAndGet();
     } catch (RejectedExecutionException e) {
       dropped.increment();
     }
@@ -165,19 +170,13 @@ final class AuditLog implements AutoCloseable {
 
   /** Opens the file each time, so that an operator may move it away. */
   private void append(Path file, Struct.Builder line) {
+    queued.decrementAndGet();
     try {
       String json = JsonFormat.printer().omittingInsignificantWhitespace().print(line);
-      if (!Files.isDirectory(directory)) {
-        Files.createDirectory(directory);
-      }
-      if (Files.exists(file) && Files.size(file) >= fileBytes) {
+      if (files.exists(file) && files.size(file) >= fileBytes) {
         rotate(file);
       }
-      Files.write(
-          file,
-          (json + "\n").getBytes(UTF_8),
-          StandardOpenOption.CREATE,
-          StandardOpenOption.APPEND);
+      files.append(file, (json + "\n").getBytes(UTF_8));
       failing = false;
     } catch (IOException e) {
       dropped.increment();
@@ -188,10 +187,10 @@ final class AuditLog implements AutoCloseable {
     }
   }
 
-  private static void rotate(Path file) throws IOException {
+  private void rotate(Path file) throws IOException {
     for (int age = OLD_FILES - 1; age >= 0; age--) {
-      if (Files.exists(aged(file, age))) {
-        Files.move(aged(file, age), aged(file, age + 1), StandardCopyOption.REPLACE_EXISTING);
+      if (files.exists(aged(file, age))) {
+        files.rename(aged(file, age), aged(file, age + 1));
       }
     }
   }

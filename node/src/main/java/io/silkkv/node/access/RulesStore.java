@@ -8,11 +8,13 @@ import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.shard.MetaStore;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.command.Condition;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.v1.AccessGrpc;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.RefreshRulesRequest;
 import io.silkkv.v1.RefreshRulesResponse;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -39,11 +41,12 @@ import org.slf4j.LoggerFactory;
  *
  * @param nodes the channel to a node, by its id
  */
-public record RulesStore(MetaStore meta, ShardMapHolder maps, Function<String, Channel> nodes) {
+public record RulesStore(
+    MetaStore meta, ShardMapHolder maps, Function<String, Channel> nodes, Platform platform) {
   private static final Logger LOG = LoggerFactory.getLogger(RulesStore.class);
   private static final ByteString RULES = ByteString.copyFromUtf8("access/rules");
   private static final ByteString VERSION = ByteString.copyFromUtf8("access/version");
-  private static final long TIMEOUT_SECONDS = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   /** A node that hangs delays each change by this much. */
   private static final long REFRESH_SECONDS = 2;
@@ -129,9 +132,9 @@ public record RulesStore(MetaStore meta, ShardMapHolder maps, Function<String, C
     return Slice.wrap(bytes.toByteArray());
   }
 
-  static <T> T await(Future<T> work) {
+  <T> T await(Future<T> work) {
     try {
-      return work.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return platform.await(work, TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new CompletionException(e);

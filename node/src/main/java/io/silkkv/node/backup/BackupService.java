@@ -4,14 +4,12 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.Context;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ShardReplica;
-import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transfer.PinnedFiles;
 import io.silkkv.v1.BackupGrpc;
 import io.silkkv.v1.DigestImageFileRequest;
@@ -80,10 +78,9 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
   private final Digests digests;
 
   /** Polls for marks while writes are held, so it must not wait behind other work. */
-  private final ScheduledExecutorService timer = Threads.timer("silkkv-backup-timer", 1);
+  private final ScheduledExecutorService timer;
 
-  private final ExecutorService fileThreads =
-      Threads.pool(new BulkThreads("silkkv-backup"), FILE_THREADS, QUEUED_CALLS);
+  private final ExecutorService fileThreads;
 
   /**
    * Removes the images that an earlier process left.
@@ -103,6 +100,8 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
     PinnedFiles.removeAllIn(files, images);
     this.clusterId = clusterId;
     this.nanoTime = loop.nanoTime();
+    this.timer = loop.platform().timer("silkkv-backup-timer");
+    this.fileThreads = loop.platform().bulkPool("silkkv-backup", FILE_THREADS, QUEUED_CALLS);
     this.digests = new Digests(files);
     this.cuts =
         new Cuts(

@@ -11,6 +11,7 @@ import io.silkkv.v1.PinCutRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,7 @@ final class Cut implements AutoCloseable {
   private final LongFunction<Path> directories;
 
   @GuardedBy("this")
-  private final Map<GroupReplica, GroupReplica.Hold> holds = new HashMap<>();
+  private final Map<GroupReplica, GroupReplica.Hold> holds = new LinkedHashMap<>();
 
   @GuardedBy("this")
   private final Map<Long, GroupReplica.Hold> heldShards = new HashMap<>();

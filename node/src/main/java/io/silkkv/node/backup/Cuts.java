@@ -5,6 +5,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -92,7 +93,7 @@ final class Cuts implements AutoCloseable {
   }
 
   private synchronized Map<UUID, Leased> all() {
-    return Map.copyOf(open);
+    return new TreeMap<>(open);
   }
 
   @Override

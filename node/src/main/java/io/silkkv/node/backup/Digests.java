@@ -4,10 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.io.FileSystem;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -26,8 +23,8 @@ final class Digests {
   @GuardedBy("this")
   private final Map<Table, String> known = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Equal for the hard links of a table. Names and inodes alone are reused. */
-  private record Table(String name, Object inode, long size, FileTime written) {}
+  /** Equal for the hard links of a table. Names alone are reused. */
+  private record Table(String name, Object identity) {}
 
   Digests(FileSystem files) {
     this.files = files;
@@ -35,13 +32,11 @@ final class Digests {
 
   /** See {@link CheckedDigest#of}. */
   String of(Path file, BooleanSupplier stopped) throws IOException {
-    BasicFileAttributes stat = Files.readAttributes(file, BasicFileAttributes.class);
-    Object inode = stat.fileKey();
-    if (inode == null || !CheckedDigest.isTable(file)) {
+    Object identity = files.identity(file);
+    if (identity == null || !CheckedDigest.isTable(file)) {
       return CheckedDigest.of(files, file, stopped);
     }
-    var table =
-        new Table(file.getFileName().toString(), inode, stat.size(), stat.lastModifiedTime());
+    var table = new Table(file.getFileName().toString(), identity);
     String digest = recall(table);
     if (digest == null) {
       digest = CheckedDigest.of(files, file, stopped);

@@ -128,7 +128,8 @@ public final class NodeChannels implements AutoCloseable {
     return threads;
   }
 
-  private static Function<String, ManagedChannel> over(
+  /** Opens real channels, by address. */
+  public static Function<String, ManagedChannel> over(
       GrpcThreads threads, ChannelCredentials credentials) {
     return address ->
         NettyChannelBuilder.forTarget("dns:///" + address, credentials)

@@ -2,7 +2,8 @@ package io.silkkv.node.console;
 
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admin.Health;
-import io.silkkv.node.rpc.NodeServices;
+import io.silkkv.node.api.StatusReport;
+import io.silkkv.node.rpc.CallCounters;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.GetEventsResponse;
@@ -17,18 +18,21 @@ import java.util.function.Supplier;
 public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
   private static final int PROBLEMS = 5;
 
-  private final NodeServices services;
+  private final CallCounters counters;
+  private final StatusReport report;
   private final Supplier<Health> health;
   private final Supplier<GetEventsResponse> events;
   private final LongSupplier nanoTime;
   private final Pulse pulse = new Pulse();
 
   public VitalsService(
-      NodeServices services,
+      CallCounters counters,
+      StatusReport report,
       Supplier<Health> health,
       Supplier<GetEventsResponse> events,
       LongSupplier nanoTime) {
-    this.services = services;
+    this.counters = counters;
+    this.report = report;
     this.health = health;
     this.events = events;
     this.nanoTime = nanoTime;
@@ -40,10 +44,7 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
   }
 
   private void takePulse() {
-    pulse.take(
-        Pulse.Totals.of(services.counters()),
-        services.statusWithoutReplicas(),
-        nanoTime.getAsLong());
+    pulse.take(Pulse.Totals.of(counters), report.withIo(), nanoTime.getAsLong());
   }
 
   @Override
@@ -53,10 +54,10 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
   }
 
   Vitals vitals() {
-    NodeStatus.Builder status = services.statusWithoutReplicas().toBuilder();
+    NodeStatus.Builder status = report.withIo().toBuilder();
     status.getGroupsBuilderList().forEach(group -> group.clearShards().clearHeld());
     List<String> slowCalls =
-        services.counters().waits().slowLog().newest(2 * Overview.SLOW_CALLS).stream()
+        counters.waits().slowLog().newest(2 * Overview.SLOW_CALLS).stream()
             .filter(line -> line.contains(" call="))
             .map(String::strip)
             .toList();

@@ -29,10 +29,10 @@ import java.util.function.LongSupplier;
  * has to fetch shards: lag is shown by metrics, and no reason to take the node out of service.
  * Learners and groups without shards do not count. One look at a time; any may check.
  */
-final class CatchUp {
+public final class CatchUp {
   /** Asks a leader how far its group is committed. */
   @FunctionalInterface
-  interface LeaderCommits {
+  public interface LeaderCommits {
     /** Empty when the peer does not answer or does not lead. */
     CompletableFuture<OptionalLong> committedIndex(long group, String leaderPeerId);
   }
@@ -57,7 +57,7 @@ final class CatchUp {
 
   private final Set<Long> caughtUp = ConcurrentHashMap.newKeySet();
 
-  CatchUp(
+  public CatchUp(
       String peerId,
       ShardMapHolder maps,
       ReplicaDirectory replicas,
@@ -71,7 +71,7 @@ final class CatchUp {
   }
 
   /** Asks leaders through their status. */
-  static LeaderCommits asking(StatusSource peers, ShardMapHolder maps) {
+  public static LeaderCommits asking(StatusSource peers, ShardMapHolder maps) {
     return (number, leader) ->
         maps.map().nodes().stream()
             .filter(node -> node.peerId().equals(leader))

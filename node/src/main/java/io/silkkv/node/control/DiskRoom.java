@@ -36,7 +36,7 @@ import java.util.function.Supplier;
  * Nothing else would flush them, because a memtable of deletes never fills. Only as long as there
  * is room for the files, though: a flush that waits for room holds up all later ones. Thread-safe.
  */
-final class DiskRoom {
+public final class DiskRoom {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** Between flushes of a disk that is full: each makes a file. */
@@ -81,7 +81,7 @@ final class DiskRoom {
    * @param disk of this node; must not wait
    * @param flushing begins flushes, which may wait for an entry that is being applied
    */
-  DiskRoom(
+  public DiskRoom(
       String nodeId,
       Supplier<DiskFigures> disk,
       StatusSource peers,
@@ -193,7 +193,7 @@ final class DiskRoom {
   }
 
   /** Why writes that need room are refused in a shard now; empty when they are not. */
-  String noRoom(Shard shard) {
+  public String noRoom(Shard shard) {
     Map<String, String> now = full;
     if (now.isEmpty()) {
       return "";

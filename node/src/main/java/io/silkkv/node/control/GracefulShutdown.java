@@ -1,31 +1,30 @@
 package io.silkkv.node.control;
 
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.ReplicaRef;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * What a node does before a clean stop, so that the others notice little and the next start is
  * quick: leaderships move away, memtables are flushed. Both are favours with a time limit; the stop
  * is safe without them.
  */
-final class GracefulShutdown {
-  private static final Logger LOG = LoggerFactory.getLogger(GracefulShutdown.class);
+public final class GracefulShutdown {
 
   /** Part of the time that moving leaders may take: with no other node up, it is all in vain. */
   private static final int TRANSFER_SHARE = 3;
@@ -37,24 +36,26 @@ final class GracefulShutdown {
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
   private final Warmer warmer;
+  private final ControlLoop loop;
   private final LongSupplier nanoTime;
 
   /** Fills the cache of a group's next leader. */
-  interface Warmer {
+  public interface Warmer {
     CompletableFuture<Void> warm(long group, String peerId, Duration limit);
   }
 
-  GracefulShutdown(
+  public GracefulShutdown(
       String nodeId,
       ReplicaDirectory replicas,
       ShardMapHolder maps,
       Warmer warmer,
-      LongSupplier nanoTime) {
+      ControlLoop loop) {
     this.nodeId = nodeId;
     this.replicas = replicas;
     this.maps = maps;
     this.warmer = warmer;
-    this.nanoTime = nanoTime;
+    this.loop = loop;
+    this.nanoTime = loop.nanoTime();
   }
 
   /**
@@ -62,26 +63,25 @@ final class GracefulShutdown {
    *
    * @param refuseCalls runs once the leaders have moved: before, no other node could serve them
    */
-  void run(long limitMillis, Runnable refuseCalls) {
+  public void run(long limitMillis, Runnable refuseCalls) {
     long start = nanoTime.getAsLong();
     long limitNanos = TimeUnit.MILLISECONDS.toNanos(limitMillis);
     moveLeaders(limitNanos / TRANSFER_SHARE);
     refuseCalls.run();
+    ExecutorService threads = loop.platform().onDemand("silkkv-last-flush");
     List<CompletableFuture<?>> flushes = new ArrayList<>();
     replicas.replicas().stream()
         .collect(Collectors.groupingBy(replica -> replica.group().number()))
-        .forEach((group, shards) -> flushes.add(flush(group, shards)));
+        .forEach((group, shards) -> flushes.add(flush(shards, threads)));
     await("flushing", flushes, limitNanos - (nanoTime.getAsLong() - start));
+    threads.shutdown();
   }
 
   /** On a thread per group: an entry that is being applied, and may wait, comes first. */
-  private static CompletableFuture<Void> flush(long group, List<Replica> shards) {
-    return CompletableFuture.runAsync(
-        () ->
-            CompletableFuture.allOf(
-                    shards.stream().map(Replica::flush).toArray(CompletableFuture<?>[]::new))
-                .join(),
-        task -> Threads.thread("silkkv-last-flush-" + group, task).start());
+  private static CompletableFuture<Void> flush(List<Replica> shards, Executor threads) {
+    return CompletableFuture.supplyAsync(
+            () -> shards.stream().map(Replica::flush).toArray(CompletableFuture<?>[]::new), threads)
+        .thenCompose(CompletableFuture::allOf);
   }
 
   /** One after the other while time allows: elections that share processors all take longer. */
@@ -107,8 +107,14 @@ final class GracefulShutdown {
     await("moving leaders away", transfers, end - nanoTime.getAsLong());
   }
 
-  private static void awaitTurn(CompletableFuture<Void> step, long nanos) {
-    step.exceptionally(failure -> null).completeOnTimeout(null, nanos, TimeUnit.NANOSECONDS).join();
+  private void awaitTurn(CompletableFuture<Void> step, long nanos) {
+    try {
+      loop.platform().await(step, Duration.ofNanos(nanos));
+    } catch (ExecutionException | TimeoutException e) {
+      // The next group's turn begins either way.
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** To one that answers and has most of the log; to the next when that one fails. */
@@ -142,16 +148,10 @@ final class GracefulShutdown {
     return null;
   }
 
-  private static void await(String what, List<CompletableFuture<?>> steps, long limitNanos) {
-    try {
-      CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
-          .get(Math.max(0, limitNanos), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      LOG.info("{} did not end in time; the stop goes on", what);
-    } catch (ExecutionException e) {
-      LOG.info("{} failed; the stop goes on: {}", what, String.valueOf(e.getCause()));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+  private void await(String what, List<CompletableFuture<?>> steps, long limitNanos) {
+    loop.awaitOrGoOn(
+        what,
+        CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new)),
+        Duration.ofNanos(Math.max(0, limitNanos)));
   }
 }

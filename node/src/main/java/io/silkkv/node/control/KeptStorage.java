@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /** The Raft server and the stored map, as the {@link ReplicaKeeper} changes them. */
-record KeptStorage(ReplicaServer server, Consumer<ShardMap> storeMap)
+public record KeptStorage(ReplicaServer server, Consumer<ShardMap> storeMap)
     implements ReplicaKeeper.Storage {
   @Override
   public void expect(GroupSpec spec) {

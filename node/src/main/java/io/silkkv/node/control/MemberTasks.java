@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  * When the parts that look after nodes and replicas do so: twice a second, and at once when the
  * shard map, a roster or a leader changed. Thread-safe.
  */
-final class MemberTasks implements AutoCloseable {
+public final class MemberTasks implements AutoCloseable {
   private static final Duration PERIOD = Duration.ofMillis(500);
 
   /** Disks fill fast. */
@@ -44,7 +44,7 @@ final class MemberTasks implements AutoCloseable {
    *
    * @param rosters makes the changer from its way to ask for another step soon
    */
-  record Parts(
+  public record Parts(
       ReplicaKeeper keeper,
       Joiner joiner,
       GroupChanger changer,
@@ -55,7 +55,7 @@ final class MemberTasks implements AutoCloseable {
       DiskRoom room) {}
 
   /** Begins at once. */
-  MemberTasks(Parts parts, ControlLoop loop) {
+  public MemberTasks(Parts parts, ControlLoop loop) {
     this.loop = loop;
     this.replicas = loop.blocking("replicas", PERIOD, parts.keeper()::follow);
     Hurry rosterSteps = new Hurry();
@@ -118,17 +118,17 @@ final class MemberTasks implements AutoCloseable {
   }
 
   /** The shard map, a roster or a leader has changed. Returns at once. */
-  void wake() {
+  public void wake() {
     followers.forEach(Reconciler::wake);
   }
 
   /** On the thread that has applied the change, where an exception would stop the node. */
-  void rosterChanged() {
+  public void rosterChanged() {
     new PeriodicTask("adopting released shards", rosters::adoptReleased).run();
   }
 
   /** A disk of this node has become full, or has room again. Returns at once. */
-  void wakeRoom() {
+  public void wakeRoom() {
     room.wake();
   }
 
@@ -138,6 +138,6 @@ final class MemberTasks implements AutoCloseable {
     followers.forEach(Reconciler::stop);
     turns.stop();
     room.stop();
-    replicas.awaitRest(LAST_STEP);
+    loop.awaitOrGoOn("storing the shard map", replicas.ended(), LAST_STEP);
   }
 }

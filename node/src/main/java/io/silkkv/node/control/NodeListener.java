@@ -32,31 +32,31 @@ public final class NodeListener implements ReplicaListener {
   }
 
   /** From now on this tells whether the end of a group is to be expected. */
-  void ask(LongPredicate mayEnd) {
+  public void ask(LongPredicate mayEnd) {
     expected = mayEnd;
   }
 
   /** From now on this tells whether the cluster has a shard of some number. */
-  void knowShards(LongPredicate exists) {
+  public void knowShards(LongPredicate exists) {
     isShard = exists;
   }
 
   /** From now on this is told of splits, new rosters and new leaders; must return fast. */
-  void tellChanges(Runnable listener) {
+  public void tellChanges(Runnable listener) {
     whenChanged = listener;
   }
 
   /** From now on this hears of a new roster before anybody else, under no lock of Raft. */
-  void tellRosters(Runnable listener) {
+  public void tellRosters(Runnable listener) {
     whenRosterChanged = listener;
   }
 
   /** From now on this is told when a leader gives up because of its disk; must return fast. */
-  void tellAbdications(Runnable listener) {
+  public void tellAbdications(Runnable listener) {
     whenAbdicated = listener;
   }
 
-  SyncTimes syncTimes() {
+  public SyncTimes syncTimes() {
     return syncTimes;
   }
 

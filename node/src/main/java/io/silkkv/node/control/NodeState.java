@@ -34,7 +34,7 @@ public final class NodeState implements NodeHealth {
   private final List<Supplier<Health.Check>> required = new CopyOnWriteArrayList<>();
   private volatile boolean stopping;
 
-  NodeState(
+  public NodeState(
       FaultHandler faults,
       ShardMapHolder maps,
       CatchUp catchUp,
@@ -61,7 +61,7 @@ public final class NodeState implements NodeHealth {
   }
 
   /** The node stops: nothing new may come here. */
-  void stopping() {
+  public void stopping() {
     stopping = true;
   }
 

@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Notices when a node has caught up, and when its cluster has forgotten it. Thread-safe. */
-final class Readiness {
+public final class Readiness {
   /** The node's own, because this line of its log is the one that scripts wait for. */
   private static final Logger LOG = LoggerFactory.getLogger("io.silkkv.node.KvNode");
 
@@ -22,14 +22,14 @@ final class Readiness {
   private final CatchUp catchUp;
   private final NodeState state;
 
-  Readiness(String peerId, ShardMapHolder maps, CatchUp catchUp, NodeState state) {
+  public Readiness(String peerId, ShardMapHolder maps, CatchUp catchUp, NodeState state) {
     this.peerId = peerId;
     this.maps = maps;
     this.catchUp = catchUp;
     this.state = state;
   }
 
-  void start(ControlLoop loop) {
+  public void start(ControlLoop loop) {
     // Goes on for replicas that come later.
     loop.blocking("catch-up", PERIOD, catchUp::isDue, catchUp::look);
     Runnable look =
@@ -44,11 +44,11 @@ final class Readiness {
     loop.every("readiness", PERIOD, look);
   }
 
-  CompletableFuture<Void> ready() {
+  public CompletableFuture<Void> ready() {
     return ready;
   }
 
-  CompletableFuture<Void> forgotten() {
+  public CompletableFuture<Void> forgotten() {
     return forgotten;
   }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The groups and replicas of the Raft server. Shards that the map does not put on this node are
  * hidden: a new group or a learner begins with an empty shard of the group's number.
  */
-record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
+public record ServerReplicas(ReplicaServer server, String peerId, ShardMapHolder maps)
     implements ReplicaDirectory {
   @Override
   public @Nullable Replica replica(long shardId) {

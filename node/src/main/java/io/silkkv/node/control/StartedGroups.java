@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The groups in which a starting node may have acknowledged writes, whatever its disk shows. */
-final class StartedGroups {
+public final class StartedGroups {
   private StartedGroups() {}
 
   /**
@@ -17,7 +17,7 @@ final class StartedGroups {
    * other nodes which groups have committed a write. If it is only late, those had a majority
    * without it, and need not wait for its vote.
    */
-  static Set<Long> of(String peerId, ShardMapHolder maps, Peers peers) {
+  public static Set<Long> of(String peerId, ShardMapHolder maps, Peers peers) {
     List<NodeInfo> nodes = maps.map().nodes();
     if (maps.confirmed() || nodes.stream().noneMatch(node -> node.peerId().equals(peerId))) {
       return Set.of();

@@ -1,4 +1,4 @@
-/** A node's part in its cluster: the reconcilers wired together, and whether it is ready. */
+/** When a node's reconcilers run, whether the node is ready, and how it leaves its cluster. */
 @NullMarked
 package io.silkkv.node.control;
 

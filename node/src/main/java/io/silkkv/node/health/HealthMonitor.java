@@ -37,13 +37,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
 
   private static final int MOST_NEIGHBOURS = 32;
 
-  /**
-   * How a node judges itself.
-   *
-   * @param floorMillis the least delay that can make it slow; 0 turns the comparison off
-   */
-  public record Options(int floorMillis, Sensors.Cpu cpu) {}
-
   private final String nodeId;
   private final ShardMapHolder maps;
   private final PeerClient peers;

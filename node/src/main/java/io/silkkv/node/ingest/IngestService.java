@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.ingest.TableSummary;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.transaction.LockQueue;
 import io.silkkv.raftsm.ProposalException;
@@ -61,12 +62,13 @@ public final class IngestService extends IngestGrpc.IngestImplBase implements Au
       ShardMapHolder maps,
       Limits limits,
       Function<Shard, String> noRoom,
-      LockQueue locks) {
+      LockQueue locks,
+      ControlLoop loop) {
     this.peerId = peerId;
     this.maps = maps;
     this.limits = limits;
     this.staged = server.staged();
-    this.uploads = new Uploads(staged, limits);
+    this.uploads = new Uploads(staged, limits, loop);
     this.commits = new Commits(server, maps, noRoom, locks);
   }
 

@@ -2,9 +2,8 @@ package io.silkkv.node.ingest;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
-import io.grpc.Deadline;
-import io.silkkv.engine.BulkThreads;
 import io.silkkv.engine.ingest.TableSummary;
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.shard.StagedTables;
 import io.silkkv.router.KvErrors;
@@ -12,16 +11,19 @@ import io.silkkv.router.Limits;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.UploadTableResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.TimeoutException;
 
 /**
  * The tables that are arriving. Each has a thread, because the I/O scheduler makes it wait, and
@@ -45,15 +47,18 @@ final class Uploads implements AutoCloseable {
 
   private final StagedTables staged;
   private final Limits limits;
-  private final ExecutorService threads = Threads.onDemand(new BulkThreads("silkkv-ingest"));
+  private final ControlLoop loop;
+  private final ExecutorService threads;
 
   /** A failed one stays until its sender is told, or its place is needed. */
   @GuardedBy("this")
   private final Map<Name, Arrival> arriving = new HashMap<>();
 
-  Uploads(StagedTables staged, Limits limits) {
+  Uploads(StagedTables staged, Limits limits, ControlLoop loop) {
     this.staged = staged;
     this.limits = limits;
+    this.loop = loop;
+    this.threads = loop.platform().bulkPool("silkkv-ingest", UPLOADS_MAX, UPLOADS_MAX);
   }
 
   /** Takes a chunk if it lies in the window, and tells how far the table has come. */
@@ -65,10 +70,11 @@ final class Uploads implements AutoCloseable {
     }
     Name name = new Name(id, table);
     Arrival arrival = arrival(name);
-    return arrival
-        .offer(offset, chunk)
-        .copy()
-        .completeOnTimeout(false, ANSWER_SECONDS, TimeUnit.SECONDS)
+    CompletableFuture<Boolean> answer = arrival.offer(offset, chunk).copy();
+    if (!answer.isDone()) {
+      loop.after(Duration.ofSeconds(ANSWER_SECONDS), () -> answer.complete(false));
+    }
+    return answer
         .whenComplete(
             (done, failure) -> {
               if (failure != null || done) {
@@ -106,11 +112,7 @@ final class Uploads implements AutoCloseable {
   @Override
   public void close() {
     threads.shutdownNow();
-    try {
-      threads.awaitTermination(ANSWER_SECONDS, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    Threads.awaitEnd(threads);
   }
 
   /**
@@ -135,6 +137,10 @@ final class Uploads implements AutoCloseable {
     @GuardedBy("this")
     private long taken;
 
+    /** Complete while the first chunk of the window is there. Only the writer waits for it. */
+    @GuardedBy("this")
+    private CompletableFuture<Void> nextChunk = new CompletableFuture<>();
+
     Arrival(Name name) {
       this.name = name;
     }
@@ -146,7 +152,9 @@ final class Uploads implements AutoCloseable {
         for (Chunk next = waiting.get(received); next != null; next = waiting.get(received)) {
           received += next.bytes().size();
         }
-        notifyAll();
+        if (taken < received) {
+          nextChunk.complete(null);
+        }
       }
       if (received == name.table().bytes()) {
         return end;
@@ -167,14 +175,26 @@ final class Uploads implements AutoCloseable {
               || (offset + bytes - taken <= WINDOW_BYTES && waiting.size() < WAITING_CHUNKS_MAX));
     }
 
-    /** Null when none comes in time. */
-    private synchronized @Nullable Chunk next() throws InterruptedException {
-      Deadline idle = Deadline.after(IDLE_SECONDS, TimeUnit.SECONDS);
-      while (taken == received && !idle.isExpired()) {
-        TimeUnit.NANOSECONDS.timedWait(this, idle.timeRemaining(TimeUnit.NANOSECONDS));
+    private Chunk next() throws InterruptedException {
+      try {
+        loop.platform().await(nextChunk(), Duration.ofSeconds(IDLE_SECONDS));
+        return take();
+      } catch (ExecutionException | TimeoutException e) {
+        throw KvErrors.toStatus(
+            KvErrors.refused(Reason.SESSION_EXPIRED, "no chunk came for " + IDLE_SECONDS + " s"));
       }
-      Chunk chunk = waiting.remove(taken);
-      taken += chunk == null ? 0 : chunk.bytes().size();
+    }
+
+    private synchronized Future<Void> nextChunk() {
+      return nextChunk;
+    }
+
+    private synchronized Chunk take() {
+      Chunk chunk = Objects.requireNonNull(waiting.remove(taken));
+      taken += chunk.bytes().size();
+      if (taken == received) {
+        nextChunk = new CompletableFuture<>();
+      }
       return chunk;
     }
 
@@ -199,11 +219,6 @@ final class Uploads implements AutoCloseable {
       try (StagedTables.Upload file = staged.begin(name.id(), name.table(), limits)) {
         for (long written = 0; written < name.table().bytes(); ) {
           Chunk chunk = next();
-          if (chunk == null) {
-            throw KvErrors.toStatus(
-                KvErrors.refused(
-                    Reason.SESSION_EXPIRED, "no chunk came for " + IDLE_SECONDS + " s"));
-          }
           chunk.taken().complete(false);
           file.write(chunk.bytes().asReadOnlyByteBuffer());
           written += chunk.bytes().size();

@@ -1,6 +1,8 @@
 package io.silkkv.node.recover;
 
 import io.silkkv.engine.EngineResources;
+import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.shard.MapBootstrap;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.node.storage.DataVolumes;
@@ -32,10 +34,11 @@ final class SurvivingDisk implements AutoCloseable {
   private @Nullable Survivor surveyed;
 
   SurvivingDisk(Path root, EngineResources resources) throws IOException {
-    directory = DataDirectory.openStopped(resources.files(), root);
+    Mount mount = new LocalMount(resources.files());
+    directory = DataDirectory.openStopped(mount, root);
     try {
-      DataVolumes.checkStopped(resources.files(), directory);
-      logs = LogVolume.openStopped(resources.files(), directory);
+      DataVolumes.checkStopped(mount, directory);
+      logs = LogVolume.openStopped(mount, directory);
     } catch (IOException | RuntimeException e) {
       directory.close();
       throw e;

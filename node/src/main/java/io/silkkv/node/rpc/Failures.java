@@ -11,7 +11,7 @@ import io.silkkv.v1.Reason;
 import java.util.concurrent.CompletionException;
 
 /** Every way in which the request path says no, with an honest word about the outcome. */
-final class Failures {
+public final class Failures {
   /**
    * An ordered change of leaders takes about as long; in an election, callers wait longer each time
    * by themselves.
@@ -88,7 +88,7 @@ final class Failures {
         "node " + nodeId + " stopped before the call was answered; retry at another node");
   }
 
-  static ErrorDetail mapNotLoaded(String nodeId) {
+  public static ErrorDetail mapNotLoaded(String nodeId) {
     return KvErrors.retryLater(
         Reason.UNAVAILABLE,
         NO_LEADER_RETRY_MILLIS,
@@ -148,7 +148,7 @@ final class Failures {
     return KvErrors.refused(Reason.SHARD_NOT_FOUND, "there is no shard " + shardId);
   }
 
-  static ErrorDetail badField(String field, String message) {
+  public static ErrorDetail badField(String field, String message) {
     return KvErrors.badField(Reason.INVALID_ARGUMENT, field, message);
   }
 
@@ -216,7 +216,7 @@ final class Failures {
   }
 
   /** The failure itself, without the wrapping that futures add. */
-  static Throwable unwrap(Throwable failure) {
+  public static Throwable unwrap(Throwable failure) {
     Throwable cause = failure.getCause();
     return failure instanceof CompletionException && cause != null ? cause : failure;
   }

@@ -12,12 +12,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a node's periodic work as named {@link Reconciler}s. Steps that never wait share one thread.
@@ -26,6 +31,8 @@ import java.util.function.LongSupplier;
  * Thread-safe.
  */
 public final class ControlLoop implements MeterBinder, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ControlLoop.class);
+
   private final Platform platform;
   private final ScheduledExecutorService thread;
   private final ExecutorService workers;
@@ -107,6 +114,19 @@ public final class ControlLoop implements MeterBinder, AutoCloseable {
   /** See {@link Threads#within}. */
   public <T> CompletableFuture<T> within(Duration limit, CompletableFuture<T> work) {
     return Threads.within(limit, work, thread);
+  }
+
+  /** For a stopping node: waits for a step that the stop can do without, and logs its failure. */
+  public void awaitOrGoOn(String what, Future<?> step, Duration limit) {
+    try {
+      platform.await(step, limit);
+    } catch (TimeoutException e) {
+      LOG.info("{} did not end in time; the stop goes on", what);
+    } catch (ExecutionException e) {
+      LOG.info("{} failed; the stop goes on: {}", what, String.valueOf(e.getCause()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /**

@@ -2,6 +2,7 @@ package io.silkkv.node.runtime;
 
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import org.jspecify.annotations.Nullable;
 
 /** The threads that serve connections. Nothing that runs on them may wait. Thread-safe. */
 public interface EventLoops {
@@ -10,4 +11,9 @@ public interface EventLoops {
 
   /** All of them. */
   ScheduledExecutorService loops();
+
+  /** The loop that runs the calling thread; null for other threads, or if that is unknown. */
+  default @Nullable Executor own() {
+    return null;
+  }
 }

@@ -58,7 +58,7 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
     return loopOfThread.getOrDefault(Thread.currentThread(), loops);
   }
 
-  /** The loop that runs the calling thread; null for other threads. */
+  @Override
   public @Nullable Executor own() {
     return loopOfThread.get(Thread.currentThread());
   }

@@ -2,10 +2,10 @@ package io.silkkv.node.runtime;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.raftsm.runtime.PeriodicTask;
-import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 
@@ -21,6 +21,9 @@ public final class Reconciler {
   private final PeriodicTask step;
   private final AtomicLong busyNanos = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
+
+  /** Completed under the lock, so it is shown only as a {@link Future}. */
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
   /** A step is asked for and has not begun. */
   @GuardedBy("this")
@@ -68,7 +71,7 @@ public final class Reconciler {
     } catch (RejectedExecutionException loopEnded) {
       synchronized (this) {
         busy = false;
-        notifyAll();
+        endIfStopped();
       }
     }
   }
@@ -88,7 +91,7 @@ public final class Reconciler {
 
   private synchronized boolean goesOn() {
     busy = wanted;
-    notifyAll();
+    endIfStopped();
     return busy;
   }
 
@@ -107,18 +110,19 @@ public final class Reconciler {
   /** No further step can be asked for. One that was still runs. */
   public synchronized void stop() {
     stopped = true;
+    endIfStopped();
   }
 
-  /** Waits until no step runs or is asked for, or until the limit. */
-  public synchronized void awaitRest(Duration limit) {
-    long end = nanoTime.getAsLong() + limit.toNanos();
-    try {
-      for (long left = limit.toNanos(); busy && left > 0; left = end - nanoTime.getAsLong()) {
-        TimeUnit.NANOSECONDS.timedWait(this, left);
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+  @GuardedBy("this")
+  private void endIfStopped() {
+    if (stopped && !busy) {
+      ended.complete(null);
     }
+  }
+
+  /** Completes when it is stopped and its last step has ended. */
+  public Future<Void> ended() {
+    return ended;
   }
 
   String name() {

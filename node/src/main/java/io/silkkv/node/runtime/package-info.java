@@ -1,4 +1,4 @@
-/** A node's control loop and event loops. */
+/** What a node runs on: its machine and mounts, its control loop and its event loops. */
 @NullMarked
 package io.silkkv.node.runtime;
 

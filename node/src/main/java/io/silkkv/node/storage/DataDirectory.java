@@ -5,19 +5,18 @@ import io.silkkv.engine.io.AtomicFile;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
+import io.silkkv.node.runtime.Mount;
 import io.silkkv.router.Moves;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.NodeMoves;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,18 +61,17 @@ public final class DataDirectory implements MeasuredDirectory {
           "lost\\+found|\\..*|a?quota\\.(user|group)|@eaDir|[#~](recycle|snapshot)"
               + "|\\$RECYCLE\\.BIN|System Volume Information|Thumbs\\.db|desktop\\.ini");
 
-  private final FileSystem fileSystem;
+  private final Mount fileSystem;
   private final Path root;
-  private final FileChannel lockChannel;
+  private final Closeable lock;
 
   /** Changed only by a recovery, while no node runs. */
   private volatile Identity identity;
 
-  private DataDirectory(
-      FileSystem fileSystem, Path root, FileChannel lockChannel, Identity identity) {
+  private DataDirectory(Mount fileSystem, Path root, Closeable lock, Identity identity) {
     this.fileSystem = fileSystem;
     this.root = root;
-    this.lockChannel = lockChannel;
+    this.lock = lock;
     this.identity = identity;
   }
 
@@ -100,24 +98,26 @@ public final class DataDirectory implements MeasuredDirectory {
    *
    * @param owner who this process is
    * @param claim whether an empty directory may be claimed
+   * @param ids gives a new peer the random part of its id
    * @throws DataDirectoryException when it is locked, of another owner, of another format, or empty
    *     without leave to claim it
    * @throws IOException when the disk fails
    */
-  public static DataDirectory open(FileSystem fileSystem, Path root, Owner owner, Claim claim)
+  public static DataDirectory open(
+      Mount fileSystem, Path root, Owner owner, Claim claim, Supplier<UUID> ids)
       throws IOException {
     fileSystem.createDirectories(root);
-    FileChannel lockChannel =
-        lock("data", root, "stop that node, or give this one its own node.data-dir");
+    Closeable lock =
+        lock(fileSystem, "data", root, "stop that node, or give this one its own node.data-dir");
     boolean opened = false;
     try {
-      Identity identity = Ownership.check(fileSystem, root, owner, claim);
-      DataDirectory directory = new DataDirectory(fileSystem, root, lockChannel, identity);
+      Identity identity = Ownership.check(fileSystem, root, owner, claim, ids);
+      DataDirectory directory = new DataDirectory(fileSystem, root, lock, identity);
       opened = true;
       return directory;
     } finally {
       if (!opened) {
-        lockChannel.close();
+        lock.close();
       }
     }
   }
@@ -128,52 +128,44 @@ public final class DataDirectory implements MeasuredDirectory {
    * @throws DataDirectoryException when it is locked or no data directory
    * @throws IOException when the disk fails
    */
-  public static DataDirectory openStopped(FileSystem fileSystem, Path root) throws IOException {
+  public static DataDirectory openStopped(Mount fileSystem, Path root) throws IOException {
     if (!isClaimed(fileSystem, root)) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.FOREIGN,
           root + " is no data directory: it has no file " + IDENTITY_FILE);
     }
-    FileChannel lockChannel = lock("data", root, "stop that node first");
+    Closeable lock = lock(fileSystem, "data", root, "stop that node first");
     boolean opened = false;
     try {
       DataDirectory directory =
-          new DataDirectory(fileSystem, root, lockChannel, Ownership.stored(fileSystem, root));
+          new DataDirectory(fileSystem, root, lock, Ownership.stored(fileSystem, root));
       opened = true;
       return directory;
     } finally {
       if (!opened) {
-        lockChannel.close();
+        lock.close();
       }
     }
   }
 
   /** Whether a node has ever started in a directory. */
-  public static boolean isClaimed(FileSystem fileSystem, Path root) throws IOException {
+  public static boolean isClaimed(Mount fileSystem, Path root) throws IOException {
     return fileSystem.exists(root.resolve(IDENTITY_FILE));
   }
 
-  static FileChannel lock(String kind, Path root, String remedy) throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            root.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    @Nullable FileLock lock = null;
-    try {
-      lock = channel.tryLock();
-    } catch (OverlappingFileLockException e) {
-      // This process holds it already: the same answer as for another process.
-      lock = null;
-    } finally {
-      if (lock == null) {
-        channel.close();
-      }
-    }
+  static Closeable lock(Mount files, String kind, Path root, String remedy) throws IOException {
+    Closeable lock = files.tryLock(root.resolve(LOCK_FILE));
     if (lock == null) {
       throw new DataDirectoryException(
           DataDirectoryException.Kind.LOCKED,
           kind + " directory " + root + " is in use by another process; " + remedy);
     }
-    return channel;
+    return lock;
+  }
+
+  /** The volume that it is on. */
+  public Mount mount() {
+    return fileSystem;
   }
 
   /** Who owns it. */
@@ -366,6 +358,6 @@ public final class DataDirectory implements MeasuredDirectory {
   /** Releases the lock. */
   @Override
   public void close() throws IOException {
-    lockChannel.close();
+    lock.close();
   }
 }

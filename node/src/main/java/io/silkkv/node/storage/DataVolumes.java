@@ -1,12 +1,11 @@
 package io.silkkv.node.storage;
 
-import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.volume.Conversion;
 import io.silkkv.engine.volume.Pool;
 import io.silkkv.engine.volume.VolumeList;
 import io.silkkv.engine.volume.VolumeList.Entry;
+import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.storage.DataDirectoryException.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -25,13 +24,13 @@ import org.slf4j.LoggerFactory;
 public final class DataVolumes implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataVolumes.class);
 
-  private final FileSystem files;
+  private final Mount files;
   private final DataDirectory data;
 
   /** Filled while it is opened. */
   private final List<MeasuredDirectory> others = new ArrayList<>();
 
-  private DataVolumes(FileSystem files, DataDirectory data) {
+  private DataVolumes(Mount files, DataDirectory data) {
     this.files = files;
     this.data = data;
   }
@@ -43,12 +42,13 @@ public final class DataVolumes implements AutoCloseable {
    * @param logs where the Raft logs are
    * @throws DataDirectoryException when a volume is not what it was, or cannot be added
    */
-  public static DataVolumes open(FileSystem files, DataDirectory data, List<Path> wanted, Path logs)
+  public static DataVolumes open(Mount files, DataDirectory data, List<Path> wanted, Path logs)
       throws IOException {
     DataVolumes volumes = new DataVolumes(files, data);
     List<Entry> known = volumes.stored();
-    List<Entry> found = new VolumeCheck(files, data, known).identify(wanted);
-    VolumeCheck.apart(wanted, List.of(data.root(), logs));
+    VolumeCheck check = new VolumeCheck(files, data, known);
+    List<Entry> found = check.identify(wanted);
+    check.apart(wanted, List.of(data.root(), logs));
     if (found.isEmpty()) {
       volumes.becomeSingle();
       return volumes;
@@ -75,7 +75,7 @@ public final class DataVolumes implements AutoCloseable {
    *
    * @throws DataDirectoryException when a volume is not where it was
    */
-  public static void checkStopped(FileSystem files, DataDirectory data) throws IOException {
+  public static void checkStopped(Mount files, DataDirectory data) throws IOException {
     List<Entry> known = new DataVolumes(files, data).stored();
     var unused =
         new VolumeCheck(files, data, known)
@@ -89,7 +89,7 @@ public final class DataVolumes implements AutoCloseable {
    * @throws DataDirectoryException when the node runs, or has no such volume
    */
   public static void giveUp(Path root, Path volume, Runnable confirm) throws IOException {
-    FileSystem files = new LocalFileSystem(new IoCounters());
+    Mount files = new LocalMount();
     try (DataDirectory data = DataDirectory.openStopped(files, root)) {
       DataVolumes volumes = new DataVolumes(files, data);
       List<Entry> rest = new ArrayList<>(volumes.stored());

@@ -1,12 +1,10 @@
 package io.silkkv.node.storage;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.engine.io.FileSystem;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.raftsm.runtime.Threads;
+import io.silkkv.node.runtime.Mount;
+import io.silkkv.raftsm.runtime.Platform;
 import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,6 +48,7 @@ public final class DiskWatch implements AutoCloseable {
 
   private static final long STOP_SECONDS = 2;
 
+  private final Mount files;
   private final Path directory;
   private final Consequences consequences;
   private final LongSupplier nanoTime;
@@ -100,43 +99,43 @@ public final class DiskWatch implements AutoCloseable {
    * @param faults told when the disk is dead
    */
   public DiskWatch(
-      FileSystem files,
+      Mount files,
       Path directory,
       long reserveBytes,
       long slowMillis,
       FaultHandler faults,
-      LongSupplier nanoTime) {
+      Platform platform) {
     this(
         files,
         directory,
         reserveBytes,
         slowMillis,
         new Consequences("writes that need room are refused", faults::fatal),
-        nanoTime);
+        platform);
   }
 
   /** The same for a volume that the node can do without. */
   public DiskWatch(
-      FileSystem files,
+      Mount files,
       Path directory,
       long reserveBytes,
       long slowMillis,
       Consequences consequences,
-      LongSupplier nanoTime) {
+      Platform platform) {
+    this.files = files;
     this.directory = directory;
     this.consequences = consequences;
-    this.nanoTime = nanoTime;
+    this.nanoTime = platform.nanoTime();
     this.probe = new DiskProbe(files, directory.resolve(PROBE_FILE));
     this.space = new FreeSpace(reserveBytes);
     this.probeLimit = new ProbeLimit(TimeUnit.MILLISECONDS.toNanos(slowMillis));
-    this.thread = Threads.timer("silkkv-disk", 1);
+    this.thread = platform.timer("silkkv-disk");
   }
 
   /** Looks at the free space once, and begins to look always. */
   public void start() throws IOException {
-    FileStore store = Files.getFileStore(directory);
-    look(store);
-    schedule(store);
+    look();
+    schedule();
   }
 
   /** Bytes that are as good as written count against the free space from now on. */
@@ -149,20 +148,20 @@ public final class DiskWatch implements AutoCloseable {
     whenChanged = task;
   }
 
-  private void schedule(FileStore store) {
+  private void schedule() {
     long untilFull = seen.full() ? PERIOD_MILLIS : room() / BYTES_PER_MILLI;
     long longest = untilFull > AMPLE_MILLIS && failures == 0 ? PROBE_MILLIS : PERIOD_MILLIS;
     long millis = Math.max(SHORTEST_PERIOD_MILLIS, Math.min(longest, untilFull));
     waitedMillis += millis;
-    var unused = thread.schedule(() -> round(store), millis, TimeUnit.MILLISECONDS);
+    var unused = thread.schedule(this::round, millis, TimeUnit.MILLISECONDS);
   }
 
-  private void round(FileStore store) {
+  private void round() {
     if (failures >= MOST_FAILURES) {
       return;
     }
     try {
-      boolean full = look(store);
+      boolean full = look();
       if (waitedMillis >= PROBE_MILLIS) {
         waitedMillis = 0;
         if (!full) {
@@ -173,7 +172,7 @@ public final class DiskWatch implements AutoCloseable {
     } catch (IOException | RuntimeException e) {
       failed(e);
     }
-    schedule(store);
+    schedule();
   }
 
   private void failed(Exception cause) {
@@ -190,9 +189,10 @@ public final class DiskWatch implements AutoCloseable {
   }
 
   /** Whether there is no room; not even for the probe, perhaps. */
-  private boolean look(FileStore store) throws IOException {
-    long total = store.getTotalSpace();
-    long free = store.getUsableSpace();
+  private boolean look() throws IOException {
+    Mount.Usage usage = files.usage(directory);
+    long total = usage.totalBytes();
+    long free = usage.freeBytes();
     long coming = expected.getAsLong();
     boolean before = seen.full();
     boolean full;
@@ -270,7 +270,7 @@ public final class DiskWatch implements AutoCloseable {
 
   /** Asks the volume. */
   public long freeBytesNow() {
-    return directory.toFile().getUsableSpace();
+    return files.freeBytes(directory);
   }
 
   /** What is known now; never waits for the disk. */

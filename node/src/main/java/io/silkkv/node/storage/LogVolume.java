@@ -1,11 +1,10 @@
 package io.silkkv.node.storage;
 
-import io.silkkv.engine.io.FileSystem;
+import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.storage.DataDirectoryException.Kind;
 import io.silkkv.node.storage.LogPlaces.Place;
+import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,15 +34,15 @@ public final class LogVolume implements AutoCloseable {
 
   private static final Logger LOG = LoggerFactory.getLogger(LogVolume.class);
 
-  private final FileSystem files;
+  private final Mount files;
   private final DataDirectory data;
 
   private Place place;
 
   /** Null in the data directory, which has its own. */
-  private @Nullable FileChannel lock;
+  private @Nullable Closeable lock;
 
-  private LogVolume(FileSystem files, DataDirectory data, Place place) {
+  private LogVolume(Mount files, DataDirectory data, Place place) {
     this.files = files;
     this.data = data;
     this.place = place;
@@ -55,7 +54,7 @@ public final class LogVolume implements AutoCloseable {
    * @param wanted {@code node.log-dir}; null when it is not set
    * @throws DataDirectoryException when they are not where they were, or cannot go there
    */
-  public static LogVolume open(FileSystem files, DataDirectory data, @Nullable Path wanted)
+  public static LogVolume open(Mount files, DataDirectory data, @Nullable Path wanted)
       throws IOException {
     LogPlaces stored = LogPlaces.of(data);
     Place place = stored.logs();
@@ -80,7 +79,7 @@ public final class LogVolume implements AutoCloseable {
     try {
       volume.enter(stored.leftover());
       volume.settle(stored);
-      if (wanted != null && !isSame(wanted, place.path())) {
+      if (wanted != null && !files.isSame(wanted, place.path())) {
         volume.moveTo(wanted);
       }
       opened = true;
@@ -97,7 +96,7 @@ public final class LogVolume implements AutoCloseable {
    *
    * @throws DataDirectoryException when they are not where they were
    */
-  public static LogVolume openStopped(FileSystem files, DataDirectory data) throws IOException {
+  public static LogVolume openStopped(Mount files, DataDirectory data) throws IOException {
     LogPlaces stored = LogPlaces.of(data);
     LogVolume volume = new LogVolume(files, data, stored.logs());
     volume.enter(stored.leftover());
@@ -152,11 +151,11 @@ public final class LogVolume implements AutoCloseable {
 
   private boolean isAlsoUsedBy(Path other) throws IOException {
     Path file = other.resolve(LogPlaces.FILE);
-    if (isSame(other, data.root()) || !files.exists(file)) {
+    if (files.isSame(other, data.root()) || !files.exists(file)) {
       return false;
     }
     Place theirs = LogPlaces.parse(other, DataDirectory.read(files, file)).logs();
-    return isSame(theirs.path(), root());
+    return files.isSame(theirs.path(), root());
   }
 
   private DataDirectoryException foreign(Path directory, LogOwner owner) {
@@ -209,10 +208,10 @@ public final class LogVolume implements AutoCloseable {
   private void moveTo(Path wanted) throws IOException {
     Place from = place;
     Place to =
-        isSame(wanted, data.root())
+        files.isSame(wanted, data.root())
             ? new Place(data.root(), null)
             : new Place(wanted, UUID.randomUUID());
-    FileChannel oldLock = lock;
+    Closeable oldLock = lock;
     try (oldLock) {
       if (to.isDataDirectory()) {
         lock = null;
@@ -243,16 +242,14 @@ public final class LogVolume implements AutoCloseable {
 
   /** It is not created: its absence is the best sign of a volume that is not mounted. */
   private void checkApart(Path wanted) throws IOException {
-    if (!Files.isDirectory(wanted)) {
+    if (!files.isDirectory(wanted)) {
       throw unfit(wanted, "is no directory; mount its volume, and create it for the node's user");
     }
     if (wanted.toString().contains("\n")) {
       throw unfit(wanted, "has a line break in its name; choose another");
     }
-    Path real = wanted.toRealPath();
     for (Path used : List.of(data.root(), root(), root().resolve("raft"))) {
-      if (Files.exists(used)
-          && (real.startsWith(used.toRealPath()) || used.toRealPath().startsWith(real))) {
+      if (files.isDirectory(used) && files.overlap(wanted, used)) {
         throw unfit(wanted, "overlaps " + used + "; choose a directory apart from it");
       }
     }
@@ -275,14 +272,9 @@ public final class LogVolume implements AutoCloseable {
     return new DataDirectoryException(Kind.FOREIGN, "node.log-dir " + wanted + " " + why);
   }
 
-  private static FileChannel lock(Path directory) throws IOException {
+  private Closeable lock(Path directory) throws IOException {
     return DataDirectory.lock(
-        "log", directory, "stop that node, or give this one its own node.log-dir");
-  }
-
-  private static boolean isSame(Path one, Path other) throws IOException {
-    return one.equals(other)
-        || (Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other));
+        files, "log", directory, "stop that node, or give this one its own node.log-dir");
   }
 
   /** The directory that holds {@code raft}. */
@@ -292,9 +284,7 @@ public final class LogVolume implements AutoCloseable {
 
   /** Whether the logs compete with the tables for one file system, under whatever mount points. */
   public boolean sharesDataVolume() throws IOException {
-    return place.isDataDirectory()
-        || Files.getAttribute(root(), "unix:dev")
-            .equals(Files.getAttribute(data.root(), "unix:dev"));
+    return place.isDataDirectory() || files.device(root()).equals(files.device(data.root()));
   }
 
   /** Releases the lock. */

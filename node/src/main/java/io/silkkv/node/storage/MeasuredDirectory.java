@@ -1,6 +1,6 @@
 package io.silkkv.node.storage;
 
-import io.silkkv.engine.io.FileSystem;
+import io.silkkv.node.runtime.Mount;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -28,14 +28,14 @@ public interface MeasuredDirectory extends AutoCloseable {
    *
    * @throws DataDirectoryException when it is in use, or no node's
    */
-  static MeasuredDirectory openStopped(FileSystem files, Path root) throws IOException {
+  static MeasuredDirectory openStopped(Mount files, Path root) throws IOException {
     return files.exists(root.resolve(VolumeOwner.FILE))
         ? new TableDirectory(files, root)
         : DataDirectory.openStopped(files, root);
   }
 
   /** An existing directory that belongs to no node, and keeps only the measurement. */
-  static MeasuredDirectory openPlain(FileSystem files, Path root) throws IOException {
+  static MeasuredDirectory openPlain(Mount files, Path root) throws IOException {
     return new TableDirectory(files, root);
   }
 }

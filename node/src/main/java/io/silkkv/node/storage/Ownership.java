@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,7 +39,8 @@ final class Ownership {
     return Identity.parse(file, new String(read(fileSystem, file), StandardCharsets.UTF_8));
   }
 
-  static Identity check(FileSystem fileSystem, Path root, Owner owner, Claim claim)
+  static Identity check(
+      FileSystem fileSystem, Path root, Owner owner, Claim claim, Supplier<UUID> ids)
       throws IOException {
     if (fileSystem.exists(root.resolve(IDENTITY_FILE))) {
       Identity found = stored(fileSystem, root);
@@ -89,7 +91,7 @@ final class Ownership {
     String peerId =
         claim == Claim.FOUND
             ? owner.nodeId()
-            : owner.nodeId() + "-" + UUID.randomUUID().toString().substring(0, 8);
+            : owner.nodeId() + "-" + ids.get().toString().substring(0, 8);
     Identity claimed = new Identity(owner.clusterId(), owner.nodeId(), peerId);
     replace(
         fileSystem, root, IDENTITY_FILE, claimed.format(false).getBytes(StandardCharsets.UTF_8));

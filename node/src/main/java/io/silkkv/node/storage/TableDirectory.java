@@ -1,8 +1,8 @@
 package io.silkkv.node.storage;
 
-import io.silkkv.engine.io.FileSystem;
+import io.silkkv.node.runtime.Mount;
+import java.io.Closeable;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +17,15 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class TableDirectory implements MeasuredDirectory {
-  private final FileSystem files;
+  private final Mount files;
   private final Path root;
-  private final FileChannel lock;
+  private final Closeable lock;
 
-  TableDirectory(FileSystem files, Path root) throws IOException {
+  TableDirectory(Mount files, Path root) throws IOException {
     this.files = files;
     this.root = root;
-    this.lock = DataDirectory.lock("table", root, "stop that node, or give this one its own");
+    this.lock =
+        DataDirectory.lock(files, "table", root, "stop that node, or give this one its own");
   }
 
   @Override

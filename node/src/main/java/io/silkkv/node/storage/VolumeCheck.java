@@ -1,13 +1,12 @@
 package io.silkkv.node.storage;
 
-import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.volume.Pool;
 import io.silkkv.engine.volume.VolumeList;
 import io.silkkv.engine.volume.VolumeList.Entry;
+import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.storage.DataDirectoryException.Kind;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,11 +25,11 @@ final class VolumeCheck {
   private static final Set<String> OURS =
       Set.of(DataDirectory.LOCK_FILE, VolumeOwner.FILE + ".new");
 
-  private final FileSystem files;
+  private final Mount files;
   private final DataDirectory data;
   private final List<Entry> known;
 
-  VolumeCheck(FileSystem files, DataDirectory data, List<Entry> known) {
+  VolumeCheck(Mount files, DataDirectory data, List<Entry> known) {
     this.files = files;
     this.data = data;
     this.known = known;
@@ -59,15 +58,14 @@ final class VolumeCheck {
   }
 
   /** No two may be one directory, or one within the other. */
-  static void apart(List<Path> paths, List<Path> used) throws IOException {
+  void apart(List<Path> paths, List<Path> used) throws IOException {
     List<Path> others = new ArrayList<>(used);
     for (Path path : paths) {
-      Path real = path.toRealPath();
       for (Path other : others) {
-        if (Files.isSameFile(path, other)) {
+        if (files.isSame(path, other)) {
           throw refusal(path, "is " + other + " again; list each volume once");
         }
-        if (real.startsWith(other.toRealPath()) || other.toRealPath().startsWith(real)) {
+        if (files.overlap(path, other)) {
           throw refusal(path, "overlaps " + other + "; choose a directory apart from it");
         }
       }
@@ -125,12 +123,12 @@ final class VolumeCheck {
 
   /** Each of two data directories would delete the other's tables as orphans. */
   private void checkNotShared(Path path, VolumeOwner owner) throws IOException {
-    if (!files.exists(owner.data()) || Files.isSameFile(owner.data(), data.root())) {
+    if (!files.exists(owner.data()) || files.isSame(owner.data(), data.root())) {
       return;
     }
     VolumeList theirs = VolumeList.read(files, DataVolumes.enginesOf(owner.data()));
     for (Entry entry : theirs == null ? List.<Entry>of() : theirs.entries()) {
-      if (files.exists(entry.path()) && Files.isSameFile(entry.path(), path)) {
+      if (files.isSame(entry.path(), path)) {
         throw refusal(
             path,
             "belongs to "
@@ -144,7 +142,7 @@ final class VolumeCheck {
 
   /** It is not created: its absence is the best sign of a volume that is not mounted. */
   private void checkNew(Path path, @Nullable VolumeOwner owner) throws IOException {
-    if (!Files.isDirectory(path)) {
+    if (!files.isDirectory(path)) {
       throw refusal(path, "is no directory; mount it, and create it for the node's user");
     }
     if (path.toString().chars().anyMatch(c -> c < ' ' || c == 0x85 || c == 0x2028 || c == 0x2029)) {

@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.util.Values;
 import io.grpc.Status;
+import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.KvErrors;
 import io.silkkv.v1.Reason;
 import java.io.IOException;
@@ -25,7 +27,8 @@ class AuditLogTest {
   @Test
   void aFloodOfRefusalsIsBoundedAndDisplacesNoAdminCall() throws IOException {
     Path admin = dir.resolve("admin.log");
-    try (AuditLog audit = new AuditLog(dir, 1000, CLOCK)) {
+    try (AuditLog audit =
+        new AuditLog(new LocalMount(), dir, 1000, CLOCK, Platform.system(System::nanoTime))) {
       audit.admin(ORIGIN, Values.of("first"), Status.OK);
       for (int i = 0; i < AuditLog.REFUSALS_PER_SECOND + 7; i++) {
         audit.refused(ORIGIN, KvErrors.refused(Reason.UNAUTHENTICATED, "no"));
@@ -44,7 +47,13 @@ class AuditLogTest {
 
   @Test
   void countsWhatTheDiskRefuses() throws IOException {
-    try (AuditLog audit = new AuditLog(Files.createFile(dir.resolve("file")), 1000, CLOCK)) {
+    try (AuditLog audit =
+        new AuditLog(
+            new LocalMount(),
+            Files.createFile(dir.resolve("file")),
+            1000,
+            CLOCK,
+            Platform.system(System::nanoTime))) {
       audit.admin(ORIGIN, Values.ofNull(), Status.OK);
       await().atMost(Duration.ofMinutes(2)).until(() -> audit.dropped() == 1);
     }

@@ -3,6 +3,8 @@ package io.silkkv.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.tls.Peer;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
@@ -43,7 +45,9 @@ class CallerTest {
   @BeforeEach
   void open(@TempDir Path dir) {
     InstantSource clock = () -> Instant.ofEpochMilli(millis);
-    AuditLog audit = new AuditLog(dir, AuditLog.FILE_BYTES, clock);
+    AuditLog audit =
+        new AuditLog(
+            new LocalMount(), dir, AuditLog.FILE_BYTES, clock, Platform.system(System::nanoTime));
     // Closed, it counts refusals and writes nothing.
     audit.close();
     checks = new Caller.Checks(() -> policy, audit, clock);

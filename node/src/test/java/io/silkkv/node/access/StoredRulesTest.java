@@ -3,8 +3,7 @@ package io.silkkv.node.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.GetRulesRequest;
@@ -24,8 +23,7 @@ class StoredRulesTest {
       nodes.change("add_user {user: 'ann'}");
       nodes.stop();
       // As after a recovery from a replica that had missed the last changes.
-      try (DataDirectory data =
-          DataDirectory.openStopped(new LocalFileSystem(new IoCounters()), nodes.data(0))) {
+      try (DataDirectory data = DataDirectory.openStopped(new LocalMount(), nodes.data(0))) {
         new RulesFile(data).write(Protos.rules("add_user {user: 'bob'}", "set_enabled: true"));
       }
 

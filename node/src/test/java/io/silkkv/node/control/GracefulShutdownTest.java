@@ -2,10 +2,12 @@ package io.silkkv.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.runtime.Platform;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.lang.reflect.Proxy;
@@ -28,7 +30,7 @@ class GracefulShutdownTest {
         replicas,
         new ShardMapHolder(map, false),
         (group, peer, limit) -> CompletableFuture.completedFuture(null),
-        System::nanoTime);
+        new ControlLoop(Platform.system(System::nanoTime)));
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
+import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.node.storage.DataDirectory;
 import io.silkkv.raftsm.apply.SessionOptions;
 import io.silkkv.raftsm.command.Command;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -77,10 +79,11 @@ class RecoveryTest {
 
   private DataDirectory open(Path root) throws IOException {
     return DataDirectory.open(
-        files,
+        new LocalMount(files),
         root,
         new DataDirectory.Owner(MAP.clusterId(), root.getFileName().toString()),
-        DataDirectory.Claim.JOIN);
+        DataDirectory.Claim.JOIN,
+        UUID::randomUUID);
   }
 
   private ReplicaStore store(Path root, long shardId) {

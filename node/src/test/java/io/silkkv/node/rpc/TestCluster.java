@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.engine.EngineOptions;
@@ -11,7 +12,12 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.node.admission.ClientLimits;
 import io.silkkv.node.admission.Connections;
+import io.silkkv.node.api.AdminService;
+import io.silkkv.node.api.NodeFacts;
+import io.silkkv.node.api.StatusReport;
+import io.silkkv.node.api.Traffic;
 import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.request.RequestOptions;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.runtime.GrpcThreads;
@@ -73,7 +79,7 @@ final class TestCluster implements AutoCloseable {
           List.of(new IoFigures.Requests(IoClass.DEEP, 9, 900, 8, 7_000, 1)));
 
   /** What every node says that it moved. */
-  static final NodeServices.Traffic TRAFFIC = new NodeServices.Traffic("LOG", 3, 700);
+  static final Traffic TRAFFIC = new Traffic("LOG", 3, 700);
 
   final Map<Long, FakeShard> shards = new LinkedHashMap<>();
   final List<Node> nodes = new ArrayList<>();
@@ -165,7 +171,7 @@ final class TestCluster implements AutoCloseable {
     final FakeReplicas replicas = new FakeReplicas();
     final GrpcThreads threads = new GrpcThreads(1);
     final NodeChannels channels;
-    final NodeServices services;
+    final DataPlane services;
     final Connections connections = new Connections(CLIENTS);
     final GrpcEndpoint endpoint;
     final ManagedChannel client;
@@ -190,29 +196,35 @@ final class TestCluster implements AutoCloseable {
       shards.values().forEach(shard -> replicas.add(shard.on(nodeId)));
       channels = new NodeChannels(maps, threads, NodeTls.OFF, System::nanoTime);
       services =
-          new NodeServices(
-              new NodeServices.Identity(
-                  nodeId,
-                  nodeId,
-                  "test",
-                  false,
-                  () -> IO,
-                  () -> List.of(TRAFFIC),
-                  GetEventsResponse::getDefaultInstance,
-                  TurnStatus::getDefaultInstance,
-                  engine,
-                  2),
+          new DataPlane(
+              new DataPlane.Self(nodeId, false),
               replicas,
               maps,
               channels,
               options,
               new Health(),
               loop);
+      var facts =
+          new NodeFacts(
+              nodeId,
+              nodeId,
+              () -> IO,
+              () -> List.of(TRAFFIC),
+              GetEventsResponse::getDefaultInstance,
+              TurnStatus::getDefaultInstance,
+              engine,
+              2);
+      var status =
+          new StatusReport(facts, replicas, maps, new Health(), services, System::nanoTime);
+      List<BindableService> all = new ArrayList<>(services.services());
+      all.add(
+          new AdminService(
+              facts, replicas, maps, status, services, new PeerClient(channels), loop));
       endpoint =
           GrpcEndpoint.start(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
               threads,
-              services.services(),
+              all,
               connections,
               NodeTls.OFF);
       services.start();

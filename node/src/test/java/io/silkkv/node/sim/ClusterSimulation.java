@@ -14,10 +14,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A whole cluster on one thread, in virtual time: the product's request path, watches, reconcilers,
- * planner, state machines and engines, over a modelled Raft log. Clients write, an operator gives
- * commands and faults strike, all by one seed. Then the faults end, and the cluster must come to
- * rest with everything that it has acknowledged.
+ * A whole cluster on one thread, in virtual time: the product's {@code NodeCore} over a modelled
+ * Raft log. Clients write, an operator gives commands and faults strike, all by one seed. Then the
+ * faults end, and the cluster must come to rest with everything that it has acknowledged.
  */
 public final class ClusterSimulation {
   private static final Duration HEALING = Duration.ofMinutes(10);
@@ -37,7 +36,12 @@ public final class ClusterSimulation {
    * @param workload is made for each run
    */
   public record Variant(OptionalInt groups, Function<SimulatedCluster, Workload> workload) {
-    static final Variant PLAIN = new Variant(OptionalInt.empty(), cluster -> Workload.NONE);
+    static final Variant PLAIN =
+        new Variant(
+            OptionalInt.empty(),
+            cluster ->
+                Workload.all(
+                    List.of(new Ingests(cluster), new Users(cluster), new Monitoring(cluster))));
   }
 
   private final World world;
@@ -52,7 +56,8 @@ public final class ClusterSimulation {
 
   private ClusterSimulation(World world, int nodes, List<Faults.Kind> allowed, Variant variant) {
     this.world = world;
-    this.cluster = new SimulatedCluster(world, Layout.of(world, nodes, variant.groups()));
+    Layout layout = DrawnSettings.over(Layout.of(world, nodes, variant.groups()), world);
+    this.cluster = new SimulatedCluster(world, layout);
     this.workload = variant.workload().apply(cluster);
     this.keys =
         IntStream.range(0, KEYS)

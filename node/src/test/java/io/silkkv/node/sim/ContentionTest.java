@@ -96,7 +96,7 @@ class ContentionTest extends TransactionFixture {
         .flatExtracting(reply -> reply.getWrite().getCountersList())
         .containsExactlyInAnyOrderElementsOf(LongStream.rangeClosed(1, 500).boxed().toList());
     assertThat(cluster.running())
-        .allMatch(up -> up.plane().services().transactions().counts().conflicts().sum() == 0);
+        .allMatch(up -> up.core().data().transactions().counts().conflicts().sum() == 0);
   }
 
   private List<StreamReply> burst(int count, Supplier<WriteRequest.Builder> requests) {

@@ -16,14 +16,12 @@ import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.Condition;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.Feature;
-import io.silkkv.router.ShardMap;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
@@ -40,7 +38,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.regex.MatchResult;
@@ -77,13 +74,6 @@ class CorruptionTest {
             seeded.random().nextLong(),
             line -> ADVICE.matcher(line).results().forEach(advice::add));
     log = new ProductLog(world, true);
-    List<String> names = List.of("n1", "n2", "n3").subList(0, nodes);
-    ShardMap first =
-        ShardMap.initial(
-            new UUID(1, 2),
-            names.stream().map(name -> Layout.info(name, name)).toList(),
-            List.of(bytes("m")),
-            1);
     EngineOptions engine =
         EngineOptions.DEFAULTS.toBuilder()
             .blockBytes(256)
@@ -92,8 +82,7 @@ class CorruptionTest {
             .blobMinBytes(blobs ? Layout.BLOB_BYTES : 0)
             .scrubPeriodSeconds(0)
             .build();
-    var manual = new ClusterSettings(Map.of("placement.automatic", "false"));
-    cluster = new SimulatedCluster(world, new Layout(first, 1, names, engine, 1 << 20, 16, manual));
+    cluster = new SimulatedCluster(world, Layout.manual(nodes, List.of("m"), 1, engine));
     await(() -> isReady() && cluster.map().featureLevel() == Feature.SUPPORTED_LEVEL);
     world.run(Duration.ofSeconds(15));
     for (int i = 0; i < KEYS; i++) {
@@ -164,7 +153,7 @@ class CorruptionTest {
     await(
         () ->
             cluster.running().stream()
-                .allMatch(up -> up.plane().state().health().toString().contains("silkkv kv del")));
+                .allMatch(up -> up.core().state().health().toString().contains("silkkv kv del")));
     assertThat(get(key(4)).getValue()).isEqualTo(values.get(key(4)));
     followAdvice();
 
@@ -303,7 +292,7 @@ class CorruptionTest {
         && cluster.running().stream()
             .allMatch(
                 up ->
-                    up.plane().state().ready()
+                    up.core().state().ready()
                         && up.server().groups().stream().allMatch(GroupReplica::whole)
                         && cluster.map().shards().stream()
                             .allMatch(shard -> up.server().replica(shard.shardId()) != null));
@@ -317,7 +306,7 @@ class CorruptionTest {
           .as(
               () ->
                   cluster.running().stream()
-                      .map(up -> up.plane().state().health())
+                      .map(up -> up.core().state().health())
                       .toList()
                       .toString())
           .isLessThan(LIMIT);

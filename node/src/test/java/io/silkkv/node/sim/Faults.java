@@ -1,7 +1,8 @@
 package io.silkkv.node.sim;
 
 import io.silkkv.engine.api.CorruptionException;
-import io.silkkv.node.sim.SimulatedNode.Room;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
+import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
@@ -12,6 +13,7 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -21,6 +23,13 @@ import java.util.stream.Stream;
  * replica. Each run has its own choice of kinds, which reaches states that a mix of all would not.
  */
 final class Faults {
+  private static final List<Operation> CHANGES =
+      Stream.of(Operation.values()).filter(Operation::mutates).toList();
+
+  /** Clients are refused; the log too; flushes too; soon everything. */
+  private static final List<Long> FREE_BYTES =
+      List.of(SimulatedNode.IN_RESERVE, 2L << 20, 1L << 20, 2_000L);
+
   private final SimulatedCluster cluster;
   private final World world;
   private final List<Key> keys;
@@ -43,7 +52,11 @@ final class Faults {
     RETURNING_DISKS,
     DAMAGE,
     BACKUP,
-    STALLED_DISK
+    STALLED_DISK,
+    STOP,
+    FULL_DISK_IN_A_WRITE,
+    IO_ERROR,
+    DEAD_VOLUME
   }
 
   Faults(SimulatedCluster cluster, List<Key> keys, List<Kind> allowed) {
@@ -63,6 +76,7 @@ final class Faults {
     world.note("fault: " + kind + " of " + victim.name + " for " + time.toMillis() + " ms");
     switch (kind) {
       case KILL -> victim.stop(false, time);
+      case STOP -> victim.stopGracefully();
       case POWER_CUT -> victim.stop(true, time);
       case POWER_CUT_IN_A_WRITE -> victim.cutPowerSoon();
       case POWER_CUT_OF_ALL ->
@@ -76,18 +90,27 @@ final class Faults {
       case PARTITION -> isolate(victim, true, time);
       case ONE_WAY_PARTITION -> isolate(victim, false, time);
       case FULL_DISK -> {
-        victim.leave(world.any(List.of(Room.RESERVE, Room.NONE)));
-        world.after(time, () -> victim.leave(Room.PLENTY));
+        victim.fill(anyVolume(), world.any(FREE_BYTES));
+        world.after(time, victim::makeRoom);
       }
+      case FULL_DISK_IN_A_WRITE -> victim.fillUnderATable(time);
+      case IO_ERROR -> victim.failSoon(world.any(CHANGES));
+      case DEAD_VOLUME -> victim.failVolume(anyVolume(), time);
       case STALLED_DISK -> victim.running().ifPresent(up -> up.host().stallLogs(time));
       case LOST_DISK ->
-          ifSafe(() -> world.note("lost: " + victim.swap(victim.blankDisk()).peerId()));
+          ifSafe(() -> world.note("lost: " + victim.swap(victim.blankDisk()).label()));
       case RETURNING_DISKS ->
           ifSafe(() -> unmount(holders(group, world.any(List.of(1, 2, 2))), time));
       case DAMAGE -> ifSafe(() -> damage(anyNode));
       case BACKUP ->
           cluster.leaderOf(group).flatMap(SimulatedNode::running).ifPresent(up -> hold(up, group));
     }
+  }
+
+  private Path anyVolume() {
+    List<Path> used = new ArrayList<>(cluster.config.dataDirectories());
+    cluster.config.get(Setting.NODE_LOG_DIR).ifPresent(used::add);
+    return world.any(used);
   }
 
   private void ifSafe(Runnable destruction) {
@@ -210,7 +233,7 @@ final class Faults {
       node.heal();
       NodeInfo known = cluster.map().findNode(node.name);
       for (Disk disk : List.copyOf(node.shelf)) {
-        if (!disksAway && known != null && known.peerId().equals(disk.peerId())) {
+        if (!disksAway && known != null && cluster.isDiskOf(known.peerId(), disk)) {
           node.shelf.remove(disk);
           node.shelf.add(node.swap(disk));
         }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ReplicaState;
@@ -134,9 +135,9 @@ final class Invariants {
 
   private Optional<String> unrest(SimulatedNode node, ShardMap map) {
     Running up = node.running().orElse(null);
-    if (up == null || !up.plane().state().health().ready()) {
+    if (up == null || !up.core().state().health().ready()) {
       return Optional.of(
-          node.name + " is not ready: " + (up == null ? "down" : up.plane().state().health()));
+          node.name + " is not ready: " + (up == null ? "down" : up.core().state().health()));
     }
     for (GroupReplica group : up.server().groups()) {
       Group planned = map.group(group.number());
@@ -147,10 +148,10 @@ final class Invariants {
           || !group.released().isEmpty()) {
         return Optional.of(which + " is left over, or keeps " + group.released());
       }
-      if (state.unflushedLogBytes() > 4 * cluster.layout.unflushedLogBytes()
+      if (state.unflushedLogBytes() > 4 * cluster.config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES)
           || (state.logStartIndex() >= 0
               && state.flushedIndex() - state.logStartIndex()
-                  > cluster.layout.preservedEntries())) {
+                  > cluster.config.get(Setting.RAFT_KEEP_LOG_ENTRIES))) {
         return Optional.of("the log of " + which + " is not bounded: " + state);
       }
     }

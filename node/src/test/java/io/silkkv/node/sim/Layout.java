@@ -1,26 +1,13 @@
 package io.silkkv.node.sim;
 
-import com.google.protobuf.ByteString;
+import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
-import io.silkkv.node.config.ClusterSettings;
-import io.silkkv.node.control.ControlPlane;
-import io.silkkv.node.health.HealthMonitor;
-import io.silkkv.node.health.Sensors;
-import io.silkkv.node.request.RequestOptions;
-import io.silkkv.node.rpc.RequestPathOptions;
-import io.silkkv.node.view.ViewOptions;
-import io.silkkv.raftsm.ProposalOptions;
-import io.silkkv.raftsm.RaftSettings;
-import io.silkkv.raftsm.ReplicaOptions;
-import io.silkkv.raftsm.ReplicaServerOptions;
-import io.silkkv.raftsm.apply.SessionOptions;
+import io.silkkv.engine.EngineSettings;
+import io.silkkv.node.config.Configs;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.raftsm.transfer.TransferOptions;
-import io.silkkv.router.Limits;
-import io.silkkv.router.NodeInfo;
-import io.silkkv.router.ShardMap;
-import java.nio.file.Path;
-import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -30,33 +17,38 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A cluster as its seed has configured it. Memtables and logs are tiny, so that a minute has
- * flushes, compactions, purges and checkpoints.
+ * The configuration of a simulated cluster.
  *
- * @param first the map of the founders' configuration
- * @param nodes the founders, and those that join
+ * @param nodes the founders, and then those that join
+ * @param groups 0 to begin like the first release, with one for each shard. Nodes that start later
+ *     gather the shards in one group
+ * @param settings of all nodes
  */
 record Layout(
-    ShardMap first,
-    int groups,
     List<String> nodes,
+    int founders,
+    List<String> splits,
+    int groups,
     EngineOptions engine,
-    long unflushedLogBytes,
-    long preservedEntries,
-    ClusterSettings settings) {
+    Map<Setting<?>, Object> settings) {
   /** Values from this size on go to blob files. */
   static final int BLOB_BYTES = 256;
 
-  static Layout of(World world, int nodeCount, OptionalInt wantedGroups) {
+  /** All nodes found the cluster, and no planner changes it. */
+  static Layout manual(int nodes, List<String> splits, int groups, EngineOptions engine) {
+    return new Layout(names(nodes), nodes, splits, groups, engine, Map.of())
+        .with(Setting.PLACEMENT_AUTOMATIC, false)
+        .with(Setting.RAFT_UNFLUSHED_LOG_BYTES, "1MiB")
+        .with(Setting.RAFT_KEEP_LOG_ENTRIES, 16);
+  }
+
+  /**
+   * Memtables and logs are tiny, so that a minute has flushes, compactions, purges and checkpoints.
+   */
+  static Layout of(World world, int nodes, OptionalInt wantedGroups) {
     RandomGenerator random = world.random();
-    List<String> nodes = IntStream.rangeClosed(1, nodeCount).mapToObj(i -> "n" + i).toList();
-    List<NodeInfo> founders =
-        nodes.stream()
-            .limit(random.nextInt(3, nodeCount + 1))
-            .map(name -> info(name, name))
-            .toList();
-    List<ByteString> splits =
-        Stream.of("g", "m", "t").limit(random.nextInt(1, 4)).map(ByteString::copyFromUtf8).toList();
+    int founders = random.nextInt(3, nodes + 1);
+    List<String> splits = List.of("g", "m", "t").subList(0, random.nextInt(1, 4));
     EngineOptions engine =
         EngineOptions.DEFAULTS.toBuilder()
             .memtableBytes(world.any(List.of(4 << 10, 1 << 20)))
@@ -65,58 +57,79 @@ record Layout(
             .blobMinBytes(BLOB_BYTES)
             .scrubPeriodSeconds(60)
             .build();
-    Map<String, String> placement =
-        Map.of(
-            "placement.automatic", Boolean.toString(random.nextInt(4) > 0),
-            "placement.dead-after-millis", "20s",
-            "placement.window-millis", "10s",
-            "placement.rest-millis", "2m",
-            "placement.merge-after-millis", "2m");
-    UUID id = new UUID(1, 2);
     int groups = wantedGroups.orElse(random.nextInt(4));
-    // The first release gave each shard its own group. Today's nodes gather them.
-    ShardMap first =
-        groups == 0
-            ? ShardMap.initial(id, founders, splits)
-            : ShardMap.initial(id, founders, splits, groups);
-    return new Layout(
-        first,
-        Math.max(1, groups),
-        nodes,
-        engine,
-        world.any(List.of(4 << 10, 32 << 10)),
-        world.any(List.of(0, 16, 128)),
-        new ClusterSettings(placement));
+    return new Layout(names(nodes), founders, splits, groups, engine, Map.of())
+        .with(Setting.PLACEMENT_AUTOMATIC, random.nextInt(4) > 0)
+        .with(Setting.PLACEMENT_DEAD_AFTER_MILLIS, "20s")
+        .with(Setting.PLACEMENT_WINDOW_MILLIS, "10s")
+        .with(Setting.PLACEMENT_REST_MILLIS, "2m")
+        .with(Setting.PLACEMENT_MERGE_AFTER_MILLIS, "2m")
+        .with(Setting.RAFT_UNFLUSHED_LOG_BYTES, world.any(List.of("4KiB", "32KiB")))
+        .with(Setting.RAFT_KEEP_LOG_ENTRIES, world.any(List.of(1, 16, 128)));
   }
 
-  static NodeInfo info(String name, String peerId) {
-    return new NodeInfo(name, name + ":1", name + ":2", name + ":3", peerId, false);
+  private static List<String> names(int count) {
+    return IntStream.rangeClosed(1, count).mapToObj(i -> "n" + i).toList();
   }
 
-  ReplicaServerOptions server(String peerId) {
-    return new ReplicaServerOptions(
-        peerId,
-        Path.of("/data"),
-        "",
-        2,
-        RaftSettings.defaults().withPreservedEntries(preservedEntries),
-        new ReplicaOptions(
-            SessionOptions.DEFAULT, ProposalOptions.DEFAULT, 128L << 20, unflushedLogBytes),
-        TransferOptions.DEFAULT,
-        1);
+  Layout with(Setting<?> setting, Object value) {
+    Map<Setting<?>, Object> more = new HashMap<>(settings);
+    more.put(setting, value.toString());
+    return new Layout(nodes, founders, splits, groups, engine, more);
   }
 
-  ControlPlane.Settings control(String name, String peerId) {
-    return new ControlPlane.Settings(
-        info(name, peerId),
-        "",
-        settings,
-        groups,
-        true,
-        16,
-        2,
-        new HealthMonitor.Options(20, new Sensors.Cpu(() -> -1, () -> -1)),
-        RequestPathOptions.of(
-            Limits.DEFAULT, RequestOptions.DEFAULT, ViewOptions.DEFAULT, Duration.ZERO));
+  Layout with(EngineOption option, String value) {
+    EngineOptions changed = EngineSettings.with(engine, Map.of(option.key(), value));
+    return new Layout(nodes, founders, splits, groups, changed, settings);
+  }
+
+  boolean isFounder(String name) {
+    return nodes.indexOf(name) < founders;
+  }
+
+  /**
+   * The configuration of one start of a node.
+   *
+   * @param joins whether an empty disk is that of a new peer
+   * @param founded whether the cluster has its first map
+   */
+  NodeConfig config(String name, boolean joins, boolean founded) {
+    int wantedGroups = groups == 0 && !founded ? splits.size() + 1 : Math.max(1, groups);
+    Map<Setting<?>, Object> given = new HashMap<>();
+    given.put(Setting.CLUSTER_ID, new UUID(1, 2).toString());
+    given.put(
+        Setting.CLUSTER_NODES,
+        nodes.stream()
+            .filter(node -> isFounder(node) || node.equals(name))
+            .map(Layout::member)
+            .toList());
+    given.put(joins ? Setting.CLUSTER_JOIN : Setting.CLUSTER_BOOTSTRAP, "true");
+    given.put(Setting.CLUSTER_SPLIT_AT, splits);
+    given.put(Setting.CLUSTER_GROUPS, Integer.toString(wantedGroups));
+    given.put(Setting.NODE_ID, name);
+    given.put(Setting.NODE_DATA_DIR, SimulatedMount.DATA.toString());
+    // Measuring a disk takes real time, and the slow log tells of real GC pauses.
+    given.put(Setting.IO_DEVICE_RATE, "100MB/s");
+    given.put(Setting.REQUESTS_SLOW_MILLIS, "0");
+    given.put(Setting.ENGINE_BLOCK_CACHE_BYTES, "1MiB");
+    given.put(
+        Setting.ENGINE_OPTIONS,
+        Stream.of(EngineOption.values())
+            .map(option -> option.key() + "=" + option.get(engine))
+            .toList());
+    given.putAll(settings);
+    return Configs.of(given);
+  }
+
+  private static Map<String, String> member(String name) {
+    return Map.of(
+        "id",
+        name,
+        "address",
+        name + ":1",
+        "raft-address",
+        name + ":2",
+        "http-address",
+        name + ":3");
   }
 }

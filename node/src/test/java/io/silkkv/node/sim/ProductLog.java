@@ -14,7 +14,7 @@ import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Takes over what the product logs on the simulation's thread. A task that fails is a finding
- * unless its process has lost power.
+ * unless its process has lost power, or its disk has failed.
  */
 final class ProductLog extends TurboFilter {
   private static final Pattern FAULT =
@@ -50,7 +50,7 @@ final class ProductLog extends TurboFilter {
     if (fault || (verbose && format != null && level.isGreaterOrEqual(Level.INFO))) {
       var line = MessageFormatter.arrayFormat(format, arguments);
       Throwable thrown = cause == null ? line.getThrowable() : cause;
-      if (fault) {
+      if (fault && (thrown == null || !SimulatedMount.explains(thrown))) {
         world.found(
             line.getMessage()
                 + (thrown == null ? "" : ": " + Throwables.getStackTraceAsString(thrown)));

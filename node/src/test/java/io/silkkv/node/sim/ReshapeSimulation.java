@@ -6,7 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
-import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.ShardReplica;
 import io.silkkv.raftsm.sim.World;
@@ -19,8 +19,6 @@ import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.WriteRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
@@ -45,18 +43,13 @@ public final class ReshapeSimulation {
 
   private ReshapeSimulation(World world, int nodes) {
     this.world = world;
-    List<String> names = List.of("n1", "n2", "n3").subList(0, nodes);
-    ShardMap first =
-        ShardMap.initial(
-            new UUID(1, 2),
-            names.stream().map(name -> Layout.info(name, name)).toList(),
-            List.of(ByteString.copyFromUtf8("t")),
-            1);
     EngineOptions engine =
         EngineOptions.DEFAULTS.toBuilder().blobMinBytes(Layout.BLOB_BYTES).build();
-    var manual = new ClusterSettings(Map.of("placement.automatic", "false"));
     this.cluster =
-        new SimulatedCluster(world, new Layout(first, 1, names, engine, 1 << 20, 1024, manual));
+        new SimulatedCluster(
+            world,
+            Layout.manual(nodes, List.of("t"), 1, engine)
+                .with(Setting.RAFT_KEEP_LOG_ENTRIES, 1024));
     this.keys =
         IntStream.range(0, 12)
             .mapToObj(
@@ -217,7 +210,7 @@ public final class ReshapeSimulation {
             "no end of "
                 + what
                 + ": "
-                + cluster.running().stream().map(up -> up.plane().state().health()).toList());
+                + cluster.running().stream().map(up -> up.core().state().health()).toList());
       }
       world.run(Duration.ofMillis(300));
     }

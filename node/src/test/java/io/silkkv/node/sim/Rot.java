@@ -2,9 +2,12 @@ package io.silkkv.node.sim;
 
 import io.silkkv.engine.CheckedDigest;
 import io.silkkv.engine.api.CorruptionException;
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.ForwardingFileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.testkit.MemFileSystem;
+import io.silkkv.engine.volume.OfflineFileSystem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -22,7 +25,7 @@ record Rot(MemFileSystem files) {
   }
 
   byte[] read(Path table) {
-    try (ReadableFile file = files.open(table)) {
+    try (ReadableFile file = files.open(stored(table))) {
       ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
       file.read(0, bytes, IoClass.SCRUB);
       return bytes.array();
@@ -33,10 +36,25 @@ record Rot(MemFileSystem files) {
 
   void flip(Path table, int offset) {
     try {
-      files.corrupt(table, offset, 1 << (offset % Byte.SIZE));
+      files.corrupt(stored(table), offset, 1 << (offset % Byte.SIZE));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Where the bytes of a table are: in a pool, if the node has several volumes. */
+  private Path stored(Path table) throws IOException {
+    Path[] last = {table};
+    FileSystem traced =
+        new ForwardingFileSystem(files) {
+          @Override
+          public ReadableFile open(Path file) throws IOException {
+            last[0] = file;
+            return super.open(file);
+          }
+        };
+    new OfflineFileSystem(traced).open(table).close();
+    return last[0];
   }
 
   /** A corrupt file of any engine. */
@@ -49,7 +67,7 @@ record Rot(MemFileSystem files) {
 
   private boolean isCorrupt(Path table) {
     try {
-      String unused = CheckedDigest.of(files, table, () -> false);
+      String unused = CheckedDigest.of(new OfflineFileSystem(files), table, () -> false);
       return false;
     } catch (CorruptionException | IOException e) {
       return true;

@@ -7,8 +7,12 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
+import io.silkkv.node.boot.Options;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
+import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;
 import io.silkkv.raftsm.sim.World;
@@ -18,6 +22,7 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.UuidBytes;
+import io.silkkv.router.tls.Peer;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import java.util.HashMap;
@@ -33,6 +38,10 @@ import org.jspecify.annotations.Nullable;
 public final class SimulatedCluster {
   public final World world;
   final Layout layout;
+
+  /** That of the first founder. */
+  final NodeConfig config;
+
   final Ports ports = new Ports();
   final List<SimulatedNode> nodes;
 
@@ -41,6 +50,9 @@ public final class SimulatedCluster {
 
   /** Each shard that a map has listed, as the first one did. */
   private final Map<Long, Shard> shards = new HashMap<>();
+
+  /** The label of the disk that each Raft peer has started on. */
+  private final Map<String, String> disks = new HashMap<>();
 
   private ShardMap newest;
   private boolean founded;
@@ -52,10 +64,48 @@ public final class SimulatedCluster {
   SimulatedCluster(World world, Layout layout) {
     this.world = world;
     this.layout = layout;
-    this.newest = layout.first();
+    this.config = layout.config(layout.nodes().get(0), false, false);
+    this.newest = Options.initialMap(config);
     this.outside = new Host(world, "outside", 1);
     this.nodes = layout.nodes().stream().map(name -> new SimulatedNode(this, name)).toList();
     nodes.forEach(node -> world.every(() -> world.between(100, 2_000), node::supervise));
+    if (config.get(Setting.ACCESS_ENFORCE)) {
+      ports.identify(this::certificateOf);
+    }
+  }
+
+  private Peer certificateOf(String machine) {
+    if (layout.nodes().contains(machine)) {
+      return new Peer.Node(machine);
+    }
+    return new Peer.Client(machine.equals(Users.GUEST) ? machine : "root");
+  }
+
+  boolean isFounded() {
+    return founded;
+  }
+
+  /** Two disks with one peer id could vote twice in a term. */
+  void started(String peerId, Disk disk) {
+    disks.putIfAbsent(peerId, disk.label());
+    if (!isDiskOf(peerId, disk)) {
+      world.found("two disks are the peer " + peerId);
+    }
+  }
+
+  boolean isDiskOf(String peerId, Disk disk) {
+    return disk.label().equals(disks.get(peerId));
+  }
+
+  /** The node that believes to lead each data shard, where there is one. */
+  public Map<Long, String> leaders() {
+    Map<Long, String> leaders = new HashMap<>();
+    for (Shard shard : newest.shards()) {
+      leaderOf(shard.groupNumber())
+          .filter(node -> newest.findNode(node.name) != null)
+          .ifPresent(node -> leaders.put(shard.shardId(), node.name));
+    }
+    return leaders;
   }
 
   /** The newest that any node has read. */
@@ -122,14 +172,14 @@ public final class SimulatedCluster {
         .findFirst();
   }
 
+  /** A connection from any machine. Its caller is an admin. */
+  public ManagedChannel connect(Host from, String address) {
+    return ports.connect(from, address);
+  }
+
   /** A connection from outside. */
   Channel to(SimulatedNode node) {
     return ports.connect(outside, node.name);
-  }
-
-  /** A connection from a client's own machine. */
-  public ManagedChannel connect(Host from, String address) {
-    return ports.connect(from, address);
   }
 
   /** Names the session of a new client. */
@@ -140,28 +190,28 @@ public final class SimulatedCluster {
   /** Calls any node from outside. */
   public <Q, R> void call(
       MethodDescriptor<Q, R> method, Q request, Consumer<R> answer, Consumer<ErrorDetail> failed) {
-    call(world.any(nodes), method, request, answer, failed);
+    call(to(world.any(nodes)), method, request, answer, failed);
   }
 
   /** Calls a node from outside. The answer is empty after an error, which goes into the trace. */
   <Q, R> void call(
       SimulatedNode node, MethodDescriptor<Q, R> method, Q request, Consumer<Optional<R>> answer) {
     call(
-        node,
+        to(node),
         method,
         request,
         response -> answer.accept(Optional.of(response)),
         error -> answer.accept(Optional.empty()));
   }
 
-  private <Q, R> void call(
-      SimulatedNode node,
+  <Q, R> void call(
+      Channel channel,
       MethodDescriptor<Q, R> method,
       Q request,
       Consumer<R> answer,
       Consumer<ErrorDetail> failed) {
     ClientCalls.asyncUnaryCall(
-        to(node).newCall(method, CallOptions.DEFAULT.withDeadlineAfter(3, TimeUnit.SECONDS)),
+        channel.newCall(method, CallOptions.DEFAULT.withDeadlineAfter(3, TimeUnit.SECONDS)),
         request,
         new StreamObserver<R>() {
           private @Nullable R response;
@@ -174,7 +224,8 @@ public final class SimulatedCluster {
           @Override
           public void onError(Throwable failure) {
             ErrorDetail error = KvErrors.fromStatus(failure);
-            world.note(node.name + " " + method.getBareMethodName() + ": " + error.getReason());
+            world.note(
+                channel.authority() + " " + method.getBareMethodName() + ": " + error.getReason());
             world.show("  " + error.getMessage());
             if (error.getReason() == Reason.DATA_CORRUPT
                 && nodes.stream().noneMatch(SimulatedNode::hasRotted)) {
@@ -202,7 +253,7 @@ public final class SimulatedCluster {
                 .running()
                 .filter(
                     up ->
-                        up.peerId().equals(replica.peerId()) && up.plane().state().health().ready())
+                        up.peerId().equals(replica.peerId()) && up.core().state().health().ready())
                 .map(up -> up.server().group(group.number()))
                 .orElse(null);
         if (member == null

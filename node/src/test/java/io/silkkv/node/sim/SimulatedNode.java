@@ -1,39 +1,33 @@
 package io.silkkv.node.sim;
 
-import io.silkkv.engine.EngineSettings;
-import io.silkkv.engine.io.AtomicFile;
+import com.google.common.base.Throwables;
+import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.io.IoClass;
-import io.silkkv.engine.io.ReadableFile;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
-import io.silkkv.node.admin.EventLog;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Call;
+import io.silkkv.engine.testkit.FaultInjectingFileSystem.Operation;
+import io.silkkv.node.NodeCore;
 import io.silkkv.node.admission.CallContexts;
-import io.silkkv.node.cluster.NodeChannels;
-import io.silkkv.node.control.ControlPlane;
-import io.silkkv.node.control.NodeListener;
+import io.silkkv.node.boot.Closers;
+import io.silkkv.node.boot.StartSteps;
+import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
-import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.node.runtime.EventLoops;
 import io.silkkv.node.shard.ShardMapHolder;
-import io.silkkv.node.storage.DiskFigures;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.raftsm.SimulatedServer;
 import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
-import io.silkkv.router.Feature;
-import io.silkkv.router.Link;
-import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -42,21 +36,23 @@ final class SimulatedNode {
   /** Clocks may be so much faster or slower than true time. Leases allow for more. */
   static final double DRIFT = 0.06;
 
-  private static final Path STORED_MAP = Path.of("/data/SHARD_MAP");
-  private static final long DISK_BYTES = 1L << 40;
-
-  /** How much room a disk has. */
-  enum Room {
-    PLENTY,
-    /** Clients are refused. */
-    RESERVE,
-    /** The log takes nothing either. */
-    NONE
-  }
+  /** Free bytes with which a node refuses its clients, while logs and flushes go on. */
+  static final long IN_RESERVE = 100 << 20;
 
   /** What runs in a process that has started. */
-  record Running(
-      Host host, String peerId, ReplicaServer server, ShardMapHolder maps, ControlPlane plane) {}
+  record Running(Host host, NodeCore core) {
+    String peerId() {
+      return core.volumes().data().identity().peerId();
+    }
+
+    ReplicaServer server() {
+      return core.server();
+    }
+
+    ShardMapHolder maps() {
+      return core.maps();
+    }
+  }
 
   final String name;
 
@@ -66,14 +62,25 @@ final class SimulatedNode {
   private final SimulatedCluster cluster;
   private final World world;
   private final double clockRate;
+
+  /** See {@link SimulatedMount}. */
+  private final Map<Path, Long> quotas = new HashMap<>();
+
   private Disk disk;
-  private Room room = Room.PLENTY;
   private @Nullable Host host;
   private @Nullable FaultInjectingFileSystem files;
   private @Nullable Running running;
-  private @Nullable FaultHandler faults;
+
   private long downUntil;
+
+  /** Whether the last process ended by itself, and not by a power cut. */
+  private boolean exited;
+
   private boolean rotted;
+
+  /** Whether the present process has met an I/O error, after which it may stop itself. */
+  private boolean diskFailed;
+
   private Duration wallOffset;
 
   SimulatedNode(SimulatedCluster cluster, String name) {
@@ -82,16 +89,24 @@ final class SimulatedNode {
     this.name = name;
     this.clockRate = 1 + DRIFT * world.any(List.of(-1.0, 0.0, 1.0));
     this.wallOffset = world.between(0, 600_000);
-    this.disk = cluster.layout.first().findNode(name) == null ? blankDisk() : Disk.blank(name);
+    this.disk = cluster.layout.isFounder(name) ? formatted(name) : blankDisk();
   }
 
   /** That of a new peer. */
   Disk blankDisk() {
-    return Disk.blank(name + "-" + Integer.toHexString(world.random().nextInt()));
+    return formatted("spare-" + Integer.toHexString(world.random().nextInt()));
   }
 
-  String peerId() {
-    return disk.peerId();
+  private static Disk formatted(String label) {
+    Disk blank = Disk.blank(label);
+    try {
+      for (Path volume : SimulatedMount.VOLUMES) {
+        blank.files().createDirectories(volume);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return blank;
   }
 
   Optional<Running> running() {
@@ -101,7 +116,7 @@ final class SimulatedNode {
   /** Starts the node if it is down and may be up, as a service manager would. */
   void supervise() {
     if (host != null && !host.isAlive()) {
-      stop(true, Duration.ZERO);
+      stop(!exited || world.random().nextBoolean(), Duration.ZERO);
     }
     if (host == null && world.now() >= downUntil) {
       Host process = new Host(world, name, clockRate);
@@ -111,7 +126,9 @@ final class SimulatedNode {
       process.diesWhen(faulty::crashed);
       host = process;
       files = faulty;
-      world.note(name + " starts as " + disk.peerId());
+      exited = false;
+      diskFailed = false;
+      world.note(name + " starts on the disk " + disk.label());
       process.runBlocking(() -> boot(process, mounted, faulty));
     }
   }
@@ -128,15 +145,71 @@ final class SimulatedNode {
     downUntil = world.now() + time.toNanos();
   }
 
+  /** Sends SIGTERM. */
+  void stopGracefully() {
+    running()
+        .ifPresent(
+            up ->
+                up.host()
+                    .runBlocking(
+                        () -> {
+                          running = null;
+                          up.core().close();
+                          exit(up.host());
+                        }));
+  }
+
+  private void exit(Host process) {
+    if (process.isAlive()) {
+      exited = true;
+      process.kill();
+      files.crashAtMutation(1);
+    }
+  }
+
   /** The power fails right before one of the next changes of a file. */
   void cutPowerSoon() {
     if (host != null) {
-      files.crashAtMutation(world.random().nextInt(1, 40));
+      cutPowerAfter(oneOfTheNext(40, call -> call.operation().mutates()));
+    }
+  }
+
+  /**
+   * Holds once, for one of the next calls that fit. The probe's calls would crowd out the others.
+   */
+  private Predicate<Call> oneOfTheNext(int calls, Predicate<Call> fits) {
+    int[] left = {world.random().nextInt(calls)};
+    return call -> fits.test(call) && !call.path().endsWith("DISK_PROBE") && left[0]-- == 0;
+  }
+
+  /** One of the next operations of a kind fails with an I/O error. */
+  void failSoon(Operation operation) {
+    failWhen(oneOfTheNext(10, call -> call.operation() == operation));
+  }
+
+  /** A volume takes no change for a time, or until the process ends. */
+  void failVolume(Path volume, Duration time) {
+    long end = world.now() + time.toNanos();
+    failWhen(
+        call -> world.now() < end && call.operation().mutates() && call.path().startsWith(volume));
+  }
+
+  void failWhen(Predicate<Call> fault) {
+    if (host != null) {
+      files.failWhen(
+          call -> {
+            boolean fails = fault.test(call);
+            if (fails) {
+              world.note("I/O error: " + call.operation() + " " + call.path());
+              diskFailed = true;
+            }
+            return fails;
+          });
     }
   }
 
   /** Sees each file operation of the present process, and cuts the power after one that fits. */
-  void cutPowerAfter(Predicate<FaultInjectingFileSystem.Call> last) {
+  void cutPowerAfter(Predicate<Call> last) {
     FaultInjectingFileSystem mounted = files;
     mounted.failWhen(
         call -> {
@@ -176,115 +249,84 @@ final class SimulatedNode {
     running().ifPresent(process -> process.host().setWallClock(wallOffset));
   }
 
-  void leave(Room left) {
-    room = left;
-    running().ifPresent(process -> process.host().run(process.plane()::diskChanged));
+  /** Another program fills a volume, and leaves this many bytes. */
+  void fill(Path volume, long freeBytes) {
+    quotas.put(volume, disk.files().usedBytes(volume) + freeBytes);
+  }
+
+  /** The same for all volumes and to the last byte, once a job has found room for an SST file. */
+  void fillUnderATable(Duration time) {
+    Predicate<Call> due =
+        oneOfTheNext(
+            3,
+            call ->
+                call.operation() == Operation.CREATE && call.path().toString().endsWith(".sst"));
+    failWhen(
+        call -> {
+          if (due.test(call)) {
+            SimulatedMount.VOLUMES.forEach(volume -> fill(volume, 0));
+            world.after(time, this::makeRoom);
+          }
+          return false;
+        });
+  }
+
+  void makeRoom() {
+    quotas.clear();
   }
 
   /** No fault of the machine is left or to come. */
   void heal() {
-    leave(Room.PLENTY);
+    makeRoom();
     downUntil = 0;
     if (host != null && host.isAlive()) {
+      files.heal();
       files.crashAtMutation(Integer.MAX_VALUE);
     }
   }
 
   private void boot(Host process, Disk mounted, FileSystem faulty) {
+    var mount = new SimulatedMount(world, faulty, mounted.files(), quotas);
+    var server = new SimulatedServer(process, mounted, this::makeRoom);
+    var machine = new SimulatedMachine(process, mount, cluster.ports, server);
+    NodeConfig config =
+        cluster.layout.config(name, !mounted.label().equals(name), cluster.isFounded());
+    FaultHandler[] faults = new FaultHandler[1];
+    faults[0] = new FaultHandler(code -> stopsItself(process, mount, faults[0].fault()));
     try {
-      ShardMapHolder maps = storedMap(faulty);
-      faults = new FaultHandler(code -> stopsItself(process, maps));
-      EventLog events = new EventLog(process.wallClock());
-      NodeListener listener = new NodeListener(faults, events, nanos -> {});
-      var channels =
-          new NodeChannels(
-              maps,
-              loops(process),
-              address -> cluster.ports.connect(process, address),
-              process.nanoTime());
-      EngineSettings engine = new EngineSettings(cluster.layout.engine());
-      SimulatedServer replicas =
-          SimulatedServer.start(
-              new SimulatedServer.Machine(
-                  process, mounted, faulty, () -> room == Room.PLENTY ? DISK_BYTES : 0),
-              cluster.layout.server(mounted.peerId()),
-              engine,
-              listener,
-              peerId -> channels.channelOfPeer(peerId, Link.BULK));
-      var storage =
-          new ControlPlane.Storage(
-              replicas.server(),
-              listener,
-              replicas.resources(),
-              engine,
-              map -> store(faulty, map),
-              this::diskFigures,
-              List.of(),
-              List::of);
-      var settings = cluster.layout.control(name, mounted.peerId());
-      var plane =
-          new ControlPlane(
-              settings, storage, maps, channels, faults, events, new ControlLoop(process));
+      NodeCore core = new NodeCore(config, machine, faults[0], new Closers(), StartSteps.NONE);
       if (process.isAlive()) {
-        cluster.ports.listen(process, plane.grpcServices(), new CallContexts());
-        replicas.server().receiveOnlyIf(bytes -> room != Room.NONE);
-        replicas.server().countDowntimeIf(() -> maps.map().allows(Feature.DOWNTIME));
-        replicas.server().hintExpiryIf(() -> maps.map().allows(Feature.EXPIRY_HINTS));
-        maps.onUpdate(cluster::learn);
-        plane.start();
-        running = new Running(process, mounted.peerId(), replicas.server(), maps, plane);
+        running = new Running(process, core);
+        cluster.started(running.peerId(), mounted);
+        cluster.ports.listen(process, guarded(core), new CallContexts());
+        core.maps().onUpdate(cluster::learn);
+        core.start();
       }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    } catch (IOException | RuntimeException e) {
+      stopsItself(process, mount, "no start: " + Throwables.getStackTraceAsString(e));
     }
   }
 
-  /** A replica that Raft has removed may end a node that cannot read the map which says so. */
-  private void stopsItself(Host process, ShardMapHolder maps) {
-    boolean uninformed = !maps.readSinceStart() || maps.map().version() < cluster.map().version();
-    if (process.isAlive() && !(uninformed && faults.fault().contains(" is CLOSED"))) {
-      world.found(name + " stops itself: " + faults.fault());
-    }
-    process.kill();
+  private static List<BindableService> guarded(NodeCore core) {
+    return core.grpcServices().stream()
+        .<BindableService>map(service -> () -> ServerInterceptors.intercept(service, core.access()))
+        .toList();
   }
 
-  private DiskFigures diskFigures() {
-    boolean full = room != Room.PLENTY;
-    return new DiskFigures(DISK_BYTES, full ? 1 << 20 : DISK_BYTES / 2, 1 << 30, full, false, 0);
-  }
-
-  private static EventLoops loops(Host process) {
-    ScheduledExecutorService loop = process.timer("grpc");
-    return new EventLoops() {
-      @Override
-      public Executor current() {
-        return loop;
-      }
-
-      @Override
-      public ScheduledExecutorService loops() {
-        return loop;
-      }
-    };
-  }
-
-  private ShardMapHolder storedMap(FileSystem from) throws IOException {
-    if (!from.exists(STORED_MAP)) {
-      return new ShardMapHolder(cluster.layout.first(), false);
+  private void stopsItself(Host process, SimulatedMount mount, String why) {
+    // A replica that Raft has removed may end a node that cannot read the map which says so.
+    boolean informed =
+        running()
+            .map(Running::maps)
+            .filter(
+                maps -> maps.readSinceStart() && maps.map().version() >= cluster.map().version())
+            .isPresent();
+    boolean excused =
+        diskFailed || mount.hasRefusedMetadata() || (!informed && why.contains(" is CLOSED"));
+    if (process.isAlive() && !excused) {
+      world.found(name + " stops itself: " + why);
     }
-    try (ReadableFile file = from.open(STORED_MAP)) {
-      ByteBuffer bytes = ByteBuffer.allocate((int) file.size());
-      file.read(0, bytes, IoClass.RECOVERY);
-      return new ShardMapHolder(
-          ShardMap.fromProto(io.silkkv.v1.ShardMap.parseFrom(bytes.array())), true);
-    }
-  }
-
-  private static void store(FileSystem to, ShardMap map) {
-    try {
-      new AtomicFile(to, STORED_MAP).write(map.toProto().toByteArray());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    world.show("exits: " + why);
+    exit(process);
   }
 }

@@ -43,7 +43,7 @@ class SlowNodeTest {
   }
 
   private static HealthStatus verdict(SimulatedNode node) {
-    return node.running().orElseThrow().plane().state().verdict();
+    return node.running().orElseThrow().core().state().verdict();
   }
 
   private List<String> leaders() {

@@ -213,7 +213,7 @@ class StrandedLocksTest extends TransactionFixture {
 
   private long oldestLock() {
     return cluster.running().stream()
-        .mapToLong(up -> up.plane().services().transactions().report().oldest().toSeconds())
+        .mapToLong(up -> up.core().data().transactions().report().oldest().toSeconds())
         .max()
         .orElseThrow();
   }

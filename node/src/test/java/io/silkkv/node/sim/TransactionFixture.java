@@ -8,9 +8,10 @@ import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.testkit.Seeded;
-import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.Setting;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.ResultCodec;
@@ -19,7 +20,6 @@ import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.raftsm.command.TransactionStep;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.Feature;
-import io.silkkv.router.ShardMap;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.Condition;
 import io.silkkv.v1.GetRequest;
@@ -36,7 +36,6 @@ import io.silkkv.v1.WriteRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -65,20 +64,9 @@ abstract class TransactionFixture {
   /** Four shards that stay as they are, and whose engines keep up. The second group begins at m. */
   Layout twoGroupsOn(int nodes) {
     Layout any = Layout.of(world, nodes, OptionalInt.of(2));
-    ShardMap first =
-        ShardMap.initial(
-            any.first().clusterId(),
-            any.nodes().stream().map(name -> Layout.info(name, name)).toList(),
-            List.of(bytes("g"), bytes("m"), bytes("t")),
-            2);
-    return new Layout(
-        first,
-        2,
-        any.nodes(),
-        any.engine().toBuilder().memtableBytes(1 << 20).build(),
-        16 << 20,
-        any.preservedEntries(),
-        new ClusterSettings(Map.of("placement.automatic", "false")));
+    return Layout.manual(nodes, List.of("g", "m", "t"), 2, any.engine())
+        .with(EngineOption.MEMTABLE_BYTES, "1MiB")
+        .with(Setting.RAFT_UNFLUSHED_LOG_BYTES, "16MiB");
   }
 
   @BeforeEach
@@ -136,13 +124,13 @@ abstract class TransactionFixture {
 
   long intents() {
     return cluster.running().stream()
-        .mapToLong(up -> up.plane().replicas().withIntents().size())
+        .mapToLong(up -> up.core().replicas().withIntents().size())
         .sum();
   }
 
   long lockedKeys() {
     return cluster.running().stream()
-        .mapToLong(up -> up.plane().services().transactions().lockedKeys())
+        .mapToLong(up -> up.core().data().transactions().lockedKeys())
         .sum();
   }
 

@@ -137,8 +137,8 @@ class TransactionsTest extends TransactionFixture {
                 .mapToLong(
                     up ->
                         up
-                            .plane()
-                            .services()
+                            .core()
+                            .data()
                             .counters()
                             .waits()
                             .histogram(CallKind.SHORT_READ, Stage.LOCK)
@@ -170,10 +170,16 @@ class TransactionsTest extends TransactionFixture {
     assertThat(snapshot("a", "z")).containsExactly("voted", "voted");
   }
 
+  private void fillDisks() {
+    cluster.nodes.forEach(node -> node.fill(SimulatedMount.DATA, SimulatedNode.IN_RESERVE));
+    // Until each node has polled its free space.
+    world.run(Duration.ofMillis(150));
+  }
+
   @Test
   void fullDisksRefuseNewCommitsButLetOldOnesEnd() {
     prepareAll();
-    cluster.nodes.forEach(node -> node.leave(SimulatedNode.Room.RESERVE));
+    fillDisks();
 
     assertThat(snapshot("a", "z")).containsExactly("voted", "voted");
     assertRefused(commit(write(put("a", "1"), put("z", "1"))), Reason.DISK_FULL, "");
@@ -182,7 +188,7 @@ class TransactionsTest extends TransactionFixture {
   @Test
   void fullDisksTakeTouchesOfSmallValuesOnly() {
     call(commit(write(put("a", "x".repeat(4096)), put("y", ""), put("z", "x".repeat(4097)))));
-    cluster.nodes.forEach(node -> node.leave(SimulatedNode.Room.RESERVE));
+    fillDisks();
 
     assertThat(call(StreamCall.newBuilder().setWrite(write(touch("a")))).getWrite().getApplied())
         .isTrue();

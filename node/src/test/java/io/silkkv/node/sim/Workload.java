@@ -1,10 +1,29 @@
 package io.silkkv.node.sim;
 
+import java.util.List;
 import java.util.Optional;
 
 /** Further callers of a simulation, which tell the world what they find. */
 public interface Workload {
-  Workload NONE = new Workload() {};
+  /** Runs several side by side. */
+  static Workload all(List<Workload> parts) {
+    return new Workload() {
+      @Override
+      public void start(Runnable reshape) {
+        parts.forEach(part -> part.start(reshape));
+      }
+
+      @Override
+      public void stop() {
+        parts.forEach(Workload::stop);
+      }
+
+      @Override
+      public Optional<String> unfinished() {
+        return parts.stream().flatMap(part -> part.unfinished().stream()).findFirst();
+      }
+    };
+  }
 
   /**
    * @param reshape asks for one more split or merge, unless the faults are over

@@ -3,9 +3,8 @@ package io.silkkv.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.storage.DataDirectory.Claim;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,12 +19,12 @@ class DataDirectoryTest {
   private static final UUID CLUSTER = new UUID(1, 2);
   private static final DataDirectory.Owner N1 = new DataDirectory.Owner(CLUSTER, "n1");
 
-  private final FileSystem fileSystem = new LocalFileSystem(new IoCounters());
+  private final Mount fileSystem = new LocalMount();
   @TempDir Path root;
 
   private DataDirectory open(DataDirectory.Owner owner, DataDirectory.Claim claim)
       throws IOException {
-    return DataDirectory.open(fileSystem, root, owner, claim);
+    return DataDirectory.open(fileSystem, root, owner, claim, UUID::randomUUID);
   }
 
   @Test
@@ -76,7 +75,7 @@ class DataDirectoryTest {
       assertThat(again.identity().peerId()).isEqualTo(peer);
     }
     try (DataDirectory founded =
-        DataDirectory.open(fileSystem, root.resolve("other"), N1, Claim.FOUND)) {
+        DataDirectory.open(fileSystem, root.resolve("other"), N1, Claim.FOUND, UUID::randomUUID)) {
       assertThat(founded.identity().peerId()).isEqualTo("n1");
     }
   }

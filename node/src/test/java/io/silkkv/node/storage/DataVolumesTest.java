@@ -3,9 +3,8 @@ package io.silkkv.node.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.silkkv.engine.io.FileSystem;
-import io.silkkv.engine.io.IoCounters;
-import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.node.runtime.Mount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DataVolumesTest {
   private static final UUID CLUSTER = new UUID(1, 2);
 
-  private final FileSystem files = new LocalFileSystem(new IoCounters());
+  private final Mount files = new LocalMount();
 
   @TempDir Path dir;
   private Path data;
@@ -36,7 +35,11 @@ class DataVolumesTest {
 
   private DataDirectory open(Path root, String node) throws IOException {
     return DataDirectory.open(
-        files, root, new DataDirectory.Owner(CLUSTER, node), DataDirectory.Claim.FOUND);
+        files,
+        root,
+        new DataDirectory.Owner(CLUSTER, node),
+        DataDirectory.Claim.FOUND,
+        UUID::randomUUID);
   }
 
   private void start(Path... volumes) throws IOException {

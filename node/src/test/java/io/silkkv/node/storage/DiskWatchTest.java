@@ -9,6 +9,8 @@ import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.io.WritableFile;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.raftsm.runtime.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +34,13 @@ class DiskWatchTest {
   }
 
   private DiskWatch watch(long reserve, FileSystem files) {
-    return new DiskWatch(files, directory, reserve, 2_000, faults, System::nanoTime);
+    return new DiskWatch(
+        new LocalMount(files),
+        directory,
+        reserve,
+        2_000,
+        faults,
+        Platform.system(System::nanoTime));
   }
 
   /** A disk that takes nothing any more. */

@@ -11,6 +11,7 @@ import io.silkkv.engine.io.LocalFileSystem;
 import io.silkkv.engine.testkit.FaultInjectingFileSystem;
 import io.silkkv.engine.testkit.MemFileSystem;
 import io.silkkv.engine.testkit.Seeded;
+import io.silkkv.node.runtime.LocalMount;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -72,19 +73,23 @@ class LogVolumeTest {
 
   private DataDirectory open(String node, Path root) throws IOException {
     return DataDirectory.open(
-        files, root, new DataDirectory.Owner(CLUSTER, node), DataDirectory.Claim.FOUND);
+        new LocalMount(files),
+        root,
+        new DataDirectory.Owner(CLUSTER, node),
+        DataDirectory.Claim.FOUND,
+        UUID::randomUUID);
   }
 
   private Path start(String node, Path root, Path wanted) throws IOException {
     try (DataDirectory directory = open(node, root);
-        LogVolume logs = LogVolume.open(files, directory, wanted)) {
+        LogVolume logs = LogVolume.open(new LocalMount(files), directory, wanted)) {
       return logs.root();
     }
   }
 
   private Path findOffline(Path root) throws IOException {
-    try (DataDirectory directory = DataDirectory.openStopped(files, root);
-        LogVolume logs = LogVolume.openStopped(files, directory)) {
+    try (DataDirectory directory = DataDirectory.openStopped(new LocalMount(files), root);
+        LogVolume logs = LogVolume.openStopped(new LocalMount(files), directory)) {
       return logs.root();
     }
   }
@@ -210,8 +215,8 @@ class LogVolumeTest {
   @Test
   void theDirectoryIsLocked() throws IOException {
     start("n1", data, log);
-    try (var held = DataDirectory.lock("log", log, "")) {
-      assertThat(held.isOpen()).isTrue();
+    try (var held = DataDirectory.lock(new LocalMount(), "log", log, "")) {
+      assertThat(held).isNotNull();
       assertRefused(data, log, "log directory " + log + " is in use");
     }
   }

@@ -94,7 +94,8 @@ class ArchitectureTest {
           type ->
               type.getName()
                   .matches(
-                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas|Rosters|Expirer)(\\$.*)?"));
+                      "io\\.silkkv\\.raftsm\\.(ReplicaServer|GroupReplica|ShardReplica|OpenReplicas|Rosters|Expirer"
+                          + "|ReplicaTicks|StoredReplicas|GroupRefusals)(\\$.*)?"));
 
   @ArchTest
   static final ArchRule packagesAreFreeOfCycles =
@@ -196,6 +197,27 @@ class ArchitectureTest {
           .should()
           .dependOnClassesThat()
           .haveNameMatching(".*\\$(Admin|Placement|Console)\\w*Stub");
+
+  @ArchTest
+  static final ArchRule theRequestPathKnowsNeitherMembershipNorPlacement =
+      noClasses()
+          .that()
+          .resideInAPackage("io.silkkv.node.rpc")
+          .should()
+          .dependOnClassesThat()
+          .resideInAnyPackage("io.silkkv.node.member", "io.silkkv.node.placement");
+
+  /** What is wired beside it would escape the simulation. */
+  @ArchTest
+  static final ArchRule onlyNodeCoreWiresServices =
+      noClasses()
+          .that()
+          .resideInAnyPackage("io.silkkv.node", "io.silkkv.node.boot", "io.silkkv.node.control")
+          .and()
+          .doNotHaveSimpleName("NodeCore")
+          .should()
+          .dependOnClassesThat()
+          .areAssignableTo("io.grpc.BindableService");
 
   @ArchTest
   static final ArchRule namesSayWhatAClassIs =

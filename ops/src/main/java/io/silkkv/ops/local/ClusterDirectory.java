@@ -1,6 +1,6 @@
 package io.silkkv.ops.local;
 
-import io.silkkv.node.Volume;
+import io.silkkv.node.boot.Volume;
 import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;

@@ -1,6 +1,6 @@
 package io.silkkv.ops.recover;
 
-import io.silkkv.node.Readdress;
+import io.silkkv.node.boot.Readdress;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;

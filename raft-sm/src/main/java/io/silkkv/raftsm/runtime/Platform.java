@@ -1,10 +1,14 @@
 package io.silkkv.raftsm.runtime;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
@@ -31,9 +35,17 @@ public interface Platform {
   /** Its threads end when idle. It rejects a task while so many wait. */
   ExecutorService pool(String name, int threads, int queued);
 
+  /** A {@link #pool} for bulk file work, whose threads yield the CPU to requests. */
+  ExecutorService bulkPool(String name, int threads, int queued);
+
   /** As many threads as tasks run at once. The owner must bound those. */
   ExecutorService onDemand(String name);
 
   /** Blocks a thread of a pool, until that is shut down at the latest. */
   void sleep(Duration time) throws InterruptedException;
+
+  /** Blocks a thread of a pool, as {@link Future#get(long, TimeUnit)} does. */
+  @CanIgnoreReturnValue
+  <T> T await(Future<T> work, Duration limit)
+      throws InterruptedException, ExecutionException, TimeoutException;
 }

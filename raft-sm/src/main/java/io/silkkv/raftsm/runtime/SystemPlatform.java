@@ -1,12 +1,16 @@
 package io.silkkv.raftsm.runtime;
 
+import io.silkkv.engine.BulkThreads;
 import io.silkkv.router.SuppressForbidden;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /** Real threads, and real chance. */
@@ -32,6 +36,11 @@ record SystemPlatform(LongSupplier nanoTime) implements Platform {
   }
 
   @Override
+  public ExecutorService bulkPool(String name, int threads, int queued) {
+    return Threads.pool(new BulkThreads(name), threads, queued);
+  }
+
+  @Override
   public ExecutorService onDemand(String name) {
     return Threads.onDemand(Threads.numbered(name));
   }
@@ -40,5 +49,11 @@ record SystemPlatform(LongSupplier nanoTime) implements Platform {
   @SuppressForbidden(reason = "the one sleep, which a simulation replaces")
   public void sleep(Duration time) throws InterruptedException {
     TimeUnit.NANOSECONDS.sleep(time.toNanos());
+  }
+
+  @Override
+  public <T> T await(Future<T> work, Duration limit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    return work.get(limit.toNanos(), TimeUnit.NANOSECONDS);
   }
 }

@@ -9,12 +9,12 @@ import java.util.random.RandomGenerator;
 /**
  * What a simulated node has stored.
  *
- * @param peerId the Raft peer that it belongs to
+ * @param label tells it from other disks
  * @param logs durable as soon as they are written, by group
  */
-public record Disk(String peerId, MemFileSystem files, SortedMap<UUID, ModelLog> logs) {
-  public static Disk blank(String peerId) {
-    return new Disk(peerId, new MemFileSystem(), new TreeMap<>());
+public record Disk(String label, MemFileSystem files, SortedMap<UUID, ModelLog> logs) {
+  public static Disk blank(String label) {
+    return new Disk(label, new MemFileSystem(), new TreeMap<>());
   }
 
   /** What is left after a power cut now. It shares nothing with this one. */
@@ -30,6 +30,6 @@ public record Disk(String peerId, MemFileSystem files, SortedMap<UUID, ModelLog>
   private Disk with(MemFileSystem left) {
     SortedMap<UUID, ModelLog> copies = new TreeMap<>();
     logs.forEach((group, log) -> copies.put(group, log.copy()));
-    return new Disk(peerId, left, copies);
+    return new Disk(label, left, copies);
   }
 }

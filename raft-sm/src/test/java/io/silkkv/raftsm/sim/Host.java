@@ -7,17 +7,25 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** One process of a {@link World}, from its start to its death, with clocks that drift. */
 public final class Host implements Platform {
   private static final Instant EPOCH = Instant.parse("2030-01-01T00:00:00Z");
+
+  /** The pools whose tasks may wait for other nodes, by the ends of their names. */
+  private static final List<String> BLOCKING =
+      List.of("repair", "checkpoint-install", "ingest", "access-change");
 
   private final World world;
   private final String name;
@@ -199,8 +207,13 @@ public final class Host implements Platform {
       // Whoever submits a fetch waits for it.
       return MoreExecutors.newDirectExecutorService();
     }
-    boolean blocks = thread.endsWith("repair") || thread.endsWith("checkpoint-install");
+    boolean blocks = BLOCKING.stream().anyMatch(thread::endsWith);
     return new SimulatedExecutor(this, blocks ? this::runBlocking : this::run);
+  }
+
+  @Override
+  public ExecutorService bulkPool(String thread, int threads, int queued) {
+    return pool(thread, threads, queued);
   }
 
   @Override
@@ -218,5 +231,19 @@ public final class Host implements Platform {
     if (!isAlive()) {
       throw new InterruptedException(name + " has died");
     }
+  }
+
+  @Override
+  public <T> T await(Future<T> work, Duration limit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    long end = world.now() + trueNanos(limit.toNanos());
+    if (!work.isDone()) {
+      world.at(end, () -> {});
+      block(() -> work.isDone() || world.now() >= end);
+    }
+    if (!isAlive()) {
+      throw new InterruptedException(name + " has died");
+    }
+    return work.get(0, TimeUnit.NANOSECONDS);
   }
 }

@@ -8,18 +8,21 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
+import io.silkkv.router.tls.Peer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The gRPC ports of a {@link World}. Messages travel as objects. */
 public final class Ports {
   private final Map<String, Port> byMachine = new HashMap<>();
   private final Set<String> slow = new HashSet<>();
+  private Function<String, Peer> callers = machine -> new Peer.Plaintext();
 
   /**
    * @param context makes that of a new call
@@ -33,6 +36,11 @@ public final class Ports {
         .flatMap(service -> service.bindService().getMethods().stream())
         .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
     byMachine.put(host.name(), new Port(host, methods, context));
+  }
+
+  /** Stands in for TLS: tells servers who calls from a machine. */
+  public void identify(Function<String, Peer> byName) {
+    callers = byName;
   }
 
   /** The machines at which each file of a checkpoint takes seconds to arrive. */
@@ -51,7 +59,8 @@ public final class Ports {
         boolean crawls =
             slow.contains(from.name())
                 && method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
-        return new SimulatedCall<>(from, byMachine.get(machine), method, options, crawls);
+        return new SimulatedCall<>(
+            from, callers.apply(from.name()), byMachine.get(machine), method, options, crawls);
       }
 
       @Override

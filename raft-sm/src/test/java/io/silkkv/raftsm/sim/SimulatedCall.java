@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.sim;
 
+import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Context;
@@ -9,6 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
+import io.silkkv.router.tls.Peer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -26,6 +28,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
   private static final Duration CRAWL = Duration.ofSeconds(8);
 
   private final Host client;
+  private final Peer caller;
   private final World world;
   private final Ports.@Nullable Port port;
   private final MethodDescriptor<Q, R> method;
@@ -67,11 +70,13 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
 
   SimulatedCall(
       Host client,
+      Peer caller,
       Ports.@Nullable Port port,
       MethodDescriptor<Q, R> method,
       CallOptions options,
       boolean crawls) {
     this.client = client;
+    this.caller = caller;
     this.world = client.world();
     this.port = port;
     this.method = method;
@@ -240,6 +245,11 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
         send(port.host(), client, () -> end(status, trailers));
         world.after(Duration.ZERO, () -> port.host().run(() -> context.run(handler::onComplete)));
       }
+    }
+
+    @Override
+    public Attributes getAttributes() {
+      return Attributes.newBuilder().set(Peer.KEY, caller).build();
     }
 
     @Override

@@ -2,9 +2,10 @@ package io.silkkv.ops.backup.take;
 
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
-import io.silkkv.ops.admin.AdminClient;
+import io.grpc.Channel;
 import io.silkkv.ops.admin.ClusterMap;
 import io.silkkv.ops.base.OpsException;
+import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.PinCutRequest;
@@ -33,12 +34,11 @@ final class Cut implements AutoCloseable {
   private final Map<CutNode, List<Long>> led = new LinkedHashMap<>();
   private final Map<CutNode, List<Shard>> pinned = new LinkedHashMap<>();
 
-  Cut(AdminClient admin, ClusterMap cluster, Sources sources) {
+  Cut(UUID id, Function<NodeInfo, Channel> channels, ClusterMap cluster, Sources sources) {
     this.map = cluster.shards();
     this.sources = sources;
-    UUID id = UUID.randomUUID();
     Function<String, CutNode> connect =
-        node -> new CutNode(node, admin.channel(map.node(node)), map.clusterId(), id);
+        node -> new CutNode(node, channels.apply(map.node(node)), map.clusterId(), id);
     for (Shard shard : map.shards()) {
       String leaderId = cluster.leaders().get(shard.shardId());
       if (leaderId == null) {
@@ -85,7 +85,7 @@ final class Cut implements AutoCloseable {
   }
 
   private void pin(Map<Long, Long> marks, Duration wait) throws InterruptedException {
-    Map<CutNode, CutNode.Call<PinCutResponse>> calls = new HashMap<>();
+    Map<CutNode, CutNode.Call<PinCutResponse>> calls = new LinkedHashMap<>();
     pinned.forEach(
         (node, shards) ->
             calls.put(

@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -84,11 +85,11 @@ final class Cutter {
     ClusterMap cluster = retriable(admin::map);
     Duration wait = lease.dividedBy(2);
     // Opens connections, loads classes and finds dead or lagging nodes while no write waits.
-    try (Cut rehearsal = new Cut(admin, cluster, sources)) {
+    try (Cut rehearsal = new Cut(UUID.randomUUID(), admin::channel, cluster, sources)) {
       rehearsal.make(Duration.ZERO, wait);
     }
     ByteString access = retriable(new AccessClient(admin)::export);
-    Cut cut = new Cut(admin, cluster, sources);
+    Cut cut = new Cut(UUID.randomUUID(), admin::channel, cluster, sources);
     try {
       long began = nanoTime.getAsLong();
       if (!cut.make(lease, wait)) {

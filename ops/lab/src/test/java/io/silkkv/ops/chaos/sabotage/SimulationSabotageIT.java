@@ -96,6 +96,24 @@ class SimulationSabotageIT {
         .containsPattern(finding);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "full-disk-is-fatal, FULL_DISK_IN_A_WRITE,  stops itself",
+    "wiped-node-keeps-its-id, LOST_DISK,  two disks are the peer",
+    "missing-table-ignored, KILL,  lost write: .~ingested|replicas differ"
+  })
+  void findsASabotageOfStorage(String bug, String strikes, String finding) throws Exception {
+    assertThat(search(ClusterSimulation.class, StorageAgent.class, bug, strikes))
+        .containsPattern(finding);
+  }
+
+  @Test
+  void findsABackupWithWritesFromAfterItsCut() throws Exception {
+    assertThat(
+            search(TransactionSimulation.class, StorageAgent.class, "backup-past-its-cut", "KILL"))
+        .contains("a backup has");
+  }
+
   @Test
   void findsAParentThatFlushesPastASplitBeforeItsChild() throws Exception {
     assertThat(search(ReshapeSimulation.class, RegressionAgent.class, "parent-flushes-early", ""))

@@ -2,9 +2,8 @@ package io.silkkv.ops.chaos.txn;
 
 import io.silkkv.node.sim.ClusterSimulation;
 import io.silkkv.node.sim.SimulatedCluster;
-import io.silkkv.node.sim.SimulatedCut;
 import io.silkkv.node.sim.Workload;
-import io.silkkv.ops.restore.Ballot;
+import io.silkkv.ops.backup.take.SimulatedBackups;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.ShardMap;
 import java.time.Duration;
@@ -31,6 +30,7 @@ public final class TransactionSimulation implements Workload {
   private final World world;
   private final Queue<SimulatedCaller> idle = new ArrayDeque<>();
   private final Lists lists;
+  private final SimulatedBackups backups;
   private final Bank bank = new Bank();
   private long mapVersion;
   private long rushUntil;
@@ -40,6 +40,7 @@ public final class TransactionSimulation implements Workload {
   private TransactionSimulation(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.world = cluster.world;
+    this.backups = new SimulatedBackups(cluster);
     this.lists =
         new Lists(
             (index, called, outcome, steps) ->
@@ -104,17 +105,9 @@ public final class TransactionSimulation implements Workload {
 
   private void backUp() {
     Bank.Audit audit = bank.audit();
-    SimulatedCut.make(
-        cluster,
-        Bank.KEYS,
-        (values, images) -> {
-          Ballot ballot = new Ballot();
-          images.forEach(ballot::count);
-          images.stream()
-              .flatMap(image -> ballot.committed(image).stream())
-              .forEach(
-                  write ->
-                      values.put(write.getKey().toStringUtf8(), write.getValue().toStringUtf8()));
+    backups.take(
+        values -> {
+          values.keySet().retainAll(Bank.KEYS);
           audit.fault(values).ifPresent(why -> world.found("a backup " + why));
         });
   }

@@ -1,0 +1,519 @@
+package io.silkkv.node;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageOrBuilder;
+import com.google.protobuf.util.JsonFormat;
+import io.grpc.BindableService;
+import io.silkkv.engine.EngineResources;
+import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.IoPolicy;
+import io.silkkv.node.access.AccessControl;
+import io.silkkv.node.access.RulesStore;
+import io.silkkv.node.admin.AdminHttp;
+import io.silkkv.node.admin.EventLog;
+import io.silkkv.node.admin.NodeMetrics;
+import io.silkkv.node.api.AdminService;
+import io.silkkv.node.api.Meters;
+import io.silkkv.node.api.NodeFacts;
+import io.silkkv.node.api.PlacementService;
+import io.silkkv.node.api.StatusReport;
+import io.silkkv.node.api.Traffic;
+import io.silkkv.node.api.VolumeMeters;
+import io.silkkv.node.backup.BackupService;
+import io.silkkv.node.boot.Closers;
+import io.silkkv.node.boot.Fence;
+import io.silkkv.node.boot.NodeVolumes;
+import io.silkkv.node.boot.Options;
+import io.silkkv.node.boot.StartSteps;
+import io.silkkv.node.cluster.ClusterView;
+import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.config.ClusterSettings;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.node.console.ClusterConsole;
+import io.silkkv.node.console.Questions;
+import io.silkkv.node.console.VitalsService;
+import io.silkkv.node.control.CatchUp;
+import io.silkkv.node.control.DiskRoom;
+import io.silkkv.node.control.GracefulShutdown;
+import io.silkkv.node.control.KeptStorage;
+import io.silkkv.node.control.MemberTasks;
+import io.silkkv.node.control.NodeListener;
+import io.silkkv.node.control.NodeState;
+import io.silkkv.node.control.Readiness;
+import io.silkkv.node.control.ServerReplicas;
+import io.silkkv.node.control.StartedGroups;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.figures.LoadSampler;
+import io.silkkv.node.health.Evacuation;
+import io.silkkv.node.health.HealthMonitor;
+import io.silkkv.node.health.Sensors;
+import io.silkkv.node.ingest.IngestService;
+import io.silkkv.node.member.Coordinator;
+import io.silkkv.node.member.ForegroundPolls;
+import io.silkkv.node.member.GroupChanger;
+import io.silkkv.node.member.Joiner;
+import io.silkkv.node.member.ReplicaKeeper;
+import io.silkkv.node.member.RosterChanger;
+import io.silkkv.node.member.SoloSplitter;
+import io.silkkv.node.member.TurnTaker;
+import io.silkkv.node.placement.Journal;
+import io.silkkv.node.placement.PlacementMeters;
+import io.silkkv.node.placement.Placer;
+import io.silkkv.node.request.Foreground;
+import io.silkkv.node.rpc.DataPlane;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.runtime.Machine;
+import io.silkkv.node.shard.MapWriter;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.NodeDisks;
+import io.silkkv.node.watch.WatchService;
+import io.silkkv.raftsm.ReplicaServer;
+import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.router.Feature;
+import io.silkkv.router.Limits;
+import io.silkkv.router.Link;
+import io.silkkv.router.Shard;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Wires all parts of a node, from its disks up to its gRPC services. It reaches threads, clocks,
+ * files and other nodes only through a {@link Machine}, so production and the simulation run the
+ * same node. Thread-safe.
+ *
+ * <p>Life: construct, serve {@link #grpcServices} behind {@link #access}, {@link #start}, {@link
+ * #close}.
+ */
+public final class NodeCore implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeCore.class);
+
+  /** How long leaders must have stayed where they are before one is moved for balance. */
+  private static final Duration LEADERS_CALM = Duration.ofSeconds(10);
+
+  /** How long a slow leader may warm its successor's cache. */
+  private static final Duration SLOW_WARMING = Duration.ofMillis(200);
+
+  private final NodeConfig config;
+  private final Machine machine;
+  private final Closers closers;
+  private final LongSupplier nanoTime;
+  private final String nodeId;
+  private final String peerId;
+  private final ControlLoop loop;
+  private final EventLog events;
+
+  // Storage.
+  private final NodeVolumes volumes;
+  private final EngineResources resources;
+  private final EngineSettings engine;
+  private final NodeDisks disks;
+  private final NodeListener listener;
+  private final ReplicaServer server;
+  private final ReplicaDirectory replicas;
+
+  // The node's part in its cluster.
+  private final ShardMapHolder maps;
+  private final NodeChannels channels;
+  private final PeerClient client;
+  private final ClusterView peers;
+  private final ReplicaKeeper keeper;
+  private final DiskRoom room;
+  private final TurnTaker turns;
+  private final HealthMonitor health;
+  private final NodeState state;
+  private final Readiness readiness;
+  private final Placer placer;
+
+  // Services.
+  private final DataPlane data;
+  private final WatchService watches;
+  private final AccessControl access;
+  private final StatusReport status;
+  private final VitalsService vitals;
+  private final List<BindableService> services;
+
+  /** Set by {@link #start}. */
+  private volatile @Nullable MemberTasks members;
+
+  /**
+   * Opens the disks and the replicas on them. May wait a few seconds for other nodes.
+   *
+   * @param config is {@linkplain NodeConfig#isComplete complete}
+   * @param closers takes each part that has started. The caller closes it if this throws, and may
+   *     add parts of its own
+   */
+  public NodeCore(
+      NodeConfig config, Machine machine, FaultHandler faults, Closers closers, StartSteps steps)
+      throws IOException {
+    this.config = config;
+    this.machine = machine;
+    this.closers = closers;
+    Platform platform = machine.platform();
+    nanoTime = platform.nanoTime();
+    volumes = new NodeVolumes(config, machine, closers, steps);
+    nodeId = config.self().id();
+    peerId = volumes.data().identity().peerId();
+    maps = volumes.loadMap();
+    steps.loaded(volumes, maps);
+
+    loop = closers.add("control loop", new ControlLoop(platform));
+    events = new EventLog(platform.wallClock());
+    resources = volumes.startEngines();
+    channels =
+        closers.add(
+            "channels", new NodeChannels(maps, machine.eventLoops(), machine::connect, nanoTime));
+    client = new PeerClient(channels);
+    Fence.start(config, volumes.data(), maps, client, faults, loop);
+
+    // The scheduler can do nothing for logs on another volume.
+    boolean oneVolume = volumes.logs().sharesDataVolume();
+    listener = new NodeListener(faults, events, oneVolume ? resources::logSynced : nanos -> {});
+    engine = new EngineSettings(volumes.sizes().engineOptions());
+    disks = volumes.start(resources, faults);
+    server = startReplicas(oneVolume && config.get(Setting.IO_COUNT_LOG));
+    replicas = new ServerReplicas(server, peerId, maps);
+    peers = new ClusterView(client, nanoTime);
+    keeper = openGroups();
+
+    var catchUp = new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), nanoTime);
+    room =
+        new DiskRoom(nodeId, disks::figures, peers::recent, maps, replicas, loop.lane(), nanoTime);
+    turns = turnTaker();
+    health = closers.add("health monitor", healthMonitor());
+    state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes(), health::verdict);
+    readiness = new Readiness(peerId, maps, catchUp, state);
+    Journal journal = new Journal(events::add, platform.wallClock());
+    int groups = config.get(Setting.CLUSTER_GROUPS);
+    placer = new Placer(client::figures, journal, LEADERS_CALM, groups, nanoTime);
+
+    data = closers.add("request path", dataPlane());
+    watches = closers.add("watches", watchService());
+    access = closers.add("access control", accessControl());
+    status = new StatusReport(facts(), replicas, maps, state, data, nanoTime);
+    vitals = new VitalsService(data.counters(), status, state::health, events::recent, nanoTime);
+    services = allServices();
+  }
+
+  private ReplicaServer startReplicas(boolean countsLog) throws IOException {
+    resources.writeBlobsOnlyIf(allowed(Feature.BLOB_FILES));
+    ReplicaServer started =
+        closers.add(
+            "Raft server",
+            machine.startReplicas(
+                Options.server(config, volumes, machine.tls()),
+                resources,
+                engine,
+                listener,
+                peer -> channels.channelOfPeer(peer, Link.BULK),
+                disks::room,
+                disks.logs()::room));
+    started.findShardsIn(maps::map);
+    started.closeEntriesOn(channels.threads()::own);
+    started.receiveOnlyIf(disks.logs()::takesEntries);
+    started.countDowntimeIf(allowed(Feature.DOWNTIME));
+    started.hintExpiryIf(allowed(Feature.EXPIRY_HINTS));
+    resources.countTraffic(
+        countsLog ? listener::logWrites : () -> 0, () -> started.replication().appendBytesSent());
+    return started;
+  }
+
+  private BooleanSupplier allowed(Feature feature) {
+    return () -> maps.map().allows(feature);
+  }
+
+  private ReplicaKeeper openGroups() {
+    var kept = new KeptStorage(server, volumes.data()::keep);
+    var made = new ReplicaKeeper(peerId, maps, replicas, kept, peers, this::refreshMap);
+    listener.ask(made::mayEnd);
+    listener.knowShards(id -> maps.map().byId(id) != null);
+    made.start(StartedGroups.of(peerId, maps, peers));
+    return made;
+  }
+
+  /** Raft may close a group before the request path is there. */
+  private void refreshMap() {
+    DataPlane started = data;
+    if (started != null) {
+      started.refreshMap();
+    }
+  }
+
+  private TurnTaker turnTaker() {
+    var scheduler =
+        new TurnTaker.Scheduler(resources::strain, resources::take, resources::staggerFlushes);
+    boolean on = config.get(Setting.IO_TURNS) && config.ioPolicy() instanceof IoPolicy.Silk;
+    return new TurnTaker(peerId, maps, peers::recent, scheduler, on, nanoTime);
+  }
+
+  private HealthMonitor healthMonitor() {
+    var disk =
+        new Sensors.Disk(
+            listener.syncTimes(),
+            disks::figures,
+            () -> Traffic.diskBytes(volumes.io(), server),
+            () -> resources.io().deviceRate());
+    var cpu = new Sensors.Cpu(machine.processCpu(), machine.idleCpu());
+    return new HealthMonitor(
+        nodeId,
+        config.get(Setting.NODE_SLOW_MILLIS),
+        new Sensors(disk, cpu, config.capacity().processors()),
+        maps,
+        client,
+        (kind, details) -> events.add(kind, 0, details),
+        loop.platform());
+  }
+
+  private DataPlane dataPlane() {
+    var self = new DataPlane.Self(nodeId, true);
+    var made = new DataPlane(self, replicas, maps, channels, Options.rpc(config), state, loop);
+    Foreground foreground = made.background().foreground();
+    resources.countCalls(foreground::calls);
+    resources.watchPressure(foreground::pressureHere);
+    return made;
+  }
+
+  private WatchService watchService() {
+    var node =
+        new WatchService.Node(
+            nodeId, server, maps, channels, data.lockQueue(), data::refreshMap, data::keepsUp);
+    return WatchService.start(node, config.get(Setting.WATCH_MAX_WATCHES), loop.platform());
+  }
+
+  private AccessControl accessControl() throws IOException {
+    var options =
+        new AccessControl.Options(config.get(Setting.ACCESS_ENFORCE), config.get(Setting.TLS_MODE));
+    var rules =
+        new RulesStore(
+            data.meta(), maps, node -> channels.channel(node, Link.SHORT), loop.platform());
+    var made = new AccessControl(options, volumes.data(), rules, loop);
+    state.require("users and roles", "known", made::problem);
+    return made;
+  }
+
+  private NodeFacts facts() {
+    return new NodeFacts(
+        nodeId,
+        peerId,
+        resources::io,
+        () -> Traffic.of(volumes.io(), server),
+        events::recent,
+        turns::status,
+        engine,
+        config.capacity().processors());
+  }
+
+  private List<BindableService> allServices() throws IOException {
+    List<BindableService> all = new ArrayList<>(data.services());
+    all.add(new AdminService(facts(), replicas, maps, status, data, client, loop));
+    all.add(placementService());
+    all.addAll(List.of(health, watches, watches.historyService(), access.service(), vitals));
+    all.add(server.transferService());
+    all.add(closers.add("ingest", ingestService()));
+    all.add(closers.add("backups", backupService()));
+    return List.copyOf(all);
+  }
+
+  private PlacementService placementService() {
+    var self =
+        new PlacementService.Self(
+            nodeId, config.get(Setting.NODE_ZONE), ClusterSettings.givenIn(config));
+    var sampler = new LoadSampler(replicas, data.loads(), nanoTime);
+    return new PlacementService(self, replicas, maps, placer, sampler, data.mapWriter(), client);
+  }
+
+  private IngestService ingestService() {
+    Limits limits = Options.rpc(config).limits();
+    return new IngestService(peerId, server, maps, limits, state::noRoom, data.lockQueue(), loop);
+  }
+
+  private BackupService backupService() throws IOException {
+    return new BackupService(
+        config.get(Setting.CLUSTER_ID),
+        server::replica,
+        resources.files(),
+        volumes.data().root().resolve("shards"),
+        disks::room,
+        loop);
+  }
+
+  /** Begins to follow the shard map. Other nodes must be able to reach this one by now. */
+  public void start() {
+    data.start();
+    MemberTasks tasks = closers.add("reconcilers", new MemberTasks(parts(), loop));
+    members = tasks;
+    maps.onUpdate(map -> tasks.wake());
+    listener.tellChanges(
+        () -> {
+          data.wakeCalls();
+          tasks.wake();
+        });
+    listener.tellRosters(tasks::rosterChanged);
+    disks.whenChanged(tasks::wakeRoom);
+    // For what has changed since their first steps.
+    tasks.wake();
+    readiness.start(loop);
+    var polls = new ForegroundPolls(nodeId, maps, peers::recent, data.background().foreground());
+    loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
+    watchHealth();
+    access.start();
+    vitals.start(loop);
+  }
+
+  private MemberTasks.Parts parts() {
+    MapWriter writer = data.mapWriter();
+    Joiner joiner =
+        new Joiner(Options.info(config.self(), peerId), maps, writer, peers, data::refreshMap);
+    state.require("member", "known to the cluster", joiner::problem);
+    Predicate<Shard> hasRoom = shard -> room.noRoom(shard).isEmpty();
+    return new MemberTasks.Parts(
+        keeper,
+        joiner,
+        new GroupChanger(peerId, maps, replicas, peers, data::readMap),
+        soon -> new RosterChanger(maps, replicas, hasRoom, data::refreshMap, soon),
+        new SoloSplitter(maps, replicas, hasRoom),
+        new Coordinator(maps, writer, peers, placer, loop.lane(), nanoTime),
+        turns,
+        room);
+  }
+
+  private void watchHealth() {
+    Executor lane = loop.lane();
+    var evacuation =
+        new Evacuation(
+            health::verdict,
+            replicas,
+            maps,
+            peers,
+            (group, peer) ->
+                data.warm(group.number(), peer, SLOW_WARMING)
+                    .thenComposeAsync(warm -> group.transferLeadership(peer), lane),
+            nanoTime);
+    var steps =
+        loop.blocking(
+            "evacuation",
+            Duration.ofSeconds(1),
+            () -> Evacuation.isDue(health.verdict()),
+            evacuation::step);
+    listener.tellAbdications(health::abdicated);
+    health.start(data.background().foreground()::calls, steps::wake);
+  }
+
+  /** Registers the meters of all parts. */
+  public void bindTo(NodeMetrics metrics) {
+    Meters.add(metrics, resources);
+    Meters.addIo(metrics, resources);
+    Meters.add(metrics, volumes.io(), server);
+    Meters.add(metrics, server);
+    Meters.add(metrics, data);
+    Meters.add(metrics, turns);
+    Meters.add(metrics, state, List.of(volumes.data().root(), volumes.logs().root()));
+    VolumeMeters.add(metrics, state.volumes());
+    access.bindTo(metrics.registry());
+    new PlacementMeters(placer).bindTo(metrics.registry());
+    watches.bindTo(metrics.registry());
+  }
+
+  /** What the HTTP port shows of this node. */
+  public AdminHttp.Pages pages(NodeMetrics metrics) {
+    return new AdminHttp.Pages(
+        state::health,
+        () -> json(status.now()),
+        () -> json(events.recent()),
+        data.counters().waits().slowLog()::recent,
+        metrics::scrape);
+  }
+
+  private static String json(MessageOrBuilder message) {
+    try {
+      return JsonFormat.printer().alwaysPrintFieldsWithNoPresence().print(message);
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a message without a JSON form", e);
+    }
+  }
+
+  /** What the HTTP port shows of the whole cluster. */
+  ClusterConsole console() {
+    Questions questions = new Questions(nodeId, vitals, client);
+    return new ClusterConsole(nodeId, maps::map, questions, loop.platform().wallClock(), nanoTime);
+  }
+
+  /** What clients and other nodes call. */
+  public List<BindableService> grpcServices() {
+    return services;
+  }
+
+  /** Must see each gRPC call and HTTP request first. */
+  public AccessControl access() {
+    return access;
+  }
+
+  public NodeVolumes volumes() {
+    return volumes;
+  }
+
+  public ReplicaServer server() {
+    return server;
+  }
+
+  public ReplicaDirectory replicas() {
+    return replicas;
+  }
+
+  public ShardMapHolder maps() {
+    return maps;
+  }
+
+  public NodeState state() {
+    return state;
+  }
+
+  public DataPlane data() {
+    return data;
+  }
+
+  Readiness readiness() {
+    return readiness;
+  }
+
+  ControlLoop loop() {
+    return loop;
+  }
+
+  /**
+   * Hands the node's work to the others within {@code node.shutdown-millis}, and then closes its
+   * parts in reverse order. Idempotent.
+   */
+  @Override
+  public void close() {
+    // Nobody may move a leadership here any more.
+    state.stopping();
+    health.close();
+    Optional.ofNullable(members).ifPresent(MemberTasks::close);
+    resources.freeFlushes();
+    try {
+      new GracefulShutdown(nodeId, replicas, maps, data::warm, loop)
+          .run(config.get(Setting.NODE_SHUTDOWN_MILLIS), data::beginShutdown);
+    } catch (RuntimeException e) {
+      // After a fault, groups close by themselves meanwhile.
+      LOG.info("handing over failed; the stop goes on: {}", e.toString());
+    }
+    // Before the connections: whoever still waits is told why.
+    data.close();
+    // Before the parts that its reconcilers use.
+    loop.close();
+    closers.close();
+  }
+}

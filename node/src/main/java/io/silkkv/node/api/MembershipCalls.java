@@ -1,0 +1,221 @@
+package io.silkkv.node.api;
+
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.node.cluster.Peers;
+import io.silkkv.node.member.StatusSnapshot;
+import io.silkkv.node.rpc.Failures;
+import io.silkkv.node.shard.MapWriter;
+import io.silkkv.node.shard.MetaStore;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.BusyException;
+import io.silkkv.router.FeatureLevels;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Membership;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Applied;
+import io.silkkv.v1.ChangeReplicasRequest;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.JoinClusterRequest;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.Reason;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls that change which nodes and replicas there are. Those that could do harm first ask who is
+ * up. Thread-safe.
+ */
+final class MembershipCalls {
+  /** For callers that wait for a step of the planner, which takes two looks a second. */
+  static final int BUSY_RETRY_MILLIS = 500;
+
+  private static final int LEADER_RETRY_MILLIS = 50;
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipCalls.class);
+
+  private final MapWriter writer;
+  private final ReplicaDirectory replicas;
+  private final ShardMapHolder maps;
+  private final Peers peers;
+
+  /** Keeps the log short: a refused node asks twice a second. A race costs one more line. */
+  private volatile String lastRefusedJoin = "";
+
+  MembershipCalls(MapWriter writer, ReplicaDirectory replicas, ShardMapHolder maps, Peers peers) {
+    this.writer = writer;
+    this.replicas = replicas;
+    this.maps = maps;
+    this.peers = peers;
+  }
+
+  /** Changes the map whoever is up. */
+  CompletableFuture<ShardMap> change(UnaryOperator<ShardMap> change) {
+    return writer.change(change);
+  }
+
+  CompletableFuture<ShardMap> changeReplicas(ChangeReplicasRequest request) {
+    String add = request.getAddNodeId();
+    String remove = request.getRemoveNodeId();
+    long shardId = request.getShardId();
+    if (add.isEmpty() && remove.isEmpty()) {
+      return CompletableFuture.failedFuture(
+          new IllegalArgumentException("name a node to add, a node to remove, or both"));
+    }
+    if (remove.isEmpty()) {
+      return changeShard(shardId, map -> Membership.add(map, shardId, add));
+    }
+    return add.isEmpty()
+        ? changeShard(shardId, map -> Membership.remove(map, shardId, remove))
+        : changeShard(shardId, map -> Membership.replace(map, shardId, remove, add));
+  }
+
+  /** Changes a shard, unless the change could not finish or would cost its quorum. */
+  CompletableFuture<ShardMap> changeShard(long shardId, UnaryOperator<ShardMap> change) {
+    return withStatuses(
+        ShardMap::nodes,
+        (map, snapshot) -> {
+          ShardMap next = change.apply(map);
+          Shard before = Objects.requireNonNull(map.byId(shardId));
+          Shard after = Objects.requireNonNull(next.byId(shardId));
+          // A new hold or pin alone needs no node.
+          if (!after.equals(before)
+              || !next.merges().equals(map.merges())
+              || !next.handovers().equals(map.handovers())) {
+            check(before, after, snapshot);
+          }
+          return next;
+        });
+  }
+
+  private static void check(Shard before, Shard after, StatusSnapshot snapshot) {
+    if (after.withdrawing() && !snapshot.allowsWithdrawal()) {
+      throw new IllegalArgumentException(
+          "a node of an older release cannot withdraw a change; upgrade all nodes first");
+    }
+    boolean onlyWithdraws =
+        before.changing()
+            && after.replicas().stream().allMatch(r -> before.replicaOf(r.peerId()) != null);
+    String obstacle = onlyWithdraws ? "" : snapshot.obstacle(after);
+    if (!obstacle.isEmpty()) {
+      GroupStatus leader = snapshot.leader(after.groupNumber());
+      Reason reason =
+          leader == null || !leader.getLeaderReady() ? Reason.NO_LEADER : Reason.UNAVAILABLE;
+      throw KvErrors.toStatus(
+          KvErrors.refused(reason, "shard " + after.shardId() + " is not changed: " + obstacle));
+    }
+  }
+
+  /** Takes note of a node that started, unless it would take the place of one that runs. */
+  CompletableFuture<ShardMap> join(JoinClusterRequest request) {
+    String nodeId = request.getNode().getNodeId();
+    return withStatuses(
+            map -> map.findNode(nodeId) == null ? List.of() : List.of(map.node(nodeId)),
+            (map, snapshot) -> {
+              NodeInfo node = NodeInfo.fromProto(request.getNode());
+              FeatureLevels.checkJoin(map, nodeId, request.getSupportedFeatureLevel());
+              ShardMap next = Membership.join(map, node);
+              NodeStatus there = snapshot.statuses().get(nodeId);
+              // The old address may lead to the joining node itself, which is not ready until it
+              // has joined.
+              if (!next.equals(map)
+                  && there != null
+                  && (there.getReady() || !there.getPeerId().equals(node.peerId()))) {
+                throw new IllegalArgumentException(
+                    "node "
+                        + nodeId
+                        + " runs at "
+                        + map.node(nodeId).address()
+                        + "; stop it first, or give the node at "
+                        + node.address()
+                        + " another node.id and an empty data directory");
+              }
+              return next;
+            })
+        .whenComplete(
+            (map, failure) -> {
+              if (failure != null
+                  && Failures.unwrap(failure) instanceof IllegalArgumentException e) {
+                logRefusedJoin(String.valueOf(e.getMessage()));
+              }
+            });
+  }
+
+  private void logRefusedJoin(String why) {
+    if (!why.equals(lastRefusedJoin)) {
+      lastRefusedJoin = why;
+      LOG.warn("a node may not join: {}", why);
+    }
+  }
+
+  private CompletableFuture<ShardMap> withStatuses(
+      Function<ShardMap, List<NodeInfo>> asked,
+      BiFunction<ShardMap, StatusSnapshot, ShardMap> change) {
+    // A new meta leader may not know all nodes yet, so the map is read first.
+    return writer
+        .change(UnaryOperator.identity())
+        .thenCompose(map -> StatusSnapshot.take(peers, asked.apply(map)))
+        .thenCompose(snapshot -> writer.change(map -> change.apply(map, snapshot)));
+  }
+
+  /**
+   * Answers when a change has ended.
+   *
+   * @param answer makes the response from the map that holds now
+   */
+  <R> void answer(
+      CompletableFuture<ShardMap> change, StreamObserver<R> out, Function<ShardMap, R> answer) {
+    var unused =
+        change.whenComplete(
+            (map, failure) -> {
+              if (failure == null) {
+                out.onNext(answer.apply(map));
+                out.onCompleted();
+              } else {
+                out.onError(KvErrors.toStatus(explain(Failures.unwrap(failure))));
+              }
+            });
+  }
+
+  private ErrorDetail explain(Throwable failure) {
+    if (failure instanceof BusyException busy) {
+      return KvErrors.retryLater(
+          Reason.INVALID_ARGUMENT, BUSY_RETRY_MILLIS, String.valueOf(busy.getMessage()));
+    }
+    if (failure instanceof IllegalArgumentException wrong) {
+      return KvErrors.refused(Reason.INVALID_ARGUMENT, String.valueOf(wrong.getMessage()));
+    }
+    if (failure instanceof StatusRuntimeException) {
+      return KvErrors.fromStatus(failure);
+    }
+    if (failure instanceof MetaStore.NotHereException) {
+      Replica meta = replicas.replica(ShardMap.META_SHARD_ID);
+      String leader = meta == null ? "" : StatusReport.leaderNode(maps.map(), meta.state());
+      return KvErrors.notLeader(ShardMap.META_SHARD_ID, leader.isEmpty() ? null : leader);
+    }
+    if (failure instanceof ProposalException refusal
+        && !refusal.maybeApplied()
+        && refusal.reason() != ProposalException.Reason.TOO_LARGE) {
+      return KvErrors.retryLater(
+          Reason.NO_LEADER,
+          LEADER_RETRY_MILLIS,
+          "the shard map is not changed: " + refusal.getMessage());
+    }
+    LOG.warn("the shard map did not change", failure);
+    return KvErrors.detail(
+        Reason.UNAVAILABLE,
+        Applied.MAYBE,
+        "the shard map may not have changed: " + failure.getMessage());
+  }
+}

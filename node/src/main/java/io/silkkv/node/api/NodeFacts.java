@@ -1,0 +1,27 @@
+package io.silkkv.node.api;
+
+import io.silkkv.engine.EngineSettings;
+import io.silkkv.engine.api.IoFigures;
+import io.silkkv.v1.GetEventsResponse;
+import io.silkkv.v1.TurnStatus;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * What a node tells operators of itself, besides the state of its replicas.
+ *
+ * @param peerId its Raft peer id
+ * @param io what the I/O scheduler does now
+ * @param events what has happened to its replicas lately
+ * @param turn its part in staggered compaction
+ * @param processors how many it may use
+ */
+public record NodeFacts(
+    String nodeId,
+    String peerId,
+    Supplier<IoFigures> io,
+    Supplier<List<Traffic>> traffic,
+    Supplier<GetEventsResponse> events,
+    Supplier<TurnStatus> turn,
+    EngineSettings engine,
+    int processors) {}

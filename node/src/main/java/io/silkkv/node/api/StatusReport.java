@@ -1,0 +1,363 @@
+package io.silkkv.node.api;
+
+import io.silkkv.engine.EngineOption;
+import io.silkkv.engine.EngineOptions;
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.EngineStats;
+import io.silkkv.engine.api.IoFigures;
+import io.silkkv.engine.volume.VolumeFigures;
+import io.silkkv.node.request.Foreground;
+import io.silkkv.node.request.RequestFigures;
+import io.silkkv.node.rpc.DataPlane;
+import io.silkkv.node.rpc.NodeHealth;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DiskFigures;
+import io.silkkv.node.storage.WatchedVolume;
+import io.silkkv.node.version.Version;
+import io.silkkv.raftsm.GroupMembers;
+import io.silkkv.raftsm.ReleasedShard;
+import io.silkkv.raftsm.RepairStatus;
+import io.silkkv.raftsm.ReplicaState;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.router.Feature;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.DiskStatus;
+import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.IoClassStatus;
+import io.silkkv.v1.IoStatus;
+import io.silkkv.v1.IoTraffic;
+import io.silkkv.v1.LevelStatus;
+import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.ReadsStatus;
+import io.silkkv.v1.ReleasedShardStatus;
+import io.silkkv.v1.ReplicaStatus;
+import io.silkkv.v1.RequestClassStatus;
+import io.silkkv.v1.StallStatus;
+import io.silkkv.v1.VolumeStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state of this node as operators see it, over gRPC and over HTTP. Thread-safe. */
+public final class StatusReport {
+  private static final Logger LOG = LoggerFactory.getLogger(StatusReport.class);
+  private static final long NANOS_PER_MILLI = 1_000_000;
+  private static final long NANOS_PER_MICRO = 1_000;
+
+  private final NodeFacts facts;
+  private final ReplicaDirectory replicas;
+  private final ShardMapHolder maps;
+  private final NodeHealth health;
+  private final Supplier<List<RequestFigures>> requests;
+  private final Foreground foreground;
+  private final LongSupplier nanoTime;
+  private final long startNanos;
+
+  public StatusReport(
+      NodeFacts facts,
+      ReplicaDirectory replicas,
+      ShardMapHolder maps,
+      NodeHealth health,
+      DataPlane data,
+      LongSupplier nanoTime) {
+    this.facts = facts;
+    this.replicas = replicas;
+    this.maps = maps;
+    this.health = health;
+    this.requests = data::requests;
+    this.foreground = data.background().foreground();
+    this.nanoTime = nanoTime;
+    this.startNanos = nanoTime.getAsLong();
+  }
+
+  /** The node and its groups: what other nodes poll. Asks no engine. */
+  NodeStatus brief() {
+    ShardMap map = maps.map();
+    NodeStatus.Builder status =
+        NodeStatus.newBuilder()
+            .setNodeId(facts.nodeId())
+            .setPeerId(facts.peerId())
+            .setVersion(Version.RUNNING.toString())
+            .setSupportedFeatureLevel(Feature.SUPPORTED_LEVEL)
+            .setProcessors(facts.processors())
+            .setReady(health.ready())
+            .setUptimeMillis((nanoTime.getAsLong() - startNanos) / NANOS_PER_MILLI)
+            .setShardMapVersion(maps.confirmed() ? map.version() : 0)
+            .setFault(health.fault())
+            .setHealth(health.verdict())
+            .setTurn(facts.turn().get())
+            .setForegroundCallsPerSecond((int) foreground.rateHere())
+            .setForegroundPressure(foreground.pressureHere())
+            .setDisk(diskStatus(health.disk()));
+    replicas.groups().forEach(group -> status.addGroups(groupStatus(map, group)));
+    return status.build();
+  }
+
+  /** The same with the scheduler's figures. */
+  public NodeStatus withIo() {
+    return brief().toBuilder().setIo(ioStatus(facts.io().get(), facts.traffic().get())).build();
+  }
+
+  public NodeStatus now() {
+    NodeStatus.Builder status = withIo().toBuilder();
+    EngineOptions options = facts.engine().now();
+    for (EngineOption option : EngineOption.values()) {
+      status.putEngineOptions(option.key(), option.get(options));
+    }
+    health.volumes().forEach(volume -> status.addVolumes(volumeStatus(volume)));
+    requests.get().forEach(figures -> status.addRequests(requestStatus(figures)));
+    Map<Long, GroupStatus> groups = new HashMap<>();
+    status.getGroupsList().forEach(group -> groups.put(group.getNumber(), group));
+    for (Replica replica : replicas.replicas()) {
+      GroupStatus group = groups.get(replica.group().number());
+      // A group may have opened since.
+      status.addReplicas(
+          replicaStatus(replica, group == null ? groupStatus(maps.map(), replica.group()) : group));
+    }
+    return status.build();
+  }
+
+  private static VolumeStatus volumeStatus(WatchedVolume volume) {
+    VolumeFigures figures = volume.tables().figures();
+    return VolumeStatus.newBuilder()
+        .setPath(volume.path().toString())
+        .setState(figures.state().name())
+        .setDisk(diskStatus(volume.watch().figures()))
+        .setTables(figures.tables())
+        .setTableBytes(figures.tableBytes())
+        .setCopyBytes(figures.copyBytes())
+        .setDeviceRate(figures.deviceRate())
+        .setBusy(figures.busy())
+        .setReadBytes(figures.readBytes())
+        .setWrittenBytes(figures.writtenBytes())
+        .build();
+  }
+
+  private static DiskStatus diskStatus(DiskFigures disk) {
+    return DiskStatus.newBuilder()
+        .setTotalBytes(disk.totalBytes())
+        .setFreeBytes(disk.freeBytes())
+        .setReservedBytes(disk.reserveBytes())
+        .setFull(disk.full())
+        .setSlow(disk.slow())
+        .setProbeMicros(disk.probeNanos() / NANOS_PER_MICRO)
+        .build();
+  }
+
+  private static RequestClassStatus requestStatus(RequestFigures figures) {
+    return RequestClassStatus.newBuilder()
+        .setName(figures.kind().name())
+        .setWaiting(figures.waiting())
+        .setWaitingBytes(figures.waitingBytes())
+        .setRunning(figures.running())
+        .setServed(figures.served())
+        .setWaits(figures.waits().count())
+        .setWaitedMicros(figures.waits().totalNanos() / NANOS_PER_MICRO)
+        .setLongestWaitMicros(figures.waits().longestNanos() / NANOS_PER_MICRO)
+        .setRequeued(figures.requeued())
+        .setStolen(figures.stolen())
+        .setRefused(figures.refused())
+        .build();
+  }
+
+  private static IoStatus ioStatus(IoFigures figures, List<Traffic> traffic) {
+    IoStatus.Builder status =
+        IoStatus.newBuilder()
+            .setPolicy(figures.policy())
+            .setDeviceRate(figures.deviceRate())
+            .setClientRate(figures.clientRate())
+            .setReplicationRate(figures.replicationRate())
+            .setInternalRate(figures.internalRate())
+            .setFlushFloor(figures.flushFloor())
+            .setL0Floor(figures.l0Floor())
+            .setPaceRate(figures.paceRate())
+            .setDeepPaused(figures.deepPaused())
+            .setPauses(figures.pauses())
+            .setDeepCores(figures.deepCores())
+            .setTrustedRate(figures.trustedRate())
+            .setCollisions(figures.collisions());
+    for (IoFigures.Requests requests : figures.requests()) {
+      status.addClasses(
+          IoClassStatus.newBuilder()
+              .setName(requests.why().name())
+              .setRequests(requests.requests())
+              .setBytes(requests.bytes())
+              .setWaits(requests.waits())
+              .setWaitedMicros(requests.waitedNanos() / NANOS_PER_MICRO)
+              .setWaiting(requests.waiting()));
+    }
+    for (Traffic each : traffic) {
+      status.addTraffic(
+          IoTraffic.newBuilder()
+              .setName(each.name())
+              .setReadBytes(each.readBytes())
+              .setWrittenBytes(each.writtenBytes()));
+    }
+    return status.build();
+  }
+
+  /** The node that leads a group as its member here knows it; empty when it knows none. */
+  static String leaderNode(ShardMap map, ReplicaState state) {
+    return map.nodes().stream()
+        .filter(node -> node.peerId().equals(state.leaderPeerId()))
+        .map(NodeInfo::nodeId)
+        .findFirst()
+        .orElse("");
+  }
+
+  private GroupStatus groupStatus(ShardMap map, Group group) {
+    // The order matters: haltedAt vouches for the members, the applied index covers the releases,
+    // and whole and held vouch for the applied index.
+    long haltedAt = maps.haltedAt(group.number());
+    GroupMembers members = group.members();
+    List<ReleasedShard> released = group.released();
+    ReplicaState state = group.state();
+    return GroupStatus.newBuilder()
+        .setNumber(group.number())
+        .setRole(role(state.role()))
+        .setTerm(state.term())
+        .setLeaderNodeId(leaderNode(map, state))
+        .setLeaderReady(state.ready())
+        .setCommittedIndex(state.committedIndex())
+        .setAppliedIndex(state.appliedIndex())
+        .setFlushedIndex(state.flushedIndex())
+        .setLogStartIndex(state.logStartIndex())
+        .addAllVoters(new TreeSet<>(members.voters()))
+        .setVotersSettled(members.settled())
+        .setHaltedAtMapVersion(haltedAt)
+        .setFounded(group.founded())
+        .setWhole(group.whole())
+        .addAllShards(group.shards())
+        .addAllHeld(group.held())
+        .addAllReleased(released.stream().map(StatusReport::releasedStatus).toList())
+        .build();
+  }
+
+  private static ReleasedShardStatus releasedStatus(ReleasedShard shard) {
+    return ReleasedShardStatus.newBuilder()
+        .setShardId(shard.shardId())
+        .setHandoverId(shard.handoverId())
+        .build();
+  }
+
+  private static ReplicaStatus replicaStatus(Replica replica, GroupStatus group) {
+    ReplicaState state = replica.state();
+    ReplicaStatus.Builder status =
+        ReplicaStatus.newBuilder()
+            .setShardId(replica.shardId())
+            .setGroup(group.getNumber())
+            .setRole(group.getRole())
+            .setTerm(group.getTerm())
+            .setLeaderNodeId(group.getLeaderNodeId())
+            .setLeaderReady(group.getLeaderReady())
+            .setCommittedIndex(group.getCommittedIndex())
+            .setLogStartIndex(group.getLogStartIndex())
+            .addAllVoters(group.getVotersList())
+            .setVotersSettled(group.getVotersSettled())
+            .setHaltedAtMapVersion(group.getHaltedAtMapVersion())
+            .setSequence(state.sequence())
+            .setSessions(state.sessions())
+            .setReplayedEntries(state.replayedEntries())
+            .setInstalledCheckpoints(state.installedCheckpoints())
+            .setRepair(repair(state.repair()))
+            .setShardAppliedIndex(state.appliedIndex())
+            .setShardFlushedIndex(state.flushedIndex());
+    addLogIndexes(status, group);
+    try {
+      addEngine(status, replica.engine().stats());
+    } catch (EngineClosedException e) {
+      // The replica is being stopped or is taking over a checkpoint; the rest is still worth
+      // seeing.
+      LOG.debug("no figures of the engine of shard {}", replica.shardId(), e);
+    }
+    return status.build();
+  }
+
+  /**
+   * Callers subtract these from the committed index, so they count in the group's log. Where a
+   * shard is behind its group, the group's flushed index stands in as a lower bound.
+   */
+  static void addLogIndexes(ReplicaStatus.Builder shard, GroupStatus group) {
+    if (!group.getFounded()) {
+      shard.setAppliedIndex(group.getAppliedIndex()).setFlushedIndex(shard.getShardFlushedIndex());
+      return;
+    }
+    boolean current = group.getWhole() || group.getHeldList().contains(shard.getShardId());
+    long applied = current ? group.getAppliedIndex() : group.getFlushedIndex();
+    boolean flushed = shard.getShardFlushedIndex() >= shard.getShardAppliedIndex();
+    shard.setAppliedIndex(applied).setFlushedIndex(flushed ? applied : group.getFlushedIndex());
+  }
+
+  private static io.silkkv.v1.RepairStatus repair(RepairStatus repair) {
+    return io.silkkv.v1.RepairStatus.newBuilder()
+        .setPhase(repair.phase().name())
+        .setDamage(repair.damage())
+        .setDetail(repair.detail())
+        .setRepairs(repair.repairs())
+        .build();
+  }
+
+  private static void addEngine(ReplicaStatus.Builder status, EngineStats stats) {
+    status
+        .setMemtableBytes(stats.memtableBytes())
+        .setWaitingMemtables(stats.waitingMemtables())
+        .setFlushes(stats.flushes())
+        .setCompactions(stats.compactions())
+        .setDebtBytes(stats.debtBytes())
+        .setIdleDebtBytes(stats.idleDebtBytes())
+        .setBlobFiles(stats.blobs().files())
+        .setBlobBytes(stats.blobs().bytes())
+        .setBlobGarbageBytes(stats.blobs().garbageBytes())
+        .setSpaceAmplification(known(stats.spaceAmplification()))
+        .setWriteAmplification(known(stats.writeAmplification()))
+        .setReadAmplification(stats.readAmplification())
+        .setReads(
+            ReadsStatus.newBuilder()
+                .setMemtable(stats.reads().memtable())
+                .addAllLevels(stats.reads().levels())
+                .setAbsent(stats.reads().absent())
+                .setCached(stats.reads().cached()));
+    for (EngineStats.Stall stall : stats.stalls()) {
+      status.addStalls(
+          StallStatus.newBuilder()
+              .setCause(stall.cause().name())
+              .setCount(stall.count())
+              .setMicros(TimeUnit.NANOSECONDS.toMicros(stall.nanos())));
+    }
+    for (EngineStats.Level level : stats.levels()) {
+      status.addLevels(
+          LevelStatus.newBuilder()
+              .setLevel(level.level())
+              .setFiles(level.files())
+              .setBytes(level.bytes())
+              .setCompactions(level.compacted().jobs())
+              .setFreshBytes(level.compacted().fresh())
+              .setUpdatedBytes(level.compacted().updated())
+              .setCopiedBytes(level.compacted().copied()));
+    }
+  }
+
+  private static double known(double figure) {
+    return Double.isNaN(figure) ? 0 : figure;
+  }
+
+  /** A new role gets its word in the contract on purpose, not by its Java name. */
+  private static String role(ReplicaState.Role role) {
+    return switch (role) {
+      case LEADER -> "LEADER";
+      case FOLLOWER -> "FOLLOWER";
+      case CANDIDATE -> "CANDIDATE";
+      case LISTENER -> "LISTENER";
+      case STOPPED -> "CLOSED";
+    };
+  }
+}

@@ -1,0 +1,221 @@
+package io.silkkv.node.boot;
+
+import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.storage.DataDirectory;
+import io.silkkv.node.storage.DataDirectoryException;
+import io.silkkv.router.MapChanges;
+import io.silkkv.router.Moves;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.GetShardMapRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares this node's shard map with those of the others, before Raft starts and then every two
+ * seconds. It needs no quorum. So it stops old members of a recovered cluster, which could form a
+ * quorum of their own, and finds a meta leader that moved while this node was down. One comparison
+ * at a time.
+ */
+public final class Fence {
+  private static final Logger LOG = LoggerFactory.getLogger(Fence.class);
+  private static final long SECONDS = 2;
+
+  private final DataDirectory directory;
+  private final String peerId;
+  private final ShardMapHolder maps;
+  private final PeerClient peers;
+
+  /** Written once, by the comparison that ends the node. */
+  private volatile boolean fenced;
+
+  private Fence(DataDirectory directory, ShardMapHolder maps, PeerClient peers) {
+    this.directory = directory;
+    this.peerId = directory.identity().peerId();
+    this.maps = maps;
+    this.peers = peers;
+  }
+
+  /**
+   * Puts the stored moves into effect, and watches until the loop ends.
+   *
+   * @throws StartException when the node is elsewhere
+   * @throws DataDirectoryException when its cluster was recovered without it
+   */
+  public static void start(
+      NodeConfig config,
+      DataDirectory directory,
+      ShardMapHolder maps,
+      PeerClient peers,
+      FaultHandler faults,
+      ControlLoop loop)
+      throws IOException {
+    Fence fence = new Fence(directory, maps, peers);
+    fence.admit(config);
+    // It writes a file when the node has missed a recovery.
+    Executor lane = loop.lane();
+    Runnable look =
+        () -> {
+          var unused =
+              fence
+                  .ask(maps.confirmed() ? maps.map() : null)
+                  .thenAcceptAsync(theirs -> fence.compare(theirs, faults), lane);
+        };
+    loop.every("fence", Duration.ofSeconds(SECONDS), look);
+  }
+
+  private void compare(List<ShardMap> theirs, FaultHandler faults) {
+    try {
+      newest(theirs).filter(map -> !fenced).ifPresent(this::follow);
+    } catch (DataDirectoryException e) {
+      fenced = true;
+      faults.fatal("this node is no member any more", e);
+    } catch (RuntimeException e) {
+      LOG.debug("the maps of the other nodes cannot be compared now", e);
+    }
+  }
+
+  private void admit(NodeConfig config) throws IOException {
+    Moves moves = directory.readMoves();
+    Moves.Move own = moves.of(peerId);
+    if (own != null) {
+      checkLeft(own.from());
+    }
+    maps.move(moves);
+    List<ShardMap> theirs = ask(null).join();
+    checkFounding(theirs);
+    ShardMap newer = newest(theirs).orElse(null);
+    if (newer == null) {
+      return;
+    }
+    follow(newer);
+    if (own == null && maps.confirmed()) {
+      checkNotLeftBehind(config, newer);
+    }
+  }
+
+  /** Group ids and founders' peer ids repeat, so Raft would overwrite one log with the other. */
+  private void checkFounding(List<ShardMap> theirs) {
+    UUID own = maps.map().foundingId();
+    // A node of an older release leaves the founding id out.
+    if (maps.confirmed()
+        && theirs.stream().noneMatch(map -> map.foundingId().equals(own))
+        && theirs.stream().anyMatch(map -> !map.foundingId().equals(map.clusterId()))) {
+      throw new StartException(
+          StartException.BAD_INPUT,
+          "the other nodes have founded cluster "
+              + maps.map().clusterId()
+              + " again, and "
+              + directory.root()
+              + " belongs to the cluster before. Start with an empty data directory and"
+              + " cluster.join=true; 'silkkv recover' can read this one");
+    }
+  }
+
+  /** Two processes with one peer id would vote twice. */
+  private void checkLeft(NodeInfo old) {
+    if (peers.status(old).join().filter(status -> status.getPeerId().equals(peerId)).isPresent()) {
+      throw new StartException(
+          StartException.IN_USE,
+          "node "
+              + old.nodeId()
+              + " still runs at "
+              + old.address()
+              + ". Stop it, then copy its data directory again: this copy lacks its latest writes");
+    }
+  }
+
+  /** What a move leaves on the old machine lacks the votes and writes since. */
+  private void checkNotLeftBehind(NodeConfig config, ShardMap newer) throws IOException {
+    NodeInfo there = newer.findNode(config.self().id());
+    boolean shares =
+        newer.groups().stream()
+            .anyMatch(group -> group.replicaOf(peerId) != null && group.replicas().size() > 1);
+    NodeInfo here = maps.map().findNode(config.self().id());
+    if (shares
+        && there != null
+        && here != null
+        && !there.raftAddress().equals(here.raftAddress())
+        && !AddressCheck.reaches(there.raftAddress(), config)) {
+      throw new StartException(
+          StartException.BAD_INPUT,
+          "node "
+              + there.nodeId()
+              + " has moved to the raft-address "
+              + there.raftAddress()
+              + ", so "
+              + directory.root()
+              + " is an outdated copy. Only if the node never ran there, run 'silkkv readdress' here");
+    }
+  }
+
+  private void follow(ShardMap newer) {
+    // Before the map: a new node may get its first one just now.
+    boolean confirmed = maps.confirmed();
+    ShardMap own = maps.recorded();
+    if (newer.recoveries() > own.recoveries() && (confirmed || newer.hasForgotten(peerId))) {
+      throw directory.fence();
+    }
+    for (NodeInfo node : own.nodes()) {
+      NodeInfo now = newer.findNode(node.nodeId());
+      if (confirmed
+          && newer.version() > own.version()
+          && now != null
+          && !now.isAt(node)
+          && now.peerId().equals(node.peerId())
+          && !now.peerId().equals(peerId)) {
+        maps.move(new Moves(List.of(new Moves.Move(node, now))));
+      }
+    }
+  }
+
+  private Optional<ShardMap> newest(List<ShardMap> theirs) {
+    ShardMap own = maps.map();
+    Comparator<ShardMap> age =
+        Comparator.comparingInt(ShardMap::recoveries).thenComparingLong(ShardMap::version);
+    return theirs.stream().filter(map -> age.compare(map, own) > 0).max(age);
+  }
+
+  /**
+   * The maps of the other nodes of this cluster.
+   *
+   * @param known those that have no news beyond it may be left out; null to get all
+   */
+  private CompletableFuture<List<ShardMap>> ask(@Nullable ShardMap known) {
+    ShardMap own = maps.map();
+    var answers =
+        own.nodes().stream()
+            .filter(node -> !node.nodeId().equals(directory.identity().nodeId()))
+            .map(node -> ask(node, known))
+            .toList();
+    return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        .thenApply(
+            all ->
+                answers.stream()
+                    .flatMap(answer -> answer.join().stream())
+                    .filter(map -> map.clusterId().equals(own.clusterId()))
+                    .toList());
+  }
+
+  /** Empty when the node has no news, or gives no usable answer in time. */
+  private CompletableFuture<Optional<ShardMap>> ask(NodeInfo node, @Nullable ShardMap known) {
+    GetShardMapRequest.Builder request = MapChanges.request(known);
+    return peers
+        .shardMap(node.nodeId(), request.build(), SECONDS)
+        .thenApply(response -> Optional.ofNullable(MapChanges.read(known, response)))
+        .exceptionally(failure -> Optional.empty());
+  }
+}

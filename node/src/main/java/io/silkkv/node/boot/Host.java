@@ -1,0 +1,59 @@
+package io.silkkv.node.boot;
+
+import io.silkkv.engine.NativeLibraries;
+import io.silkkv.node.config.Capacity;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What a starting node takes from the machine that it runs on. */
+public final class Host {
+  private static final Logger LOG = LoggerFactory.getLogger(Host.class);
+
+  /** Packages under which gRPC and Ratis each carry a Netty. */
+  private static final List<String> NETTY_PREFIXES =
+      List.of("io.grpc.netty.shaded", "org.apache.ratis.thirdparty");
+
+  private Host() {}
+
+  /** Logs what the node has, how it divides that, and what it ignores. */
+  public static void log(NodeConfig config) {
+    Capacity capacity = config.capacity();
+    LOG.info(
+        "{} CPUs, heap {} MiB, off-heap {} MiB, GC {}: block cache {} MiB, memtables {} MiB"
+            + " (flushed at {} MiB), {} disk readers, {} client connections",
+        capacity.processors(),
+        capacity.heapBytes() >> 20,
+        capacity.directBytes() >> 20,
+        ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .map(GarbageCollectorMXBean::getName)
+            .map(name -> name.split(" ", 2)[0])
+            .findFirst()
+            .orElse("none"),
+        config.get(Setting.ENGINE_BLOCK_CACHE_BYTES) >> 20,
+        config.get(Setting.ENGINE_MEMTABLE_BUDGET_BYTES) >> 20,
+        config.engineOptions().memtableBytes() >> 20,
+        config.get(Setting.REQUESTS_DISK_READ_WORKERS),
+        config.get(Setting.CLIENTS_MAX_CONNECTIONS));
+    config.warnings().forEach(LOG::warn);
+    if (config.get(Setting.NODE_ALLOW_NON_LOOPBACK) && !config.authenticatesAll()) {
+      LOG.warn("node.allow-non-loopback is on: these settings let anybody connect");
+    }
+  }
+
+  /**
+   * Loads native libraries, through the data directory when the temporary one is {@code noexec}.
+   * Comes before any use of Netty, which would silently go without epoll.
+   */
+  public static void loadLibraries(Path dataDir) {
+    String usable = NativeLibraries.load(dataDir).toString();
+    for (String prefix : NETTY_PREFIXES) {
+      System.getProperties().putIfAbsent(prefix + ".io.netty.native.workdir", usable);
+    }
+  }
+}

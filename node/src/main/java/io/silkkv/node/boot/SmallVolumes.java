@@ -1,0 +1,67 @@
+package io.silkkv.node.boot;
+
+import io.silkkv.engine.EngineOptions;
+import io.silkkv.node.config.NodeConfig;
+import io.silkkv.node.config.Setting;
+import io.silkkv.raftsm.ReplicaOptions;
+import java.nio.file.Path;
+import java.util.function.ToLongFunction;
+
+/**
+ * Lowers default sizes on small volumes. A full volume gets room again only if a compaction fits
+ * into its reserve, which is a twentieth of it. Sizes that an operator has chosen stay.
+ */
+public final class SmallVolumes {
+  private static final int TABLES_PER_VOLUME = 128;
+  private static final int LOGS_PER_VOLUME = 16;
+  private static final long SMALLEST_BYTES = 1 << 20;
+
+  private final NodeConfig config;
+  private final ToLongFunction<Path> totalBytes;
+
+  /**
+   * @param totalBytes of the volume of a directory; 0 when it does not tell
+   */
+  SmallVolumes(NodeConfig config, ToLongFunction<Path> totalBytes) {
+    this.config = config;
+    this.totalBytes = totalBytes;
+  }
+
+  public EngineOptions engineOptions() {
+    EngineOptions given = config.engineOptions();
+    EngineOptions defaults = EngineOptions.DEFAULTS;
+    long table =
+        config.dataDirectories().stream()
+            .mapToLong(directory -> part(directory, TABLES_PER_VOLUME))
+            .max()
+            .orElseThrow();
+    if (table >= defaults.targetFileBytes()) {
+      return given;
+    }
+    EngineOptions.Builder fitted = given.toBuilder();
+    if (config.isAuto(Setting.ENGINE_MEMTABLE_BYTES)
+        && given.memtableBytes() == config.get(Setting.ENGINE_MEMTABLE_BYTES)) {
+      fitted.memtableBytes(Math.min(table, given.memtableBytes()));
+    }
+    if (given.targetFileBytes() == defaults.targetFileBytes()) {
+      fitted.targetFileBytes(table);
+    }
+    if (given.levelBaseBytes() == defaults.levelBaseBytes()) {
+      fitted.levelBaseBytes(defaults.levelBaseBytes() / defaults.targetFileBytes() * table);
+    }
+    return fitted.build();
+  }
+
+  long unflushedLogBytes(Path logRoot) {
+    long given = config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES);
+    return given == ReplicaOptions.DEFAULT.unflushedLogBytes()
+        ? Math.min(given, part(logRoot, LOGS_PER_VOLUME))
+        : given;
+  }
+
+  /** No limit for a volume that does not tell its size. */
+  private long part(Path directory, int parts) {
+    long total = totalBytes.applyAsLong(directory);
+    return total == 0 ? Long.MAX_VALUE : Math.max(SMALLEST_BYTES, total / parts);
+  }
+}

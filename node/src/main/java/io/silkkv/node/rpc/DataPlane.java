@@ -1,0 +1,401 @@
+package io.silkkv.node.rpc;
+
+import com.google.protobuf.ByteString;
+import io.grpc.BindableService;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.silkkv.node.cluster.NodeChannels;
+import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.figures.ShardLoads;
+import io.silkkv.node.latency.GcPauses;
+import io.silkkv.node.latency.SlowLog;
+import io.silkkv.node.request.Foreground;
+import io.silkkv.node.request.RequestFigures;
+import io.silkkv.node.request.RequestQueues;
+import io.silkkv.node.runtime.ControlLoop;
+import io.silkkv.node.shard.LeaderHints;
+import io.silkkv.node.shard.MapBootstrap;
+import io.silkkv.node.shard.MapWriter;
+import io.silkkv.node.shard.MetaStore;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.node.transaction.LockQueue;
+import io.silkkv.node.transaction.Transactions;
+import io.silkkv.node.view.PinnedViews;
+import io.silkkv.node.view.ViewFigures;
+import io.silkkv.raftsm.WriteLanes;
+import io.silkkv.raftsm.read.ReadFigures;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.raftsm.replica.Replica;
+import io.silkkv.raftsm.runtime.PeriodicTask;
+import io.silkkv.raftsm.runtime.Platform;
+import io.silkkv.router.KvErrors;
+import io.silkkv.router.Limits;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.GetRequest;
+import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.StreamReply;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * A node's request path: {@code silkkv.v1.Kv}, and everything between it and the replicas. It also
+ * reads the meta shard for the node, by the same path. Thread-safe.
+ *
+ * <p>Life: construct, bind {@link #services} to a {@link GrpcEndpoint}, {@link #start}; at the end
+ * {@link #beginShutdown} once leaders have moved away, then {@link #close} before the endpoint
+ * closes.
+ */
+public final class DataPlane implements AutoCloseable {
+  /** How exactly deadlines are kept for calls that wait. */
+  private static final long SWEEP_MILLIS = 20;
+
+  /** While so few calls wait, they hold up nobody, and clients keep their deadlines themselves. */
+  private static final int FEW_CALLS = 3;
+
+  private static final long QUIET_SWEEP_MILLIS = 100;
+
+  private static final Duration META_READ_TIMEOUT = Duration.ofSeconds(2);
+
+  private final String nodeId;
+  private final ShardMapHolder maps;
+  private final LongSupplier nanoTime;
+  private final InFlight inFlight;
+  private final RequestQueues queues;
+  private final ReplicaDirectory replicas;
+  private final Retries retries;
+  private final Forwarder forwarder;
+  private final CacheWarmer warmer;
+  private final RequestPath path;
+  private final BackgroundCalls background;
+  private final MapBootstrap bootstrap;
+  private final ReadSites reads;
+  private final LockQueue lockQueue;
+  private final Transactions transactions;
+  private final ReadTotals readTotals;
+  private final ShardLoads loads = new ShardLoads();
+  private final PinnedViews views;
+  private final MetaStore meta;
+  private final MapWriter mapWriter;
+  private final HealthStatusManager healthService = new HealthStatusManager();
+  private final ControlLoop loop;
+
+  /** Its own thread: no step of the control loop may delay a deadline. */
+  private final ScheduledExecutorService timer;
+
+  private final List<BindableService> services;
+  private final CallCounters counters;
+  private final AtomicBoolean shuttingDown = new AtomicBoolean();
+
+  /**
+   * Who this node is.
+   *
+   * @param createCluster whether it may write the first shard map of a new cluster
+   */
+  public record Self(String nodeId, boolean createCluster) {}
+
+  /**
+   * @param replicas the replicas that live here
+   * @param maps the map to start from; kept current from now on
+   * @param channels connections to other nodes; closed by its owner after this
+   * @param loop likewise
+   */
+  public DataPlane(
+      Self self,
+      ReplicaDirectory replicas,
+      ShardMapHolder maps,
+      NodeChannels channels,
+      RequestPathOptions options,
+      NodeHealth health,
+      ControlLoop loop) {
+    this.nodeId = self.nodeId();
+    this.maps = maps;
+    this.loop = loop;
+    this.nanoTime = loop.nanoTime();
+    Platform platform = loop.platform();
+    this.timer = platform.timer("silkkv-call-timer");
+    Foreground foreground = new Foreground(nanoTime.getAsLong(), platform.wallClock());
+    this.counters = counters(options, foreground, platform);
+    this.meta = new MetaStore(replicas, this::readMeta);
+    PeerClient peers = new PeerClient(channels);
+    this.bootstrap = bootstrap(self, replicas, peers, options);
+    this.inFlight = new InFlight(options.callsPerNode(), options.bytesPerNode());
+    this.replicas = replicas;
+    this.queues = new RequestQueues(options.requests(), platform);
+    this.retries = new Retries(inFlight, channels.threads().loops(), nanoTime, this::dispatch);
+    ShardLocator locator =
+        new ShardLocator(new ServingMap(maps, replicas), retries, bootstrap::refreshSoon);
+    ReadWork work = new ReadWork(queues, inFlight, locator, health, nanoTime);
+    CallClock clock = new CallClock(nanoTime, options.defaultTimeout());
+    LeaderHints leaders = new LeaderHints(nodeId, replicas);
+    maps.onUpdate(leaders::retain);
+    maps.onUpdate(loads::retain);
+    maps.onUpdate(map -> retries.wake());
+    this.forwarder = new Forwarder(nodeId, locator, leaders, inFlight, channels, nanoTime);
+    this.warmer = new CacheWarmer(new RecentReads(), maps, forwarder, nanoTime);
+    InnerCalls inner = new InnerCalls(this::dispatch, channels.threads(), nanoTime);
+    this.transactions = new Transactions(nodeId, inner, locator::map, replicas, loop);
+    this.lockQueue = new LockQueue(channels.threads(), nanoTime, transactions.report());
+    LockWaits locks = new LockWaits(lockQueue, transactions, work, forwarder, this::dispatch);
+    this.reads =
+        new ReadSites(replicas, locator, forwarder, work, loads, locks, channels.threads());
+    this.readTotals = new ReadTotals(replicas);
+    this.views =
+        new PinnedViews(options.views(), nanoTime, new SplittableRandom(nanoTime.getAsLong()));
+    this.background =
+        new BackgroundCalls(
+            foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
+    RequestPath.Branches branches = branches(options, locator, work, locks, inner);
+    this.path = new RequestPath(nodeId, maps, nanoTime, counters.waits(), branches, background);
+    this.mapWriter = new MapWriter(meta, maps, loop.lane());
+    this.services =
+        List.of(
+            new KvService(path, clock, views, options, channels.threads(), counters),
+            healthService.getHealthService(),
+            ProtoReflectionServiceV1.newInstance());
+    tellHealth();
+  }
+
+  private RequestPath.Branches branches(
+      RequestPathOptions options,
+      ShardLocator locator,
+      ReadWork work,
+      LockWaits locks,
+      InnerCalls inner) {
+    Limits limits = options.limits();
+    WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, locks);
+    return new RequestPath.Branches(
+        new GetPath(limits, locator, reads, work, warmer.recent()),
+        writes,
+        new ScanPath(
+            limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),
+        new TransactionPath(limits, locator, writes, work, transactions, inner));
+  }
+
+  private void tellHealth() {
+    maps.onUpdate(map -> healthService.setStatus("", ServingStatus.SERVING));
+    healthService.setStatus(
+        "", maps.confirmed() ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+  }
+
+  private MapBootstrap bootstrap(
+      Self self, ReplicaDirectory local, PeerClient peers, RequestPathOptions options) {
+    var polling =
+        new MapPolling(nodeId, maps, this::readMeta, (at, asked) -> peers.shardMap(at, asked, 1));
+    return new MapBootstrap(
+        maps,
+        new MetaStore(local, polling),
+        new MapBootstrap.Policy(self.createCluster(), options.mapRefresh()),
+        loop);
+  }
+
+  private static CallCounters counters(
+      RequestPathOptions options, Foreground foreground, Platform platform) {
+    SlowLog slowLog = new SlowLog(options.slowCall(), platform.wallClock());
+    GcPauses pauses = GcPauses.ofThisProcess(platform.nanoTime().getAsLong());
+    return new CallCounters(new CallWaits(pauses, slowLog), foreground, platform.nanoTime());
+  }
+
+  private void dispatch(PendingCall call) {
+    path.dispatch(call);
+  }
+
+  private void begin(PendingCall call) {
+    path.start(call);
+  }
+
+  /** Kv, the gRPC health service that tells whether Kv serves, and reflection. */
+  public List<BindableService> services() {
+    return services;
+  }
+
+  /** Holds the shard map, users and roles. */
+  public MetaStore meta() {
+    return meta;
+  }
+
+  /** Changes the shard map, where this node leads the meta shard. */
+  public MapWriter mapWriter() {
+    return mapWriter;
+  }
+
+  /** Reads the shard map now, linearizably; empty when there is none yet. */
+  public CompletableFuture<Optional<ByteString>> readMap() {
+    return readMeta(MapBootstrap.MAP_KEY);
+  }
+
+  /** Reads the shard map again soon. */
+  public void refreshMap() {
+    bootstrap.refreshSoon();
+  }
+
+  /** Fills the cache of a peer that is about to lead a group. Ends by the limit; never fails. */
+  public CompletableFuture<Void> warm(long group, String peerId, Duration limit) {
+    return warmer.warm(group, peerId, limit);
+  }
+
+  /** Whether a replica applies what its leader has applied, as far as is known. Returns at once. */
+  public boolean keepsUp(Replica replica) {
+    return reads.keepsUp(replica);
+  }
+
+  /** A leader or a roster has changed: calls that wait for one go on. Returns at once. */
+  public void wakeCalls() {
+    retries.wake();
+  }
+
+  /** Begins to read the shard map and to end calls whose deadline passes. */
+  public void start() {
+    bootstrap.start();
+    transactions.start(reads::proveCurrent);
+    counters.waits().slowLog().start(loop);
+    Runnable sweep =
+        () -> {
+          inFlight.expire(nanoTime.getAsLong());
+          forwarder.tick();
+          views.tick();
+          background.foreground().tick(nanoTime.getAsLong());
+        };
+    new PeriodicTask("expiring calls and views", sweep)
+        .repeat(timer, () -> inFlight.count() > FEW_CALLS ? SWEEP_MILLIS : QUIET_SWEEP_MILLIS);
+  }
+
+  /** Whether the shard map came from the meta shard; calls are refused before that. */
+  public boolean mapLoaded() {
+    return maps.confirmed();
+  }
+
+  /** What became of the calls so far. */
+  public CallCounters counters() {
+    return counters;
+  }
+
+  /** Linearizable reads that replicas of this node answered, or tried to, for their leaders. */
+  public long anyReplicaReads() {
+    return reads.anyReplica();
+  }
+
+  /** Reads with a largest age that replicas of this node answered, or tried to. */
+  public long staleReads() {
+    return reads.stale();
+  }
+
+  /** What these reads cost. */
+  public ReadFigures readFigures() {
+    return readTotals.get();
+  }
+
+  /** The calls that each shard has served here. */
+  public ShardLoads loads() {
+    return loads;
+  }
+
+  /** The calls that give way to others. */
+  public BackgroundCalls background() {
+    return background;
+  }
+
+  public Transactions transactions() {
+    return transactions;
+  }
+
+  /** Where all that this node serves waits for the locks of transactions. */
+  public LockQueue lockQueue() {
+    return lockQueue;
+  }
+
+  /** Views that are pinned for scans. */
+  public ViewFigures views() {
+    return views.figures();
+  }
+
+  /** Calls that were sent on to other nodes. */
+  public long forwarded() {
+    return forwarder.forwarded();
+  }
+
+  /** Calls that wait for a log entry, a file or another node. */
+  public int callsInFlight() {
+    return inFlight.count();
+  }
+
+  /** What requests of each class do, in the order of the classes. */
+  public List<RequestFigures> requests() {
+    WriteLanes lanes =
+        replicas.groups().stream().map(Group::lanes).reduce(WriteLanes.NONE, WriteLanes::plus);
+    return queues.figures().stream()
+        .map(
+            figures ->
+                switch (figures.kind()) {
+                  case SHORT_WRITE -> figures.plus(lanes.small());
+                  case LONG_WRITE -> figures.plus(lanes.large());
+                  case SHORT_READ, LONG_READ, DISK_READ -> figures;
+                })
+        .toList();
+  }
+
+  /** Refuses new calls with SHUTTING_DOWN; those in flight go on. */
+  public void beginShutdown() {
+    if (shuttingDown.compareAndSet(false, true)) {
+      path.beginShutdown();
+      healthService.enterTerminalState();
+    }
+  }
+
+  /** Ends what is still in flight, and the threads. Idempotent. */
+  @Override
+  public void close() {
+    beginShutdown();
+    timer.shutdownNow();
+    inFlight.failAll(call -> Failures.stopped(call, nodeId));
+    forwarder.close();
+    queues.close();
+    views.close();
+  }
+
+  /**
+   * Reads a key of the meta shard through the same path as a client's get, so that forwarding and
+   * barriers come for free. When that fails, through another node's: a replica here may have left
+   * the group, and then knows of no leader, before this node has read the map that says so.
+   */
+  private CompletableFuture<Optional<ByteString>> readMeta(ByteString key) {
+    return readMeta(key, this::dispatch)
+        .exceptionallyCompose(failure -> readMeta(key, forwarder::forwardToAnother));
+  }
+
+  private CompletableFuture<Optional<ByteString>> readMeta(
+      ByteString key, Consumer<PendingCall> way) {
+    CompletableFuture<Optional<ByteString>> result = new CompletableFuture<>();
+    StreamCall call =
+        StreamCall.newBuilder()
+            .setGet(
+                GetRequest.newBuilder()
+                    .setHeader(RequestHeader.newBuilder().setShardId(ShardMap.META_SHARD_ID))
+                    .setKey(key))
+            .build();
+    long now = nanoTime.getAsLong();
+    way.accept(
+        new PendingCall(call, now, now + META_READ_TIMEOUT.toNanos()) {
+          @Override
+          void deliver(StreamReply.Builder reply) {
+            if (reply.hasError()) {
+              result.completeExceptionally(KvErrors.toStatus(reply.getError()));
+            } else if (reply.getGet().getFound()) {
+              result.complete(Optional.of(reply.getGet().getValue()));
+            } else {
+              result.complete(Optional.empty());
+            }
+          }
+        });
+    return result;
+  }
+}

@@ -1,0 +1,93 @@
+package io.silkkv.node.runtime;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.ForwardingFileSystem;
+import io.silkkv.engine.io.IoCounters;
+import io.silkkv.engine.io.LocalFileSystem;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The volumes of the operating system. */
+public final class LocalMount extends ForwardingFileSystem implements Mount {
+  /** One entry per directory of the node. Finding a store reads the whole mount table. */
+  private final Map<Path, FileStore> stores = new ConcurrentHashMap<>();
+
+  /** For offline tools, which count no I/O. */
+  public LocalMount() {
+    this(new LocalFileSystem(new IoCounters()));
+  }
+
+  /**
+   * @param files a {@link LocalFileSystem}, or a wrapper of one
+   */
+  public LocalMount(FileSystem files) {
+    super(files);
+  }
+
+  @Override
+  public Usage usage(Path directory) throws IOException {
+    FileStore store = stores.get(directory);
+    if (store == null) {
+      store = Files.getFileStore(directory);
+      stores.put(directory, store);
+    }
+    return new Usage(store.getTotalSpace(), store.getUsableSpace());
+  }
+
+  @Override
+  public @Nullable Closeable tryLock(Path file) throws IOException {
+    FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    boolean locked = false;
+    try {
+      locked = channel.tryLock() != null;
+      return locked ? channel : null;
+    } catch (OverlappingFileLockException heldByThisProcess) {
+      return null;
+    } finally {
+      if (!locked) {
+        channel.close();
+      }
+    }
+  }
+
+  @Override
+  public Object device(Path path) throws IOException {
+    return Files.getAttribute(path, "unix:dev");
+  }
+
+  @Override
+  public boolean isDirectory(Path path) {
+    return Files.isDirectory(path);
+  }
+
+  @Override
+  public Path realPath(Path path) throws IOException {
+    return path.toRealPath();
+  }
+
+  @Override
+  public boolean isSame(Path one, Path other) throws IOException {
+    return one.equals(other)
+        || (Files.exists(one) && Files.exists(other) && Files.isSameFile(one, other));
+  }
+
+  @Override
+  public void append(Path file, byte[] bytes) throws IOException {
+    Path directory = Objects.requireNonNull(file.getParent());
+    if (!Files.isDirectory(directory)) {
+      Files.createDirectory(directory);
+    }
+    Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+}

@@ -1,0 +1,33 @@
+package io.silkkv.engine;
+
+import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.volume.Space;
+import io.silkkv.engine.volume.Volumes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Lets a simulation use engines without their threads and without the local disk. */
+public final class SteppedEngines {
+  private SteppedEngines() {}
+
+  public static void beat(EngineResources resources) {
+    resources.heartbeat().beat();
+  }
+
+  /** The caller runs {@link Volumes#move}. */
+  public static Volumes spread(
+      EngineResources resources,
+      Path root,
+      Supplier<Space> rootSpace,
+      List<SeveralVolumes.Disk> others,
+      Volumes.Options options)
+      throws IOException {
+    return SeveralVolumes.open(resources, root, rootSpace, others, IoPolicy.none(), options);
+  }
+
+  public static ImageReader imageReader(FileSystem files, Path scratch) {
+    return new ImageReader(files, scratch);
+  }
+}

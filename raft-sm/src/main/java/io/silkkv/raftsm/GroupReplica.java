@@ -1,7 +1,6 @@
 package io.silkkv.raftsm;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.command.Command;
@@ -30,7 +29,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,13 +37,12 @@ import org.jspecify.annotations.Nullable;
  * that it carries. Thread-safe; nothing here blocks.
  */
 public final class GroupReplica implements Group {
-  private static final long RETRY_MILLIS = 10;
 
   private final RaftGroup raft;
   private final GroupState state;
 
   private final ReadGate gate;
-  private final ProposalOptions options;
+  private final GroupRefusals refusals;
   private final ProposalThreads threads;
   private final InstantSource clock;
   private final HoldingSink log;
@@ -67,7 +64,7 @@ public final class GroupReplica implements Group {
     this.raft = raft;
     this.state = raft.hosted().state();
     this.gate = raft.gate();
-    this.options = options;
+    this.refusals = new GroupRefusals(raft, state, options, clock);
     this.threads = threads;
     this.clock = clock;
     this.barriers = new WaitMeter(threads.now());
@@ -79,7 +76,7 @@ public final class GroupReplica implements Group {
         new ProposalBatcher(
             number(),
             options,
-            shardId -> overloaded(shardId, StorageEngine::admitWrite),
+            shardId -> refusals.overloaded(shardId, StorageEngine::admitWrite),
             log,
             clock,
             threads);
@@ -154,7 +151,7 @@ public final class GroupReplica implements Group {
    */
   @Override
   public CompletableFuture<Boolean> change(long mapVersion, RosterChange change) {
-    String harm = harm(change);
+    String harm = refusals.harm(change);
     if (harm != null) {
       return CompletableFuture.failedFuture(
           ProposalException.of(Reason.NOT_READY, name() + ": " + harm));
@@ -170,30 +167,6 @@ public final class GroupReplica implements Group {
           tellCommitted();
           return outcome instanceof CommandResult.Applied;
         });
-  }
-
-  /** Why a change would put data out of reach; null when it would not. */
-  private @Nullable String harm(RosterChange change) {
-    if (change instanceof RosterChange.Found found && !founded()) {
-      for (long shardId : found.shardIds()) {
-        if (shardId != number() && state.stores().get(shardId).reaches(0)) {
-          return "shard " + shardId + " has data, so the group's roster is lost; put a copy back";
-        }
-      }
-    } else if (change instanceof RosterChange.Merge merge) {
-      for (ReplicaStore store : state.unsound()) {
-        if (store.shardId() == merge.left() || store.shardId() == merge.right()) {
-          return "shard " + store.shardId() + " must be repaired before it is merged";
-        }
-      }
-      for (long shardId : List.of(merge.left(), merge.right())) {
-        ReplicaStore store = state.stores().find(shardId);
-        if (store != null && doubtsClock(store)) {
-          return "shard " + shardId + " must count its downtime before it is merged";
-        }
-      }
-    }
-    return null;
   }
 
   CompletableFuture<CommandResult> splitSolo(Split split) {
@@ -227,7 +200,7 @@ public final class GroupReplica implements Group {
   }
 
   CompletableFuture<CommandResult> append(LogEntry entry, byte[] bytes) {
-    ProposalException refusal = notLeading(name());
+    ProposalException refusal = refusals.notLeading(name());
     if (refusal != null) {
       return CompletableFuture.failedFuture(refusal);
     }
@@ -250,7 +223,7 @@ public final class GroupReplica implements Group {
     // The term first: of a later one nobody has said that it is ready.
     long term = raft.term();
     if (!raft.leaderReady()) {
-      throw notLeader(name());
+      throw refusals.notLeader(name());
     }
     return new Hold(term, log.hold(limit));
   }
@@ -274,8 +247,8 @@ public final class GroupReplica implements Group {
      */
     public long mark(long shardId) {
       ReplicaStore store = state.stores().find(shardId);
-      if (store == null || !serves(shardId) || doubtsClock(store)) {
-        throw notServed(shardId);
+      if (store == null || !serves(shardId) || refusals.doubtsClock(store)) {
+        throw GroupRefusals.notServed(shardId);
       }
       return store.applied().index();
     }
@@ -308,11 +281,6 @@ public final class GroupReplica implements Group {
   /** Whether a leader's proof holds for a shard's store; to be asked after the proof. */
   boolean serves(long shardId) {
     return !leaving.containsKey(shardId) && state.serves(shardId);
-  }
-
-  /** See {@link io.silkkv.raftsm.expiry.Timekeeper}. */
-  private boolean doubtsClock(ReplicaStore store) {
-    return store.clock().isInDoubt(raft.peerId(), clock.millis());
   }
 
   boolean leaderReady() {
@@ -349,7 +317,7 @@ public final class GroupReplica implements Group {
               synchronized (barriers) {
                 barriers.add(now - start, now);
               }
-              ProposalException refusal = refusal(name, outcome);
+              ProposalException refusal = refusals.ofRead(name, outcome);
               return refusal == null
                   ? CompletableFuture.completedFuture(null)
                   : CompletableFuture.failedFuture(refusal);
@@ -454,6 +422,10 @@ public final class GroupReplica implements Group {
     return raft.hosted();
   }
 
+  GroupRefusals refusals() {
+    return refusals;
+  }
+
   ReadGate gate() {
     return gate;
   }
@@ -466,64 +438,6 @@ public final class GroupReplica implements Group {
   void close() {
     batcher.close();
     log.close();
-  }
-
-  @Nullable ProposalException notLeading(String name) {
-    ReplicaState.Role role = raft.role();
-    if (role == ReplicaState.Role.STOPPED) {
-      return ProposalException.of(Reason.CLOSED, name + " is closed on this node");
-    }
-    return role == ReplicaState.Role.LEADER ? null : notLeader(name);
-  }
-
-  static ProposalException notServed(long shardId) {
-    return ProposalException.retryAfter(
-        Reason.NOT_READY,
-        RETRY_MILLIS,
-        "shard " + shardId + " is being split, merged, handed over or repaired");
-  }
-
-  /** A shard that is behind refuses its own writes, before they could stall the group. */
-  @Nullable ProposalException overloaded(long shardId, Predicate<StorageEngine> admits) {
-    ReplicaStore store = state.stores().find(shardId);
-    if (store == null || !state.serves(shardId)) {
-      return notServed(shardId);
-    }
-    try {
-      return admits.test(store.engine())
-          ? null
-          : ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              options.retryMillis(),
-              "shard " + shardId + ": flushes or compactions are behind; retry later");
-    } catch (EngineClosedException replaced) {
-      return notServed(shardId);
-    }
-  }
-
-  private @Nullable ProposalException refusal(String name, ReadGate.Outcome outcome) {
-    return switch (outcome) {
-      case CONFIRMED -> null;
-      case NOT_LEADER -> notLeader(name);
-      case NOT_READY ->
-          ProposalException.retryAfter(
-              Reason.NOT_READY, RETRY_MILLIS, name + ": the new leader is not ready yet");
-      case TIMED_OUT ->
-          ProposalException.retryAfter(
-              Reason.NO_LEADER,
-              options.retryMillis(),
-              name + ": no majority confirms that this replica still leads");
-      case OVERLOADED ->
-          ProposalException.retryAfter(
-              Reason.OVERLOADED,
-              options.retryMillis(),
-              name + ": too many reads wait for a majority");
-    };
-  }
-
-  private ProposalException notLeader(String name) {
-    String leader = raft.leaderPeerId();
-    return ProposalException.notLeader(name, raft.peerId().equals(leader) ? null : leader);
   }
 
   private String name() {

@@ -33,14 +33,11 @@ import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.ShardMap;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.LongAdder;
@@ -244,11 +241,13 @@ public final class ReplicaServer implements AutoCloseable {
     history.load();
     Consensus started = around.consensus().start(options, environment(), meter, around.logRoom());
     consensus = started;
+    ReplicaTicks ticks = new ReplicaTicks(started, open);
     started.everyTick("expiring checkpoints", checkpoints::tick);
 
     started.everyTick("looking after the replicas", open::tick);
-    started.everyTick("sharing memory", this::shareMemory);
-    started.everyTick("reading wall clocks", this::followWallClocks);
+    started.everyTick("sharing memory", () -> ticks.shareMemory(sessionBytes, logLimits));
+    started.everyTick(
+        "reading wall clocks", () -> ticks.followWallClocks(walls, countsDowntime.getAsBoolean()));
     Expirer expirer =
         new Expirer(
             threads.of(ReplicaThreads.Work.EXPIRY),
@@ -258,34 +257,8 @@ public final class ReplicaServer implements AutoCloseable {
     started.everyTick("expiring keys", () -> expirer.tick(open.shards()));
     started.everyTick(
         "sweeping staged tables",
-        new StagedSweeper(staged(), this::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))
+        new StagedSweeper(staged(), ticks::progress, threads.of(ReplicaThreads.Work.LOG_RECLAIM))
             ::tick);
-  }
-
-  /** Also without lifetimes: the first may be followed by a power cut at once. */
-  private void followWallClocks() {
-    Set<String> voters = new TreeSet<>();
-    if (countsDowntime.getAsBoolean()) {
-      open.groups().stream()
-          .filter(GroupReplica::leads)
-          .forEach(group -> voters.addAll(group.members().voters()));
-    }
-    walls.follow(voters);
-  }
-
-  private @Nullable List<StagedSweeper.Progress> progress() {
-    List<StagedSweeper.Progress> all = new ArrayList<>();
-    for (long number : consensus().running()) {
-      GroupReplica group = open.group(number);
-      if (group == null) {
-        return null;
-      }
-      long applied = group.hosted().state().roster().index();
-      all.add(
-          new StagedSweeper.Progress(
-              number, group.leaderPeerId() != null, applied, group.lastLogIndex()));
-    }
-    return all;
   }
 
   private GroupEnvironment environment() {
@@ -401,29 +374,7 @@ public final class ReplicaServer implements AutoCloseable {
    * @throws UncheckedIOException when the disk does not answer
    */
   public synchronized void sweep(LongPredicate wanted) {
-    try {
-      for (long shardId : stores.unclaimed()) {
-        if (!wanted.test(shardId)) {
-          stores.deleteUnclaimed(shardId, hadData -> swept(shardId, hadData));
-        }
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot list " + options.shardsDirectory(), e);
-    }
-  }
-
-  private void swept(long shardId, boolean hadData) throws IOException {
-    checkpoints.forget(shardId);
-    Path directory = options.shardDirectory(shardId);
-    if (!consensus().running().contains(shardId)
-        && files.exists(directory)
-        && files.list(directory).isEmpty()) {
-      files.delete(directory);
-      files.syncDirectory(options.shardsDirectory());
-    }
-    if (hadData) {
-      listener.event(ReplicaEvent.of(ReplicaEvent.Kind.REMOVED, shardId));
-    }
+    stored().sweep(wanted);
   }
 
   /**
@@ -445,11 +396,7 @@ public final class ReplicaServer implements AutoCloseable {
    * @throws UncheckedIOException when the disk does not answer
    */
   public Set<UUID> runningGroups() {
-    try {
-      return consensus().onDisk();
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot list " + options.raftDirectory(), e);
-    }
+    return stored().runningGroups();
   }
 
   /**
@@ -459,17 +406,7 @@ public final class ReplicaServer implements AutoCloseable {
    * @throws UncheckedIOException when the disk does not answer
    */
   public Set<Long> groupsWithFiles() {
-    try {
-      Set<Long> groups = new TreeSet<>();
-      for (long number : stores.directories()) {
-        if (consensus().hasFiles(number)) {
-          groups.add(number);
-        }
-      }
-      return groups;
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot list " + options.shardsDirectory(), e);
-    }
+    return stored().groupsWithFiles();
   }
 
   /**
@@ -479,11 +416,7 @@ public final class ReplicaServer implements AutoCloseable {
    * @throws UncheckedIOException when the disk does not answer
    */
   public boolean hasData(long shardId) {
-    try {
-      return ReplicaStore.hasData(files, options.shardDirectory(shardId));
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot look for shard " + shardId, e);
-    }
+    return stored().hasData(shardId);
   }
 
   /**
@@ -593,6 +526,10 @@ public final class ReplicaServer implements AutoCloseable {
     return meter.totals();
   }
 
+  private StoredReplicas stored() {
+    return new StoredReplicas(options, files, stores, checkpoints, consensus(), listener);
+  }
+
   private Consensus consensus() {
     return Objects.requireNonNull(consensus, "this replica server is not started");
   }
@@ -615,11 +552,5 @@ public final class ReplicaServer implements AutoCloseable {
       stores.close();
       threads.close();
     }
-  }
-
-  private void shareMemory() {
-    sessionBytes.update(open.shards().stream().mapToLong(shard -> shard.store().sessionBytes()));
-    logLimits.update(
-        open.groups().stream().mapToLong(group -> group.hosted().state().unflushedEntries()));
   }
 }

@@ -130,7 +130,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
   private @Nullable ProposalException notLeading(GroupReplica now) {
     return closed
         ? ProposalException.of(Reason.CLOSED, name + " is closed on this node")
-        : now.notLeading(name);
+        : now.refusals().notLeading(name);
   }
 
   /**
@@ -157,7 +157,10 @@ public final class ShardReplica implements Replica, AutoCloseable {
 
   private @Nullable ProposalException admitIngest(GroupReplica now) {
     ProposalException refusal = notLeading(now);
-    refusal = refusal == null ? now.overloaded(shardId(), StorageEngine::acceptsWrites) : refusal;
+    refusal =
+        refusal == null
+            ? now.refusals().overloaded(shardId(), StorageEngine::acceptsWrites)
+            : refusal;
     if (refusal != null) {
       return refusal;
     }
@@ -169,7 +172,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
               INGEST_RETRY_MILLIS,
               name + " is busy with earlier SST files; retry later");
     } catch (EngineClosedException replaced) {
-      return GroupReplica.notServed(shardId());
+      return GroupRefusals.notServed(shardId());
     }
   }
 
@@ -223,13 +226,13 @@ public final class ShardReplica implements Replica, AutoCloseable {
     GroupReplica now = group;
     if (now.leads() && !now.serves(shardId())) {
       // No quorum round would change that, and reads that wait for a merge ask again and again.
-      return CompletableFuture.failedFuture(GroupReplica.notServed(shardId()));
+      return CompletableFuture.failedFuture(GroupRefusals.notServed(shardId()));
     }
     return now.readBarrier(name)
         .thenRun(
             () -> {
               if (!now.serves(shardId())) {
-                throw GroupReplica.notServed(shardId());
+                throw GroupRefusals.notServed(shardId());
               }
               if (time.holdsReads()) {
                 throw catchUp();

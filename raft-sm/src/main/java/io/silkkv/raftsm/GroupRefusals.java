@@ -1,0 +1,110 @@
+package io.silkkv.raftsm;
+
+import io.silkkv.engine.api.EngineClosedException;
+import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.raftsm.ProposalException.Reason;
+import io.silkkv.raftsm.command.RosterChange;
+import io.silkkv.raftsm.consensus.RaftGroup;
+import io.silkkv.raftsm.consensus.ReadGate;
+import io.silkkv.raftsm.group.GroupState;
+import io.silkkv.raftsm.shard.ReplicaStore;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides why a group refuses a write, a read or a roster change now, and words the error. Null
+ * means no refusal. Thread-safe; nothing here blocks.
+ */
+record GroupRefusals(
+    RaftGroup raft, GroupState state, ProposalOptions options, InstantSource clock) {
+  private static final long RETRY_MILLIS = 10;
+
+  @Nullable ProposalException notLeading(String name) {
+    ReplicaState.Role role = raft.role();
+    if (role == ReplicaState.Role.STOPPED) {
+      return ProposalException.of(Reason.CLOSED, name + " is closed on this node");
+    }
+    return role == ReplicaState.Role.LEADER ? null : notLeader(name);
+  }
+
+  static ProposalException notServed(long shardId) {
+    return ProposalException.retryAfter(
+        Reason.NOT_READY,
+        RETRY_MILLIS,
+        "shard " + shardId + " is being split, merged, handed over or repaired");
+  }
+
+  /** A shard that is behind refuses its own writes, before they could stall the group. */
+  @Nullable ProposalException overloaded(long shardId, Predicate<StorageEngine> admits) {
+    ReplicaStore store = state.stores().find(shardId);
+    if (store == null || !state.serves(shardId)) {
+      return notServed(shardId);
+    }
+    try {
+      return admits.test(store.engine())
+          ? null
+          : ProposalException.retryAfter(
+              Reason.OVERLOADED,
+              options.retryMillis(),
+              "shard " + shardId + ": flushes or compactions are behind; retry later");
+    } catch (EngineClosedException replaced) {
+      return notServed(shardId);
+    }
+  }
+
+  @Nullable ProposalException ofRead(String name, ReadGate.Outcome outcome) {
+    return switch (outcome) {
+      case CONFIRMED -> null;
+      case NOT_LEADER -> notLeader(name);
+      case NOT_READY ->
+          ProposalException.retryAfter(
+              Reason.NOT_READY, RETRY_MILLIS, name + ": the new leader is not ready yet");
+      case TIMED_OUT ->
+          ProposalException.retryAfter(
+              Reason.NO_LEADER,
+              options.retryMillis(),
+              name + ": no majority confirms that this replica still leads");
+      case OVERLOADED ->
+          ProposalException.retryAfter(
+              Reason.OVERLOADED,
+              options.retryMillis(),
+              name + ": too many reads wait for a majority");
+    };
+  }
+
+  ProposalException notLeader(String name) {
+    String leader = raft.leaderPeerId();
+    return ProposalException.notLeader(name, raft.peerId().equals(leader) ? null : leader);
+  }
+
+  /** Why a change would put data out of reach; null when it would not. */
+  @Nullable String harm(RosterChange change) {
+    if (change instanceof RosterChange.Found found && !state.roster().founded()) {
+      for (long shardId : found.shardIds()) {
+        if (shardId != state.roster().group() && state.stores().get(shardId).reaches(0)) {
+          return "shard " + shardId + " has data, so the group's roster is lost; put a copy back";
+        }
+      }
+    } else if (change instanceof RosterChange.Merge merge) {
+      for (ReplicaStore store : state.unsound()) {
+        if (store.shardId() == merge.left() || store.shardId() == merge.right()) {
+          return "shard " + store.shardId() + " must be repaired before it is merged";
+        }
+      }
+      for (long shardId : List.of(merge.left(), merge.right())) {
+        ReplicaStore store = state.stores().find(shardId);
+        if (store != null && doubtsClock(store)) {
+          return "shard " + shardId + " must count its downtime before it is merged";
+        }
+      }
+    }
+    return null;
+  }
+
+  /** See {@link io.silkkv.raftsm.expiry.Timekeeper}. */
+  boolean doubtsClock(ReplicaStore store) {
+    return store.clock().isInDoubt(raft.peerId(), clock.millis());
+  }
+}

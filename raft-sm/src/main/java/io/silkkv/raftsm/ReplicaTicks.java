@@ -1,0 +1,54 @@
+package io.silkkv.raftsm;
+
+import io.silkkv.raftsm.consensus.Consensus;
+import io.silkkv.raftsm.expiry.WallClocks;
+import io.silkkv.raftsm.group.FairShare;
+import io.silkkv.raftsm.group.StagedSweeper;
+import io.silkkv.raftsm.host.LogLimits;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The periodic work that concerns all replicas of a node. It runs on the thread that ticks the
+ * groups.
+ */
+record ReplicaTicks(Consensus consensus, OpenReplicas open) {
+  /**
+   * Divides the node's memory for sessions among the shards, and that for logs among the groups.
+   */
+  void shareMemory(FairShare sessionBytes, LogLimits logLimits) {
+    sessionBytes.update(open.shards().stream().mapToLong(shard -> shard.store().sessionBytes()));
+    logLimits.update(
+        open.groups().stream().mapToLong(group -> group.hosted().state().unflushedEntries()));
+  }
+
+  /** Also without lifetimes: the first may be followed by a power cut at once. */
+  void followWallClocks(WallClocks walls, boolean countsDowntime) {
+    Set<String> voters = new TreeSet<>();
+    if (countsDowntime) {
+      open.groups().stream()
+          .filter(GroupReplica::leads)
+          .forEach(group -> voters.addAll(group.members().voters()));
+    }
+    walls.follow(voters);
+  }
+
+  /** How far each group has applied its log; null while one of them is not open. */
+  @Nullable List<StagedSweeper.Progress> progress() {
+    List<StagedSweeper.Progress> all = new ArrayList<>();
+    for (long number : consensus.running()) {
+      GroupReplica group = open.group(number);
+      if (group == null) {
+        return null;
+      }
+      long applied = group.hosted().state().roster().index();
+      all.add(
+          new StagedSweeper.Progress(
+              number, group.leaderPeerId() != null, applied, group.lastLogIndex()));
+    }
+    return all;
+  }
+}

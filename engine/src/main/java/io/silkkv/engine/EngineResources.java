@@ -170,6 +170,7 @@ public final class EngineResources implements AutoCloseable {
             InstantSource.system(),
             seed);
     resources.heartbeat.start();
+    resources.cache.onShortage(resources.jobs.slot(Lane.CLEANUP, resources.cache::grow)::request);
     // As long as flushes keep up, memtables take no more.
     long ahead = options.memtableBudgetBytes() / 2;
     resources.jobs.slot(Lane.CLEANUP, () -> resources.slabs.fill(ahead)).request();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * so a cache that turns over fast leaves nothing to the garbage collector.
  *
  * <p>Thread-safe. Finding a block and giving its pin back takes no lock. The lock is a leaf, held
- * for some hundred steps at most; all work is done on the calling threads.
+ * for some hundred steps at most; all work but {@link #grow} is done on the calling threads.
  */
 public final class BlockCache {
   /** What a cached block costs on the heap beyond its slot, rounded up. */
@@ -66,6 +66,13 @@ public final class BlockCache {
   @GuardedBy("lock")
   private final EvictionOrder meta;
 
+  /** Whether a call of {@link #grow} is requested or running. */
+  @GuardedBy("lock")
+  private boolean growing;
+
+  /** Called without the lock. */
+  private volatile Runnable requestGrowth = this::grow;
+
   private final CacheIds ids = new CacheIds();
   private final RecentlyMade made = new RecentlyMade(MOST_MADE);
   private final LongAdder hits = new LongAdder();
@@ -90,6 +97,39 @@ public final class BlockCache {
     Ghosts ghosts = new Ghosts(capacityBytes / USUAL_BLOCK_BYTES);
     this.data = new EvictionOrder(memory, neighbours, ghosts);
     this.meta = new EvictionOrder(memory, neighbours, ghosts);
+  }
+
+  /**
+   * Takes the growth of a large cache off the readers' threads. If it falls behind, blocks are read
+   * past the cache.
+   *
+   * @param request has {@link #grow} called on another thread; must not wait
+   */
+  public void onShortage(Runnable request) {
+    requestGrowth = request;
+  }
+
+  /** Allocates memory until enough is ready, while readers go on. Call it once per request. */
+  public void grow() {
+    int bytes = extend(null);
+    while (bytes > 0) {
+      bytes = extend(new byte[bytes]);
+    }
+  }
+
+  /** Adds an array, if one is given. Returns the length of the next, or 0 to end the growth. */
+  private int extend(byte @Nullable [] array) {
+    lock.lock();
+    try {
+      if (array != null) {
+        memory.add(array);
+      }
+      int wanted = memory.wantedBytes();
+      growing = wanted > 0;
+      return wanted;
+    } finally {
+      lock.unlock();
+    }
   }
 
   private long mostMetaWeight() {
@@ -158,6 +198,7 @@ public final class BlockCache {
    */
   public Block reserve(long cacheId, long offset, Kind kind, int length) {
     for (int attempt = 0; attempt < MOST_ATTEMPTS; attempt++) {
+      boolean grow = false;
       lock.lock();
       try {
         if (!memory.fits(length)
@@ -165,12 +206,17 @@ public final class BlockCache {
           break;
         }
         Block block = allocate(length);
+        grow = !growing && memory.wantedBytes() > 0;
+        growing |= grow;
         if (block != null) {
           block.assign(cacheId, offset, kind, length);
           return block;
         }
       } finally {
         lock.unlock();
+        if (grow) {
+          requestGrowth.run();
+        }
       }
     }
     outside.increment();
@@ -181,7 +227,7 @@ public final class BlockCache {
   @GuardedBy("lock")
   private @Nullable Block allocate(int length) {
     Block block = memory.allocate(length);
-    if (block == null) {
+    if (block == null && memory.isFullSize()) {
       for (Block victim : memory.victims(length)) {
         if (victim.isCached()) {
           of(victim.kind()).remove(victim);

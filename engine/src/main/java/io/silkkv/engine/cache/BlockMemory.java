@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A cache of up to 512 MiB is made at once. If it came with the first blocks, a reader would now
  * and then wait for an array of megabytes, each collection until the cache is full would copy new
  * descriptions, and a heap in use might have no room for such arrays any more. A larger one grows
- * with its blocks all the same: zeroing gigabytes would delay the start, and take memory that a
- * node with little data never needs.
+ * ahead of its blocks, by arrays that are allocated outside the lock ({@link #wantedBytes}):
+ * zeroing gigabytes would delay the start, and take memory that a node with little data never
+ * needs.
  *
  * <p>Arrays are cut into chunks of 64 KiB. A chunk is empty, or cut into slots of one size for
  * small blocks (half a chunk, a third, and so on down to a 32nd: what a block leaves of its slot is
@@ -49,6 +50,9 @@ final class BlockMemory {
   private static final int CHUNKS_PER_ARRAY = 127;
 
   private static final long MOST_BYTES_AT_ONCE = 512L << 20;
+
+  /** Unused chunks that a growing cache keeps ready: 64 MiB. */
+  private static final int CHUNKS_AHEAD = 8 * CHUNKS_PER_ARRAY;
 
   /** A block may take this part of the whole at most. */
   private static final int LARGEST_PART = 8;
@@ -90,6 +94,12 @@ final class BlockMemory {
   /** Where candidates for eviction are looked for. */
   private int hand;
 
+  /** Chunks below this have an array. */
+  private int allocated;
+
+  /** No chunk above this was ever used. */
+  private int highestUsed;
+
   /**
    * @param cache that the blocks belong to
    * @param bytes most to use
@@ -107,13 +117,36 @@ final class BlockMemory {
     this.next = new int[chunks];
     this.previous = new int[chunks];
     Arrays.fill(partial, NONE);
-    empty.set(0, chunks);
-    int chunksAtOnce = bytes <= MOST_BYTES_AT_ONCE ? chunks : 0;
+    int chunksAtOnce = bytes <= MOST_BYTES_AT_ONCE ? chunks : CHUNKS_AHEAD;
+    while (allocated < chunksAtOnce) {
+      add(new byte[nextArrayBytes()]);
+    }
     for (int chunk = 0; chunk < chunksAtOnce; chunk++) {
       for (int slot = 0; slot < Math.max(1, chunkBytes / USUAL_SLOT_BYTES); slot++) {
         Block unused = blockAt(chunk, slot);
       }
     }
+  }
+
+  /** The length of the array to {@link #add} next; 0 while enough unused chunks are ready. */
+  int wantedBytes() {
+    return allocated - highestUsed < CHUNKS_AHEAD ? nextArrayBytes() : 0;
+  }
+
+  private int nextArrayBytes() {
+    return (endOfArray(allocated) - allocated) * chunkBytes;
+  }
+
+  void add(byte[] array) {
+    int end = endOfArray(allocated);
+    arrays[allocated / CHUNKS_PER_ARRAY] = array;
+    empty.set(allocated, end);
+    allocated = end;
+  }
+
+  /** Whether all arrays exist. Before that, no block has to leave for another. */
+  boolean isFullSize() {
+    return allocated == chunks;
   }
 
   /** Whether a block of that size may have a place here at all. */
@@ -227,6 +260,7 @@ final class BlockMemory {
         return null;
       }
       empty.clear(chunk);
+      highestUsed = Math.max(highestUsed, chunk);
       shapes[chunk] = (byte) slots;
       free[chunk] = allFree(slots);
       link(chunk, slots);
@@ -250,6 +284,7 @@ final class BlockMemory {
       end = Math.min(end, endOfArray(first));
       if (end - first >= width) {
         empty.clear(first, first + width);
+        highestUsed = Math.max(highestUsed, first + width - 1);
         Arrays.fill(shapes, first, first + width, RUN_CONTINUES);
         shapes[first] = RUN;
         Block block = blockAt(first, 0);
@@ -266,19 +301,10 @@ final class BlockMemory {
     int number = chunk * MOST_SLOTS + slot;
     Block block = blocks.getPlain(number);
     if (block == null) {
-      block = new Block(cache, arrayOf(chunk), number);
+      block = new Block(cache, arrays[chunk / CHUNKS_PER_ARRAY], number);
       blocks.setRelease(number, block);
     }
     return block;
-  }
-
-  /** The array of a chunk, which is made if need be. */
-  private byte[] arrayOf(int chunk) {
-    int array = chunk / CHUNKS_PER_ARRAY;
-    if (arrays[array] == null) {
-      arrays[array] = new byte[(endOfArray(chunk) - array * CHUNKS_PER_ARRAY) * chunkBytes];
-    }
-    return arrays[array];
   }
 
   /** Slots of a chunk that are not free, a bit each. */

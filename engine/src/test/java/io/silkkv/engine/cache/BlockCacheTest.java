@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 final class BlockCacheTest {
@@ -325,9 +326,29 @@ final class BlockCacheTest {
       fill(block, 1, offset);
       large.publish(block).release();
     }
-    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(64 << 20);
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(128 << 20);
     for (int offset = 0; offset < blocks; offset++) {
       check(large.peek(1, offset), 1, offset);
+    }
+  }
+
+  @Test
+  void readersOfALargeCacheNeitherAllocateItsMemoryNorWaitForIt() {
+    BlockCache large = new BlockCache(1L << 30);
+    AtomicInteger requests = new AtomicInteger();
+    large.onShortage(requests::incrementAndGet);
+    int offset = 0;
+    for (int round = 1; round <= 2; round++) {
+      for (int i = 0; i < 5_000; i++) {
+        large.publish(large.reserve(1, offset++, Kind.DATA, BLOCK)).release();
+      }
+
+      assertThat(requests).hasValue(round);
+      assertThat(large.sizeBytes() >> 20).isBetween(round * 60L, round * 70L);
+      assertThat(large.sizeBytes() / (BLOCK + BlockCache.ENTRY_OVERHEAD_BYTES) + large.outside())
+          .as("nothing was evicted")
+          .isEqualTo(offset);
+      large.grow();
     }
   }
 }

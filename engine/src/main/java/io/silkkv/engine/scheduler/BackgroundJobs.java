@@ -53,6 +53,11 @@ public final class BackgroundJobs implements AutoCloseable {
   /** A merge waits for the flushes of two engines. */
   private static final int EXPRESS_THREADS = 2;
 
+  /**
+   * Jobs hold buffers outside all budgets, so a lane has over four threads only in a large heap.
+   */
+  private static final long HEAP_PER_THREAD = 512L << 20;
+
   private final Mode mode;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition runEnded = lock.newCondition();
@@ -123,11 +128,13 @@ public final class BackgroundJobs implements AutoCloseable {
    * @param onStart called by each thread before anything else; must not fail
    */
   public static BackgroundJobs forProcessors(int processors, Consumer<Lane> onStart) {
+    long affordable = Math.max(4, Runtime.getRuntime().maxMemory() / HEAP_PER_THREAD);
+    int quarter = (int) Math.min(processors / 4, affordable);
     return start(
         lane ->
             switch (lane) {
-              case FLUSH, L0 -> Math.max(2, Math.min(processors / 2, 4));
-              case DEEP -> Math.max(1, Math.min(processors / 4, 4));
+              case FLUSH, L0 -> Math.max(quarter, Math.max(2, Math.min(processors / 2, 4)));
+              case DEEP -> Math.max(1, quarter);
               default -> 1;
             },
         onStart);

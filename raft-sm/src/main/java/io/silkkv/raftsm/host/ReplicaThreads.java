@@ -32,7 +32,7 @@ public final class ReplicaThreads implements AutoCloseable {
     LOG_RECLAIM(1),
     SNAPSHOT(1),
     EXPIRY(Math.max(1, Runtime.getRuntime().availableProcessors() / 8)),
-    PROPOSE(Math.max(2, Math.min(8, Runtime.getRuntime().availableProcessors())));
+    PROPOSE(proposers(Runtime.getRuntime().availableProcessors()));
 
     private final int threads;
 
@@ -52,6 +52,11 @@ public final class ReplicaThreads implements AutoCloseable {
       pools.put(work, platform.pool(peerId + "-" + name, work.threads, QUEUED_TASKS));
     }
     timer = platform.timer(peerId + "-propose-timer");
+  }
+
+  /** A node leads about one group per four CPUs, and each group has two lanes. */
+  private static int proposers(int processors) {
+    return Math.max(processors / 2, Math.max(2, Math.min(8, processors)));
   }
 
   public Executor of(Work work) {

@@ -4,7 +4,7 @@ package io.silkkv.raftsm;
  * How commands share log entries.
  *
  * @param entriesInFlight log entries of one group that are under way at once, from 1 on; all but
- *     the first are full ones
+ *     the first are full ones, unless the network takes most of their time
  * @param largeEntriesInFlight entries with one large command each that are under way at once, from
  *     1 on, besides the others: what a small command may have to wait for
  * @param largeBytes a command is large from this many bytes on, encoded; {@link Integer#MAX_VALUE}

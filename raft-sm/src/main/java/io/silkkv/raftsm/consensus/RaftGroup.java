@@ -41,4 +41,9 @@ public interface RaftGroup extends ProposalSink {
 
   /** The last entry, committed or not. */
   long lastIndex();
+
+  @Override
+  default long roundTripNanos() {
+    return gate().roundTripNanos();
+  }
 }

@@ -77,6 +77,9 @@ public final class ReadGate {
   /** No lease of this term or an earlier one counts. Written under the lock, read without it. */
   private volatile long endedTerm = -1;
 
+  /** Of the term of {@link #proof}. Written under the lock, read without it. */
+  private volatile long roundTripNanos;
+
   /** Set once, by the group's replica. */
   private volatile BooleanSupplier watched = () -> false;
 
@@ -141,6 +144,11 @@ public final class ReadGate {
       return alone() ? 0 : Long.MAX_VALUE;
     }
     return unlessSuspended(nanoTime.getAsLong() - p.quorumAt);
+  }
+
+  /** The shortest time in which a majority has answered this leader in its term; 0 if unknown. */
+  public long roundTripNanos() {
+    return roundTripNanos;
   }
 
   /** An age by the nano clock; {@link Long#MAX_VALUE} when the machine was suspended within it. */
@@ -270,6 +278,11 @@ public final class ReadGate {
     synchronized (this) {
       Proof p = computeProof();
       if (p != null) {
+        Proof last = proof;
+        long age = nanoTime.getAsLong() - p.quorumAt;
+        if (last == null || last.term != p.term || age < roundTripNanos) {
+          roundTripNanos = age;
+        }
         proof = p;
         for (Waiting next = waiting.peek(); next != null; next = waiting.peek()) {
           if (next.term != p.term || p.quorumAt - next.arrivedAt < 0) {

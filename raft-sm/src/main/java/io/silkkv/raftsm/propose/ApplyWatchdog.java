@@ -75,6 +75,11 @@ public final class ApplyWatchdog implements ProposalSink {
     schedule(PERIOD_MICROS, false);
   }
 
+  @Override
+  public long roundTripNanos() {
+    return log.roundTripNanos();
+  }
+
   private void check() {
     long committed = committedIndex.getAsLong();
     long applied = appliedIndex.getAsLong();

@@ -96,6 +96,11 @@ public final class HoldingSink implements ProposalSink, AutoCloseable {
     log.append(proposal);
   }
 
+  @Override
+  public long roundTripNanos() {
+    return log.roundTripNanos();
+  }
+
   private void drain() {
     for (Proposal next = take(); next != null; next = take()) {
       try {

@@ -5,7 +5,7 @@ import io.silkkv.raftsm.ProposalOptions;
 /**
  * Bounds of one lane of proposals; see {@link ProposalOptions} for their meaning.
  *
- * @param entriesInFlight log entries under way at once; all but the first are full
+ * @param entriesInFlight full log entries that may be under way at once, on any network
  * @param entryBytes an entry is full from here on; 1 gives every command an entry of its own
  */
 record LaneOptions(

@@ -24,9 +24,10 @@ import org.jspecify.annotations.Nullable;
  * {@link ProposalOptions#largeBytes} on travels in an entry of its own. The lanes share nothing but
  * the log behind them: each has its own queue with its own bounds, and its own entries in flight.
  * The log is one sequence, so what is proposed waits for what is in it before; but since so few
- * large entries are in flight at once (one, unless it is set otherwise), a small command never
- * waits for more than those, however many large ones there are, and large ones are never kept back
- * by small ones. Commands of different lanes may overtake each other, as concurrent calls may.
+ * large entries are in flight at once (by default one, or what a {@link SendWindow} allows), a
+ * small command never waits for more than those, however many large ones there are, and large ones
+ * are never kept back by small ones. Commands of different lanes may overtake each other, as
+ * concurrent calls may.
  *
  * <p>A retry of a command that is still on its way shares its outcome instead of becoming a command
  * itself. Else, once commands wait longer than callers do, the log would carry little but repeated
@@ -68,8 +69,12 @@ public final class ProposalBatcher implements AutoCloseable {
     this.commandBytes = options.commandBytes();
     this.largeBytes = options.largeBytes();
     this.admission = admission;
-    this.small = new ProposalLane(group, LaneOptions.small(options), sink, clock, threads);
-    this.large = new ProposalLane(group, LaneOptions.large(options), sink, clock, threads);
+    this.small =
+        new ProposalLane(
+            group, LaneOptions.small(options), new SendWindow(options), sink, clock, threads);
+    this.large =
+        new ProposalLane(
+            group, LaneOptions.large(options), new SendWindow(options), sink, clock, threads);
   }
 
   /** Like {@link #propose(long, Command, Object)}, for a command of the node itself. */

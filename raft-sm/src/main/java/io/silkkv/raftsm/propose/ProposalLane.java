@@ -34,6 +34,9 @@ import org.slf4j.LoggerFactory;
  * ReturnWait}. That wait needs a timer; one is armed at a time, and while entries follow each other
  * it stays armed instead of being started, and its thread being woken, for each of them.
  *
+ * <p>Where the network takes most of an entry's time, that rule would add half a round trip to each
+ * command. There, entries that are not full overlap too, as far as the {@link SendWindow} allows.
+ *
  * <p>Under a light load there is nobody to share an entry with, so nobody waits: up to {@value
  * #FEW} commands travel in entries of their own.
  *
@@ -102,6 +105,9 @@ final class ProposalLane implements AutoCloseable {
   @GuardedBy("lock")
   private final ReturnWait wait = new ReturnWait();
 
+  @GuardedBy("lock")
+  private final SendWindow window;
+
   /** When the present wait ends. */
   @GuardedBy("lock")
   private long waitEndNanos;
@@ -147,14 +153,19 @@ final class ProposalLane implements AutoCloseable {
     }
   }
 
+  /** The commands of one entry. */
+  private record Batch(List<Waiting> commands, long bytes, long sentNanos) {}
+
   ProposalLane(
       long group,
       LaneOptions options,
+      SendWindow window,
       ProposalSink sink,
       InstantSource clock,
       ProposalThreads threads) {
     this.group = group;
     this.options = options;
+    this.window = window;
     this.sink = sink;
     this.clock = clock;
     this.threads = threads;
@@ -284,7 +295,7 @@ final class ProposalLane implements AutoCloseable {
 
   /** Closes entries until all slots are taken or nothing waits. */
   private void drain() {
-    for (List<Waiting> batch = take(); batch != null; batch = take()) {
+    for (Batch batch = take(); batch != null; batch = take()) {
       // What is thrown here must end these callers only: an entry that never ends takes a slot for
       // ever, and a task that never ends takes them all.
       Proposal proposal = null;
@@ -298,7 +309,8 @@ final class ProposalLane implements AutoCloseable {
     }
   }
 
-  private Proposal close(List<Waiting> batch) {
+  private Proposal close(Batch taken) {
+    List<Waiting> batch = taken.commands();
     List<byte[]> encoded = new ArrayList<>(batch.size());
     List<ShardCommand> commands = new ArrayList<>(batch.size());
     List<TimedOutcome> callers = new ArrayList<>(batch.size());
@@ -311,10 +323,10 @@ final class ProposalLane implements AutoCloseable {
     long now = Math.max(0, clock.millis());
     var entry = new LogEntry.Commands(now, threads.sessionBytes().getAsLong(), commands);
     return new Proposal(
-        EntryCodec.entry(group, entry, encoded), entry, callers, () -> slotFree(batch));
+        EntryCodec.entry(group, entry, encoded), entry, callers, () -> slotFree(taken));
   }
 
-  private void fail(List<Waiting> batch, @Nullable Proposal proposal, Throwable failure) {
+  private void fail(Batch batch, @Nullable Proposal proposal, Throwable failure) {
     ProposalException why =
         ProposalException.unknownOutcome(
             "group " + group + ": handing the command to the log failed; retry", null, failure);
@@ -323,13 +335,13 @@ final class ProposalLane implements AutoCloseable {
       return;
     }
     slotFree(batch);
-    for (Waiting waiting : batch) {
+    for (Waiting waiting : batch.commands()) {
       waiting.future.completeExceptionally(why);
     }
   }
 
   /** The commands of the next entry; null when none may leave now, which ends the task. */
-  private @Nullable List<Waiting> take() {
+  private @Nullable Batch take() {
     long now = threads.now();
     synchronized (lock) {
       if (!mayLeave()) {
@@ -350,7 +362,8 @@ final class ProposalLane implements AutoCloseable {
       commandsInFlight += callers(batch);
       proposedCommands += batch.size();
       proposedEntries++;
-      return batch;
+      window.sent(bytes);
+      return new Batch(batch, bytes, now);
     }
   }
 
@@ -377,9 +390,11 @@ final class ProposalLane implements AutoCloseable {
     boolean held = wait.holds(queue.size());
     if (queuedBytes >= options.entryBytes()
         || (isLight() && commandsInFlight + queue.size() <= FEW && !(held && queue.isEmpty()))) {
-      return inFlight < options.entriesInFlight();
+      return inFlight < options.entriesInFlight() || window.hasRoom(inFlight);
     }
-    return inFlight == 0 && !held;
+    return !held
+        && window.hasRoom(inFlight)
+        && window.isFairShare(queue.size() + finishing.size(), commandsInFlight);
   }
 
   @GuardedBy("lock")
@@ -387,8 +402,10 @@ final class ProposalLane implements AutoCloseable {
     return lightEntries == LIGHT_ENTRIES;
   }
 
-  private void slotFree(List<Waiting> batch) {
-    int answered = callers(batch);
+  private void slotFree(Batch batch) {
+    int answered = callers(batch.commands());
+    long now = threads.now();
+    long roundTripNanos = sink.roundTripNanos();
 
     boolean wake;
     boolean arm = false;
@@ -396,6 +413,7 @@ final class ProposalLane implements AutoCloseable {
       boolean few = commandsInFlight + queue.size() <= 2 * FEW;
       lightEntries = few && answered <= FEW ? Math.min(LIGHT_ENTRIES, lightEntries + 1) : 0;
       inFlight--;
+      window.ended(batch.bytes(), now - batch.sentNanos(), roundTripNanos);
       commandsInFlight -= answered;
       if (options.returnWaitMicros() > 0
           && !isLight()
@@ -404,7 +422,7 @@ final class ProposalLane implements AutoCloseable {
           && wait.begin(answered, queue.size())) {
         int micros = ReturnWait.micros(options.returnWaitMicros(), answered);
         // Callers of transactions may need the vote of another group before they return.
-        arm = waitFrom(threads.now(), answered < batch.size() ? 2 * micros : micros);
+        arm = waitFrom(now, answered < batch.commands().size() ? 2 * micros : micros);
       }
       wake = !draining && mayLeave();
       draining |= wake;

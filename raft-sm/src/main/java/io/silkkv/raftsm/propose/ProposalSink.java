@@ -8,4 +8,9 @@ public interface ProposalSink {
    * now or later and from any thread. May wait a moment for the log; never throws.
    */
   void append(Proposal proposal);
+
+  /** The network's round trip to a majority of the group; 0 if unknown. Never waits. */
+  default long roundTripNanos() {
+    return 0;
+  }
 }

@@ -409,4 +409,22 @@ class ReadGateTest {
     roundTrip("b");
     assertThat(gate.leaseHeld()).isTrue();
   }
+
+  @Test
+  void theRoundTripIsTheShortestToAMajorityInThisTerm() {
+    answerAfter("c", 80);
+    answerAfter("b", 10);
+    answerAfter("b", 25);
+    assertThat(Duration.ofNanos(gate.roundTripNanos())).hasMillis(10);
+
+    group.term++;
+    answerAfter("c", 80);
+    assertThat(Duration.ofNanos(gate.roundTripNanos())).hasMillis(80);
+  }
+
+  private void answerAfter(String peer, long millis) {
+    follower(peer).sending(++callId, now);
+    pass(millis);
+    gate.onAcknowledged(follower(peer), callId);
+  }
 }

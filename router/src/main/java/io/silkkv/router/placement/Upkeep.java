@@ -11,6 +11,7 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,7 @@ final class Upkeep {
     int wanted =
         GroupCount.wanted(
             round.settings.groups(), holders, node -> round.watch.processors(node.nodeId()));
+    noteTooFewShards(round, wanted);
     ShardMap next = Regrouping.next(map, wanted, round::isHealthy);
     round.take(
         next.handovers().stream()
@@ -102,6 +104,32 @@ final class Upkeep {
             .map(handover -> step(map, handover, wanted))
             .toList(),
         next);
+  }
+
+  /** A group needs a shard, so a busy cluster that never splits by load leaves CPUs unused. */
+  private static void noteTooFewShards(Round round, int wantedGroups) {
+    List<Shard> shards = round.map().shards();
+    boolean hasRule = round.map().policy().keepTogether().isSet();
+    if (shards.size() >= wantedGroups || (hasRule && round.settings.splitLoad() > 0)) {
+      return;
+    }
+    for (Shard shard : shards) {
+      ShardFigures figures = round.layout.figuresOf(shard);
+      if (figures != null && figures.load() > round.settings.highLoad()) {
+        round.note(
+            Note.Kind.TOO_HOT,
+            shard.shardId(),
+            String.format(
+                Locale.ROOT,
+                "shard %d limits the cluster: the nodes could run %d Raft groups, but there are"
+                    + " shards for only %d; set %s, or run 'silkkv shard split'",
+                shard.shardId(),
+                wantedGroups,
+                shards.size(),
+                hasRule ? "placement.split-load above 0" : "cluster.keep-together"));
+        return;
+      }
+    }
   }
 
   private static Step step(ShardMap map, Handover handover, int wanted) {

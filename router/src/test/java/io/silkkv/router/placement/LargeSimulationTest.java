@@ -71,6 +71,33 @@ class LargeSimulationTest {
     }
     cluster.clients = () -> {};
     comeToRest(cluster, 16);
+    checkAndReport(cluster, follower);
+  }
+
+  /** The run behind docs/sizing.md: 10 TB in a full shard map, while nodes join, die and drain. */
+  @Test
+  void aHundredNodesWithAllShardsThatAMapHolds() {
+    SimulatedCluster cluster =
+        new SimulatedCluster(largeMap(99, ShardMap.MAX_SHARDS, new Random(1)), 1);
+    IntStream.range(0, 99).forEach(i -> cluster.join("n" + i, zone(i, 3)));
+    cluster.map.shards().forEach(shard -> cluster.data.resize(shard, 2_328 * MIB));
+    cluster.processors = 16;
+    cluster.tick = Duration.ofMinutes(1);
+    cluster.round();
+    Follower follower = new Follower(cluster.map, false);
+    cluster.observer = follower;
+
+    IntStream.range(99, 102).forEach(i -> cluster.join("n" + i, zone(i, 3)));
+    cluster.down.add("n7");
+    cluster.map = Membership.drain(cluster.map, "n20", true);
+    comeToRest(cluster, 16);
+
+    checkAndReport(cluster, follower);
+    assertThat(cluster.live()).hasSize(100);
+    assertThat(cluster.map.toProto().getSerializedSize()).isLessThan(1 << 20);
+  }
+
+  private static void checkAndReport(SimulatedCluster cluster, Follower follower) {
 
     cluster.assertReplicated(3);
     assertThat(follower.known).isEqualTo(cluster.map);

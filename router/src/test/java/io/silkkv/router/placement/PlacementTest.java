@@ -103,6 +103,27 @@ class PlacementTest {
   }
 
   @Test
+  void aBusyShardThatKeepsCpusUnusedIsNamedWithItsRemedy() {
+    SimulatedCluster cluster = founded(3, 1, MIB, 1);
+    cluster.processors = 16;
+    ShardMap splitting = cluster.map;
+    cluster.map = splitting.withPolicy(splitting.policy().withKeepTogether(KeepTogether.UNSET));
+    cluster.run(minutes(2));
+    assertThat(notes(cluster)).isEmpty();
+
+    cluster.data.heat.add(new SimulatedData.Heat(0, SimulatedData.END, 60_000));
+    cluster.run(minutes(2));
+    assertThat(notes(cluster))
+        .contains("shard 2 limits the cluster: the nodes could run 12 Raft groups")
+        .contains("only 1; set cluster.keep-together");
+
+    cluster.map = cluster.map.withPolicy(splitting.policy());
+    cluster.run(HOUR);
+    assertThat(notes(cluster)).doesNotContain("limits the cluster");
+    assertThat(cluster.map.groups()).hasSize(1 + 12);
+  }
+
+  @Test
   void shardsGrowLargerAsTheMapFills() {
     SimulatedCluster cluster = founded(3, 1, 100_000 * MIB, 1);
     cluster.settings = settings(true, 64);

@@ -64,6 +64,7 @@ final class SimulatedCluster {
   Memory memory = Memory.NONE;
   Plan plan;
   long copiedBytes;
+  int processors = 2;
 
   /** Runs before each round. */
   Runnable clients = () -> {};
@@ -254,7 +255,7 @@ final class SimulatedCluster {
             new NodeFigures(
                 zones.getOrDefault(id, ""),
                 Feature.SUPPORTED_LEVEL,
-                2,
+                processors,
                 true,
                 free <= 0,
                 slow.contains(id),

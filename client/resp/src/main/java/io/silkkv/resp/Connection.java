@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * One client's socket. It starts commands as far ahead as its limits allow, and writes their
  * replies in order: each command has a slot that is filled exactly once. While it can start
  * nothing, it does not read. If the client goes away, the commands that have arrived still run.
- * Confined to the event loop.
+ * Confined to the gateway's event loop. The socket may belong to one of the {@link SocketLoops}, so
+ * its events go through {@link #onLoop}.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
   /** How long a client may leave the limit of unsent replies reached, and read nothing. */
@@ -39,6 +41,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   private static final int WRITE_BYTES = 256 << 10;
 
+  /** A socket's own thread stops reading when it is this far ahead of the event loop. */
+  private static final int MAX_HANDED_BYTES = 16 << 10;
+
   private static final class Slot {
     @Nullable Reply reply;
     long bytes;
@@ -50,6 +55,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final Surroundings around;
   private final RequestParser parser;
   private final Deque<Slot> slots = new ArrayDeque<>();
+
+  /** Read from the socket, and not yet seen by the event loop. */
+  private final AtomicInteger handedBytes = new AtomicInteger();
+
   private ByteBuf input = Unpooled.EMPTY_BUFFER;
 
   /** Parsed, and waiting to run alone. */
@@ -70,6 +79,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private boolean outputEnded;
 
   private boolean inputEnded;
+  private boolean unflushed;
   private boolean scheduled;
   private boolean closed;
 
@@ -110,6 +120,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
+    onLoop(this::opened);
+  }
+
+  private void opened() {
     if (all.add(this)) {
       around.metrics().totals.accepted++;
     } else {
@@ -123,17 +137,31 @@ final class Connection extends ChannelInboundHandlerAdapter {
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     ByteBuf more = (ByteBuf) message;
+    if (handedBytes.addAndGet(more.readableBytes()) > MAX_HANDED_BYTES
+        && !around.loop().inEventLoop()) {
+      channel.config().setAutoRead(false);
+    }
+    onLoop(() -> received(more));
+  }
+
+  private void received(ByteBuf more) {
+    handedBytes.addAndGet(-more.readableBytes());
     around.metrics().totals.inputBytes += more.readableBytes();
     if (session.over) {
       more.release();
+      channel.config().setAutoRead(true);
     } else {
-      input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(context.alloc(), input, more);
+      input = ByteToMessageDecoder.MERGE_CUMULATOR.cumulate(channel.alloc(), input, more);
       advance();
     }
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext context, Object event) {
+    onLoop(() -> handle(event));
+  }
+
+  private void handle(Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       inputEnded = true;
       wake();
@@ -147,6 +175,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
+    onLoop(this::disconnected);
+  }
+
+  private void disconnected() {
     inputEnded = true;
     outputEnded = true;
     wake();
@@ -158,8 +190,29 @@ final class Connection extends ChannelInboundHandlerAdapter {
       LOG.debug("The connection of {} failed", channel.remoteAddress(), failure);
       var unused = channel.close();
     } else {
-      fail(failure);
+      onLoop(() -> fail(failure));
     }
+  }
+
+  private void onLoop(Runnable event) {
+    if (around.loop().inEventLoop()) {
+      event.run();
+    } else {
+      later(event);
+    }
+  }
+
+  private void later(Runnable step) {
+    around
+        .loop()
+        .execute(
+            () -> {
+              try {
+                step.run();
+              } catch (RuntimeException | OutOfMemoryError failure) {
+                fail(failure);
+              }
+            });
   }
 
   private void fail(Throwable failure) {
@@ -171,17 +224,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private void wake() {
     if (!scheduled) {
       scheduled = true;
-      around
-          .loop()
-          .execute(
-              () -> {
-                scheduled = false;
-                try {
-                  advance();
-                } catch (RuntimeException | OutOfMemoryError failure) {
-                  fail(failure);
-                }
-              });
+      later(
+          () -> {
+            scheduled = false;
+            advance();
+          });
     }
   }
 
@@ -200,7 +247,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
       }
     }
     write();
-    channel.flush();
+    if (unflushed) {
+      unflushed = false;
+      channel.flush();
+    }
     session.over |= starved && inputEnded;
     if (session.over || !input.isReadable()) {
       dropInput();
@@ -208,7 +258,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
       input.discardSomeReadBytes();
     }
     // Bytes that are unread at the close would reset the connection, and take its last replies.
-    channel.config().setAutoRead(!input.isReadable() || starved);
+    channel
+        .config()
+        .setAutoRead((!input.isReadable() || starved) && handedBytes.get() <= MAX_HANDED_BYTES);
     if (session.over && slots.isEmpty() && unsentBytes == 0) {
       close();
     }
@@ -312,20 +364,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
       around.metrics().totals.outputBytes += out.readableBytes();
       int bytes = out.capacity();
       unsentBytes += bytes;
-      var unused =
-          channel
-              .write(out)
-              .addListener(
-                  written -> {
-                    unsentBytes -= bytes;
-                    if (!written.isSuccess()) {
-                      outputEnded = true;
-                      // After any other failure the client may still be there, waiting for replies.
-                      session.over |= !(written.cause() instanceof IOException);
-                    }
-                    wake();
-                  });
+      unflushed = true;
+      var unused = channel.write(out).addListener(done -> onLoop(() -> sent(bytes, done.cause())));
     }
+  }
+
+  private void sent(int bytes, @Nullable Throwable failure) {
+    unsentBytes -= bytes;
+    if (failure != null) {
+      outputEnded = true;
+      // After any other failure the client may still be there, waiting for replies.
+      session.over |= !(failure instanceof IOException);
+    }
+    wake();
   }
 
   private void account() {

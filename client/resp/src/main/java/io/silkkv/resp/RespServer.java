@@ -6,6 +6,7 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -19,6 +20,7 @@ import java.time.Clock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -36,17 +38,22 @@ public final class RespServer implements AutoCloseable {
   private final AtomicBoolean closed = new AtomicBoolean();
   private final ChannelFuture listening;
 
-  /** Confined to the event loop. */
-  private long lastId;
+  private final EventLoopGroup sockets;
+  private final AtomicLong lastId = new AtomicLong();
 
   private RespServer(
-      InetSocketAddress address, @Nullable SslContext tls, Logins logins, Surroundings around) {
+      InetSocketAddress address,
+      @Nullable SslContext tls,
+      Logins logins,
+      Surroundings around,
+      int socketThreads) {
     this.around = around;
     this.logins = logins;
     this.connections = new Connections(around);
+    this.sockets = SocketLoops.beside(around, socketThreads);
     this.listening =
         new ServerBootstrap()
-            .group(around.loop())
+            .group(around.loop(), sockets)
             .channel(NioServerSocketChannel.class)
             .option(ChannelOption.SO_BACKLOG, BACKLOG)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -78,7 +85,8 @@ public final class RespServer implements AutoCloseable {
       @Nullable SslContext tls,
       Settings settings,
       Supplier<KvClientBuilder> cluster,
-      MeterRegistry registry)
+      MeterRegistry registry,
+      int socketThreads)
       throws IOException {
     EventLoop loop =
         new MultiThreadIoEventLoopGroup(
@@ -87,7 +95,7 @@ public final class RespServer implements AutoCloseable {
     var around = new Surroundings(settings, loop, Clock.systemUTC(), new RespMetrics(registry));
     RespServer server;
     try {
-      server = new RespServer(address, tls, new Logins(cluster, around), around);
+      server = new RespServer(address, tls, new Logins(cluster, around), around, socketThreads);
     } catch (RuntimeException unusable) {
       stop(loop);
       throw unusable;
@@ -114,7 +122,9 @@ public final class RespServer implements AutoCloseable {
     }
     channel
         .pipeline()
-        .addLast(new Connection(channel, new Session(++lastId, logins, around), connections));
+        .addLast(
+            new Connection(
+                channel, new Session(lastId.incrementAndGet(), logins, around), connections));
   }
 
   /** Where it listens. */
@@ -145,10 +155,11 @@ public final class RespServer implements AutoCloseable {
         .thenComposeAsync(drained -> logins.close(), loop)
         .join();
     around.scripts().close();
+    stop(sockets);
     stop(loop);
   }
 
-  private static void stop(EventLoop loop) {
-    var unused = loop.parent().shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+  private static void stop(EventLoopGroup loops) {
+    var unused = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
   }
 }

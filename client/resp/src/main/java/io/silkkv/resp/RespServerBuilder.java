@@ -22,6 +22,7 @@ public final class RespServerBuilder {
 
   private static final int MAX_PREFIX_BYTES = 1024;
   private static final long MIN_BUFFER_BYTES = 8 << 20;
+  private static final int MAX_SOCKET_THREADS = 8;
 
   private final Supplier<KvClientBuilder> cluster;
   private InetSocketAddress address =
@@ -134,6 +135,12 @@ public final class RespServerBuilder {
    * @throws IllegalArgumentException when a TLS file cannot be used
    */
   public RespServer start() throws IOException {
+    // A single socket thread would only take the place of the event loop as the limit.
+    int quarter = Runtime.getRuntime().availableProcessors() / 4;
+    return start(quarter < 2 ? 0 : Math.min(quarter, MAX_SOCKET_THREADS));
+  }
+
+  RespServer start(int socketThreads) throws IOException {
     SslContext tls =
         cert == null || key == null
             ? null
@@ -149,6 +156,6 @@ public final class RespServerBuilder {
             atomicDeletes,
             maxConnections,
             bufferBytes);
-    return RespServer.start(address, tls, settings, cluster, registry);
+    return RespServer.start(address, tls, settings, cluster, registry, socketThreads);
   }
 }

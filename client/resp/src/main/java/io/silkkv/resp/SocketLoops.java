@@ -1,0 +1,37 @@
+package io.silkkv.resp;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+
+/**
+ * Threads that take system calls and TLS off the gateway's event loop. Commands still run on that
+ * loop, because folds, watches and cursors are shared between connections. Thread-safe.
+ */
+final class SocketLoops extends MultiThreadIoEventLoopGroup {
+  /** A few connections stay on the event loop: two hand-offs would only add to their latency. */
+  static final int DIRECT_CONNECTIONS = 8;
+
+  private final Surroundings around;
+
+  private SocketLoops(Surroundings around, int threads) {
+    super(threads, new DefaultThreadFactory("silkkv-resp-socket"), NioIoHandler.newFactory());
+    this.around = around;
+  }
+
+  /** Where accepted sockets go. Without threads, that is the event loop itself. */
+  static EventLoopGroup beside(Surroundings around, int threads) {
+    return threads == 0 ? around.loop() : new SocketLoops(around, threads);
+  }
+
+  /** Called on the event loop, which accepts the connections. */
+  @Override
+  public ChannelFuture register(Channel channel) {
+    return around.metrics().connections() < DIRECT_CONNECTIONS
+        ? around.loop().register(channel)
+        : super.register(channel);
+  }
+}

@@ -18,6 +18,9 @@ final class Callbacks implements Executor {
 
   private static final int PERIOD_MILLIS = 5;
 
+  /** This many waiting tasks are worth the wakeup of a further thread. */
+  private static final int TASKS_PER_THREAD = 32;
+
   /** Runs each task on a thread of its own. */
   interface Threads extends Executor {
     /** Runs short tasks after a delay, even when the I/O thread has ended. */
@@ -38,6 +41,9 @@ final class Callbacks implements Executor {
 
   @GuardedBy("this")
   private int running;
+
+  @GuardedBy("this")
+  private int allowed = 1;
 
   @GuardedBy("this")
   private long taken;
@@ -68,6 +74,11 @@ final class Callbacks implements Executor {
   /** For a task that a running one may be waiting for. */
   void executeFirst(Runnable task) {
     add(task, true);
+  }
+
+  /** Up to this many threads join without waiting for a period: one for each I/O thread in use. */
+  synchronized void allowThreads(int count) {
+    allowed = count;
   }
 
   synchronized int waiting() {
@@ -105,9 +116,11 @@ final class Callbacks implements Executor {
       }
       if (running > 0) {
         watch();
-        return;
+        if (running >= allowed || queue.size() < running * TASKS_PER_THREAD) {
+          return;
+        }
       }
-      running = 1;
+      running++;
     }
     soon.execute(() -> threads.execute(this::drain));
   }

@@ -26,6 +26,7 @@ final class ClientCore {
   private final InFlightLimit limit;
   private final ClientLoop loop;
   private final Callbacks callbacks;
+  private final IoThreads threads;
   private final Dispatcher dispatcher;
   private final Timers timers;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -36,7 +37,8 @@ final class ClientCore {
     this.loop = runtime.loops().get();
     this.callbacks = new Callbacks(runtime.callbackThreads(), loop::whenIdle, loop::wake);
     this.limit = new InFlightLimit(options.maxInFlightCalls(), options.maxInFlightBytes());
-    this.dispatcher = new Dispatcher(loop, runtime, options, limit);
+    this.threads = new IoThreads(loop, runtime, options, limit, callbacks::allowThreads);
+    this.dispatcher = threads.main();
     this.timers = new Timers(loop, new RetryPolicy(runtime.random()));
   }
 
@@ -120,6 +122,7 @@ final class ClientCore {
    * @param waits whether the caller is blocked, and not refused, while there is no room
    */
   <T> CompletableFuture<T> callAsync(Operation<T> operation, boolean waits) {
+    operation.movable();
     boolean nested = CallFuture.inCallback();
     CallListener.Call call = options.hooks().listener().started(operation.name());
     // A callback cannot wait for the callbacks.
@@ -216,7 +219,7 @@ final class ClientCore {
 
   /**
    * Starts a call, or fails it at once when too much is in flight. Never blocks. The future
-   * completes on the I/O thread, so it is not for the application.
+   * completes on the main I/O thread, so it is not for the application.
    */
   <T> CompletableFuture<T> submit(Operation<T> operation) {
     if (!limit.tryAcquire(operation.weight())) {
@@ -252,6 +255,7 @@ final class ClientCore {
     RuntimeException failure = null;
     try {
       operation.awaited();
+      operation.movable();
       return startAndWait(operation);
     } catch (RuntimeException thrown) {
       failure = thrown;
@@ -307,9 +311,9 @@ final class ClientCore {
     }
     runtime.callbackThreads().keepNone();
     loop.execute(timers::close);
-    loop.execute(dispatcher::close);
+    loop.execute(threads::close);
     try {
-      loop.awaitEnd(CLOSE_NANOS - CLOSE_NANOS / 10);
+      threads.awaitEnd(CLOSE_NANOS - CLOSE_NANOS / 10);
       callbacks.awaitQueued(CLOSE_NANOS / 10);
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
@@ -319,14 +323,15 @@ final class ClientCore {
   private void start(Operation<?> operation) {
     try {
       if (!closed.get()) {
-        Runnable start = () -> dispatcher.start(operation);
-        if (CallFuture.inCallback() && !operation.isAwaited()) {
+        Dispatcher starter = threads.starterOf(operation);
+        Runnable start = () -> starter.start(operation);
+        if (starter == dispatcher && CallFuture.inCallback() && !operation.isAwaited()) {
           loop.executeWhenAwake(start);
           if (!callbacks.wakesLater()) {
             loop.wake();
           }
         } else {
-          loop.execute(start);
+          starter.loop().execute(start);
         }
         return;
       }

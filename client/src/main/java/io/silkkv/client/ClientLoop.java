@@ -5,10 +5,10 @@ import io.grpc.ManagedChannel;
 import java.util.concurrent.Executor;
 
 /**
- * The client's one thread: it reads and writes the sockets, packs calls, routes, and repeats. It
- * runs no code of the application. All of the client's state that is not the application's is
- * confined to it, so there are no locks, and a call crosses threads once in each direction. While
- * the thread is busy with replies, new calls queue up and then travel in one message.
+ * One of the client's {@link IoThreads}: it reads and writes the sockets, packs calls, routes, and
+ * repeats. It runs no code of the application. The state of its calls is confined to it, so there
+ * are no locks, and a call crosses threads once in each direction. While the thread is busy with
+ * replies, new calls queue up and then travel in one message.
  */
 interface ClientLoop extends Executor {
   /** Runs a task soon; also from the thread itself, then after the present task. */
@@ -37,4 +37,9 @@ interface ClientLoop extends Executor {
 
   /** Waits for the end of the thread, or for a time. */
   void awaitEnd(long nanos) throws InterruptedException;
+
+  /** The time that its tasks have taken so far; 0 if they take none. For any thread. */
+  default long busyNanos() {
+    return 0;
+  }
 }

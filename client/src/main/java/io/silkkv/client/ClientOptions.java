@@ -16,6 +16,7 @@ import java.util.concurrent.Executor;
  * @param bulk how scans and large calls travel
  * @param hedgePercent most hedges per hundred reads
  * @param background whether calls give way to those of other clients
+ * @param threads how many I/O threads share the calls
  * @param hooks the application's code
  * @param credentials plaintext, or TLS with any certificate and token
  */
@@ -29,6 +30,7 @@ record ClientOptions(
     Bulk bulk,
     int hedgePercent,
     boolean background,
+    Threads threads,
     Hooks hooks,
     ChannelCredentials credentials) {
 
@@ -44,4 +46,9 @@ record ClientOptions(
    * @param callbackExecutor is handed tasks by a thread of {@link Callbacks}
    */
   record Hooks(Executor callbackExecutor, CallListener listener) {}
+
+  /**
+   * @param onDemand whether the count is only a limit, and the load decides
+   */
+  record Threads(int count, boolean onDemand) {}
 }

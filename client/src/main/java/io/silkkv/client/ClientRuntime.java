@@ -39,4 +39,9 @@ record ClientRuntime(
         NettyLoop::new,
         new CallbackPool());
   }
+
+  /** For a further I/O thread, which needs a generator of its own. */
+  ClientRuntime withRandom(RandomGenerator own) {
+    return new ClientRuntime(nanoTime, own, sessionIds, loops, callbackThreads);
+  }
 }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * every ten milliseconds while calls are in flight, which is cheaper than a timer per call; so a
  * call may end up to one tick after its deadline.
  *
- * <p>Confined to the I/O thread.
+ * <p>Each of the {@link IoThreads} has one, which is confined to it.
  */
 final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.Calls {
   private static final long TICK_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -47,6 +47,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private final LateAttempts late;
   private final Hedges hedges;
   private final WatchStreams watches;
+  private final IoThreads threads;
   private final WriteOrder order;
   private final Retries retries;
   private final Set<Operation<?>> active = new LinkedHashSet<>();
@@ -54,7 +55,13 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private boolean closed;
   private long lastCallId;
 
-  Dispatcher(ClientLoop loop, ClientRuntime runtime, ClientOptions options, InFlightLimit limit) {
+  Dispatcher(
+      ClientLoop loop,
+      ClientRuntime runtime,
+      ClientOptions options,
+      InFlightLimit limit,
+      IoThreads threads) {
+    this.threads = threads;
     this.loop = loop;
     this.runtime = runtime;
     this.options = options;
@@ -92,6 +99,15 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     return routes.load();
   }
 
+  ClientLoop loop() {
+    return loop;
+  }
+
+  /** Only that of the main thread is in use. */
+  WriteOrder order() {
+    return order;
+  }
+
   WatchStreams watches() {
     return watches;
   }
@@ -105,10 +121,20 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     }
     keepTicking();
     routes.refreshIfOld();
-    if (operation instanceof WriteOperation<?> write) {
+    if (operation instanceof WriteOperation<?> write && this == threads.main()) {
       order.enter(write);
     } else {
       dispatch(operation);
+    }
+  }
+
+  @Override
+  public void release(WriteOperation<?> write) {
+    Dispatcher sender = threads.senderOf(write);
+    if (sender == this) {
+      dispatch(write);
+    } else if (active.remove(write)) {
+      sender.loop.execute(() -> sender.start(write));
     }
   }
 
@@ -185,8 +211,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
         loop.execute(() -> dispatch(write));
         return;
       }
-      // Its outcome is known, whatever became of earlier attempts.
-      order.ended(write, null);
+      write.answered();
     }
     ErrorDetail last = operation.lastFailure();
     if (last != null && last.getReason() == Reason.NO_LEADER) {
@@ -386,7 +411,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       return;
     }
     if (operation instanceof WriteOperation<?> write) {
-      order.ended(write, mayStillApply(write) ? write.fence() : null);
+      threads.ended(this, write, mayStillApply(write) ? write.fence() : null);
     }
     Attempt attempt = operation.attempt();
     if (attempt != null) {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Settings of a client. Not thread-safe. {@link #build} does not connect yet. */
 public final class KvClientBuilder {
   private static final int MIN_IN_FLIGHT_BYTES = 8 << 20;
+  private static final int MAX_IO_THREADS = 16;
   private static final Duration LONGEST = Duration.ofDays(1);
 
   private static final Duration DEADLINE = Duration.ofSeconds(5);
@@ -34,6 +35,9 @@ public final class KvClientBuilder {
   private int largeWindowBytes = 1 << 20;
   private boolean bulkApart = true;
   private int hedgePercent = 5;
+  private ClientOptions.Threads threads =
+      new ClientOptions.Threads(
+          Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors() / 2), true);
   private Executor callbackExecutor = Runnable::run;
   private CallListener listener = operation -> (retries, failure) -> {};
   private boolean tls;
@@ -218,6 +222,24 @@ public final class KvClientBuilder {
     return this;
   }
 
+  /**
+   * Fixes the number of threads that send reads and small writes, from 1 to 16. By default a client
+   * uses one, and adds more while that is busy, up to one per two CPUs. Each thread has its own
+   * connection to each node, and its own deduplication record in each shard that it writes to.
+   */
+  public KvClientBuilder ioThreads(int count) {
+    if (count < 1 || count > MAX_IO_THREADS) {
+      throw new IllegalArgumentException(
+          "the number of I/O threads must be 1 to " + MAX_IO_THREADS + " but is " + count);
+    }
+    return threads(new ClientOptions.Threads(count, false));
+  }
+
+  KvClientBuilder threads(ClientOptions.Threads chosen) {
+    threads = chosen;
+    return this;
+  }
+
   /** Adds a listener that learns of each call, for metrics or traces. */
   public KvClientBuilder listener(CallListener added) {
     listener = listener.and(Objects.requireNonNull(added, "listener"));
@@ -248,6 +270,7 @@ public final class KvClientBuilder {
         new ClientOptions.Bulk(largeWindowBytes, bulkApart),
         background ? 0 : hedgePercent,
         background,
+        threads,
         new ClientOptions.Hooks(callbackExecutor, listener),
         credentials());
   }

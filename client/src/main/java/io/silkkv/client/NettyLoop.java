@@ -16,6 +16,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A {@link ClientLoop} on a Netty event loop, with real sockets. */
 final class NettyLoop implements ClientLoop {
@@ -118,6 +119,11 @@ final class NettyLoop implements ClientLoop {
     return channel;
   }
 
+  @Override
+  public long busyNanos() {
+    return loop.busyNanos.get();
+  }
+
   private void lookUp(Runnable task) {
     lookUpsUnderWay.incrementAndGet();
     lookUps.execute(
@@ -166,8 +172,18 @@ final class NettyLoop implements ClientLoop {
   private static final class SleepingLoop extends SingleThreadIoEventLoop {
     private static final long HALF_A_MILLISECOND = TimeUnit.MICROSECONDS.toNanos(500);
 
+    final AtomicLong busyNanos = new AtomicLong();
+
     SleepingLoop() {
       super(null, (ThreadFactory) task -> thread(task, "silkkv-client"), NioIoHandler.newFactory());
+    }
+
+    @Override
+    protected boolean runAllTasks(long timeoutNanos) {
+      long start = ticker().nanoTime();
+      boolean ran = super.runAllTasks(timeoutNanos);
+      busyNanos.addAndGet(ticker().nanoTime() - start);
+      return ran;
     }
 
     @Override

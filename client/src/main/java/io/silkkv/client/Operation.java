@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call of the application, from its start to its outcome over any number of attempts. Made by
- * the application's thread; afterwards everything but the future belongs to the I/O thread.
+ * the application's thread; afterwards everything but the future belongs to one I/O thread at a
+ * time.
  */
 abstract sealed class Operation<T>
     permits GetOperation,
@@ -33,6 +34,7 @@ abstract sealed class Operation<T>
 
   private boolean awaited;
   private boolean own;
+  private boolean movable;
 
   /** The attempt timeout of an urgent call; 0 for any other. */
   private long urgentAttemptNanos;
@@ -144,6 +146,15 @@ abstract sealed class Operation<T>
   /** Before the start. */
   final void awaited() {
     awaited = true;
+  }
+
+  /** Before the start: its future may complete on any of the {@link IoThreads}. */
+  final void movable() {
+    movable = true;
+  }
+
+  final boolean isMovable() {
+    return movable;
   }
 
   /** Whether it has room in the {@link InFlightLimit}. */

@@ -38,6 +38,7 @@ final class WriteOperation<T> extends Operation<T> {
   private boolean commit;
   private boolean inOneShard = true;
   private boolean renewed;
+  private boolean answered;
   private long marginNanos;
   private WriteSessions.@Nullable Ticket ticket;
 
@@ -182,9 +183,14 @@ final class WriteOperation<T> extends Operation<T> {
     return true;
   }
 
-  /** What keeps the attempts so far from being applied; null when there were none. */
+  /** Its outcome is known, whatever became of earlier attempts. */
+  void answered() {
+    answered = true;
+  }
+
+  /** What keeps the attempts so far from being applied; null when none can be. */
   FenceOperation.@Nullable Target fence() {
-    if (ticket == null) {
+    if (ticket == null || answered) {
       return null;
     }
     ByteString key = Routing.homeKey(request);

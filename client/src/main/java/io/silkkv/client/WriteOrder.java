@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *       write, and each would end in doubt.
  * </ul>
  *
- * <p>Confined to the I/O thread.
+ * <p>Confined to the main I/O thread.
  */
 final class WriteOrder {
   /**
@@ -50,8 +50,8 @@ final class WriteOrder {
     /** The client's clock, in nanoseconds. */
     long now();
 
-    /** Sends a call that has waited. */
-    void dispatch(Operation<?> operation);
+    /** Sends a write whose turn has come. From now on it may belong to another thread. */
+    void release(WriteOperation<?> write);
 
     /** Starts a call of the client's own. */
     void begin(Operation<?> operation);
@@ -207,7 +207,7 @@ final class WriteOrder {
     Deque<Turn> queue =
         JoinedWrites.suits(write) ? queue(queued(first.keys).iterator().next()) : null;
     if (queue == null || queue.size() == 1 || first.alone) {
-      calls.dispatch(write);
+      calls.release(write);
       return;
     }
     JoinedWrites joined = new JoinedWrites(write);
@@ -223,7 +223,7 @@ final class WriteOrder {
       }
     }
     if (members.size() == 1) {
-      calls.dispatch(write);
+      calls.release(write);
       return;
     }
     WriteOperation<?> whole = joined.write(calls, () -> separate(members));

@@ -88,10 +88,11 @@ final class FakeCluster implements AutoCloseable {
     map.shards().forEach(s -> leaders.put(s.shardId(), s.replicas().get(0).nodeId()));
   }
 
-  /** Without hedges, by which the machine's speed would decide who is asked. */
+  /** Without hedges or further threads, by which the machine's speed would decide who is asked. */
   KvClientBuilder client() {
     return KvClient.builder()
         .hedgePercent(0)
+        .ioThreads(1)
         .endpoints(nodes.stream().map(FakeNode::address).toList());
   }
 

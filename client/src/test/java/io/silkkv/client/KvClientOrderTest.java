@@ -29,7 +29,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class KvClientOrderTest {
   private final FakeCluster cluster = new FakeCluster(1, "c", "e");
   private final AtomicLong nanos = new AtomicLong();
-  private final KvClient client = cluster.client(nanos::get);
+  private final KvClient client =
+      cluster.client(cluster.client().ioThreads(ioThreads()), nanos::get);
+
+  int ioThreads() {
+    return 1;
+  }
 
   @AfterEach
   void stop() {

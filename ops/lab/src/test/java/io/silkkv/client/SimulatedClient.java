@@ -24,7 +24,8 @@ public final class SimulatedClient {
       KvClientBuilder settings, Host host, Function<String, ManagedChannel> channels) {
     core =
         ClientCore.start(
-            settings.options(),
+            // By default, the CPUs of the real machine would change the trace.
+            settings.ioThreads(host.world().random().nextBoolean() ? 1 : 3).options(),
             new ClientRuntime(
                 host.nanoTime(),
                 host.world().random(),

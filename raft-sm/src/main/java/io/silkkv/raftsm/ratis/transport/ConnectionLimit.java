@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 final class ConnectionLimit implements InternalProtocolNegotiator.ProtocolNegotiator {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
-  /** A peer needs two. */
+  /** A peer needs two, and at most one more for each further group that it leads here. */
   private static final int MOST = 1024;
 
   private final InternalProtocolNegotiator.ProtocolNegotiator next;

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +10,7 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.stub.AbstractStub;
 import org.apache.ratis.util.PeerProxyMap;
 import org.apache.ratis.util.function.CheckedFunction;
@@ -47,10 +49,21 @@ public final class PeerConnections {
           RaftPeer peer = current.computeIfAbsent(firstSeen.getId(), id -> firstSeen);
           Object client = plain.apply(peer);
           var stub = (AbstractStub<?>) RatisMember.ASYNC_STUB.get(client);
-          RatisMember.ASYNC_STUB.set(client, stub.withInterceptors(interceptor));
+          var spread =
+              new AppendChannels(
+                  channelOf(client).channel(),
+                  () -> channelOf(plain.apply(peer)),
+                  Runtime.getRuntime().availableProcessors());
+          RatisMember.ASYNC_STUB.set(client, stub.withInterceptors(spread, interceptor));
           return client;
         };
     RatisMember.CONNECTOR.set(proxies, connector);
+  }
+
+  /** The channel for log entries in one of Ratis' clients, before it is intercepted. */
+  private static AppendChannels.Owned channelOf(Object client) {
+    var stub = (AbstractStub<?>) RatisMember.ASYNC_STUB.get(client);
+    return new AppendChannels.Owned((ManagedChannel) stub.getChannel(), (Closeable) client);
   }
 
   /** Closes the connections to old addresses, which may take seconds. */

@@ -548,13 +548,17 @@ public final class Setting<T> {
           "64KiB",
           "Size from which a write or a value counts as long.");
   public static final Setting<Integer> REQUESTS_LONG_WRITE_WORKERS =
-      of("requests.long-write-workers", count(1, 1024), "1", "Threads that encode long writes.");
+      auto(
+          "requests.long-write-workers",
+          count(1, 1024),
+          Sizing::longRequestWorkers,
+          "Threads that encode long writes. `auto`: one per 4 CPUs if the heap allows; 1 to 16.");
   public static final Setting<Integer> REQUESTS_LONG_READ_WORKERS =
-      of(
+      auto(
           "requests.long-read-workers",
           count(1, 1024),
-          "1",
-          "Threads for reads of long values in memory.");
+          Sizing::longRequestWorkers,
+          "Threads for reads of long values in memory. `auto`: one per 4 CPUs if the heap allows; 1 to 16.");
   public static final Setting<Integer> REQUESTS_DISK_READ_WORKERS =
       auto(
           "requests.disk-read-workers",

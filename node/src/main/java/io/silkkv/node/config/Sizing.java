@@ -6,6 +6,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.io.DirectIo;
 import io.silkkv.node.admission.ClientLimits;
+import io.silkkv.raftsm.RaftSettings;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Locale;
@@ -42,11 +43,18 @@ final class Sizing {
             + config.get(Setting.CLIENTS_RECEIVE_BYTES)
             + config.get(Setting.ENGINE_DIRECT_IO_BUFFER_BYTES)
             + TRANSPORT_BYTES
-            + direct / 16;
+            + Math.max(direct / 16, Math.min(direct / 4, logBuffers(config)));
     long budget = Math.max(EngineResources.MIN_MEMTABLE_BUDGET_BYTES, (direct - others) / 2);
     return config.isAuto(Setting.ENGINE_MEMTABLE_BYTES)
         ? budget
         : Math.max(budget, config.get(Setting.ENGINE_MEMTABLE_BYTES));
+  }
+
+  /** Each group's log has a write buffer. A node leads a group per four CPUs, and follows two. */
+  private static long logBuffers(NodeConfig config) {
+    int configured = config.get(Setting.CLUSTER_GROUPS);
+    long groups = configured > 0 ? configured : config.capacity().processors() / 4 * 3;
+    return groups * RaftSettings.defaults().entryBytes();
   }
 
   /** Level sizes are tuned to 64 MiB, so a larger budget serves more shards instead. */
@@ -59,6 +67,13 @@ final class Sizing {
     Capacity capacity = config.capacity();
     long readers = Math.min(4L * capacity.processors(), capacity.heapBytes() / (64 * MIB));
     return (int) clamp(readers, 4, 64);
+  }
+
+  /** Long requests only copy memory, and must leave most CPUs to short ones. Each has a queue. */
+  static int longRequestWorkers(NodeConfig config) {
+    Capacity capacity = config.capacity();
+    return (int)
+        clamp(Math.min(capacity.processors() / 4, capacity.heapBytes() / (256 * MIB)), 1, 16);
   }
 
   /** One buffer for each reader, and as many for compactions and transfers. */

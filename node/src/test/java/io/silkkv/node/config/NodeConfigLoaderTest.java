@@ -98,7 +98,8 @@ class NodeConfigLoaderTest {
   @CsvSource({
     // heap, off-heap, CPUs: cache, memtable budget, memtable, readers
     "128, 192, 1, 16, 54, 13, 4",
-    "256, 704, 32, 64, 256, 64, 4",
+    "256, 704, 2, 64, 256, 64, 4",
+    "256, 704, 32, 64, 242, 60, 4",
     "4096, 1600, 2, 1792, 526, 64, 8",
     "65536, 16000, 32, 32512, 5350, 64, 64"
   })

@@ -5,6 +5,7 @@ import static io.silkkv.ops.bench.frame.Flags.bad;
 import static io.silkkv.ops.bench.frame.Flags.within;
 
 import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.Units;
 import io.silkkv.ops.bench.cluster.CapacityBench;
 import io.silkkv.ops.bench.cluster.ClusterBench;
 import io.silkkv.ops.bench.cluster.ClusterLoad;
@@ -15,8 +16,10 @@ import io.silkkv.ops.bench.cluster.Fault;
 import io.silkkv.ops.bench.cluster.PeakBench;
 import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.cluster.SilkVariants;
+import io.silkkv.ops.bench.cluster.StageCosts;
 import io.silkkv.ops.bench.eventful.EventfulBench;
 import io.silkkv.ops.bench.frame.Benchmark;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -47,6 +50,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
   private static final int MOST_SCAN_LENGTH = 10_000;
   static final int MOST_ROUNDS = 100;
   private static final double MOST_SECONDS = 3600;
+  private static final int MOST_ROUND_TRIP_MILLIS = 500;
 
   private static final String NEEDS_WORKLOAD = " needs --workload burst or --workload long-peak";
   private static final List<String> NOT_WITH_WORKLOAD =
@@ -101,6 +105,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
               + " that any replica answers), silkkv-stale (reads up to a second old, not beside"
               + " puts), silkkv-snapshot (scans of one state), silkkv-tls (mutual TLS and access control),"
               + " silkkv-background (a background client),"
+              + " silkkv-threads (a client that always uses an I/O thread per two CPUs),"
               + " silkkv-none (no I/O scheduler), silkkv-weight0 (one that ignores bytes sent to followers),"
               + " silkkv-uncounted (one that ignores the Raft log too),"
               + " silkkv-floor (no compaction; with --workload),"
@@ -261,6 +266,22 @@ final class BenchClusterCommand extends BenchmarkCommand {
               + " peak, and returns by the log or by a checkpoint (default ${DEFAULT-VALUE}).")
   private String fault = "";
 
+  @Option(
+      names = "--rtt",
+      paramLabel = "MS",
+      converter = Units.Millis.class,
+      description =
+          "Round trip between the servers of each system, such as 1ms. A proxy adds it, and costs"
+              + " time itself: compare with --rtt 0. Linux only.")
+  private @Nullable Integer roundTrip;
+
+  @Option(
+      names = "--stages",
+      description =
+          "Also reports the CPU time per call of each stage of SilkKV in which one thread serves"
+              + " many calls, and the rate at which that thread would be the limit.")
+  private boolean stages;
+
   @Mixin private PeakOptions peaks = new PeakOptions();
 
   @Mixin private EventOptions events = new EventOptions();
@@ -284,6 +305,9 @@ final class BenchClusterCommand extends BenchmarkCommand {
   }
 
   private Benchmark choose(ParseResult typed, SilkVariants silk) {
+    if (peaks.isEventful() || peaks.isChosen() || capacity) {
+      refuse(typed, List.of("--rtt", "--stages"), " does not go with --workload or --capacity");
+    }
     if (peaks.isEventful()) {
       return eventful(typed, silk);
     }
@@ -316,6 +340,12 @@ final class BenchClusterCommand extends BenchmarkCommand {
     }
     within("--warm-up-seconds", warmUpSeconds, 0, MOST_SECONDS);
     within("--rounds", rounds, 1, MOST_ROUNDS);
+    if (stages) {
+      if (fault() != Fault.NONE) {
+        throw bad("--stages does not go with --fault");
+      }
+      var unused = StageCosts.jcmd();
+    }
     boolean plain =
         !peaks.isChosen()
             && fault() == Fault.NONE
@@ -429,10 +459,23 @@ final class BenchClusterCommand extends BenchmarkCommand {
                   ? new ClusterLoad.Large(largeKeys, largeShare, scanShare, largeBurst)
                   : ClusterLoad.Large.NONE),
           happens,
-          new ClusterBench.Times(seconds, warmUpSeconds, rounds));
+          new ClusterBench.Times(seconds, warmUpSeconds, rounds),
+          roundTrip(),
+          stages);
     } catch (IllegalArgumentException e) {
       throw bad(String.valueOf(e.getMessage()));
     }
+  }
+
+  private @Nullable Duration roundTrip() {
+    if (roundTrip == null) {
+      return null;
+    }
+    if (systems.contains("redis")) {
+      throw bad("redis is one server, with no links for --rtt: leave it out of --systems");
+    }
+    within("--rtt", roundTrip, 0, MOST_ROUND_TRIP_MILLIS);
+    return Duration.ofMillis(roundTrip);
   }
 
   private void checkShards() {

@@ -16,7 +16,7 @@ final class Pipe {
   /** Bytes that wait in one direction; beyond, the sender is not read and has to wait. */
   private static final int MOST_WAITING = 1 << 20;
 
-  private static final int CHUNK = 64 << 10;
+  static final int CHUNK = 64 << 10;
 
   /** The first retransmission timeout of Linux. */
   private static final long RETRANSMIT_NANOS = 200_000_000;
@@ -31,6 +31,9 @@ final class Pipe {
   private int waitingBytes;
   private boolean ended;
   private boolean finished;
+
+  /** Whether the receiver did not take all of the last write. */
+  private boolean full;
 
   Pipe(SocketChannel from, SocketChannel to, String origin, String target) {
     this.from = from;
@@ -60,11 +63,11 @@ final class Pipe {
     return !ended && waitingBytes < MOST_WAITING;
   }
 
-  /** Reads what is there. */
-  void read(LinkState link, long now, Random random) throws IOException {
-    while (hasRoom()) {
-      ByteBuffer bytes = ByteBuffer.allocate(CHUNK);
-      int count = from.read(bytes);
+  /** Reads what is there, through a scratch buffer. */
+  void read(LinkState link, long now, Random random, ByteBuffer scratch) throws IOException {
+    int count = scratch.capacity();
+    while (hasRoom() && count == scratch.capacity()) {
+      count = from.read(scratch.clear());
       if (count < 0) {
         ended = true;
         return;
@@ -72,7 +75,7 @@ final class Pipe {
       if (count == 0) {
         return;
       }
-      bytes.flip();
+      ByteBuffer bytes = ByteBuffer.allocate(count).put(scratch.flip()).flip();
       long due = now + link.delayNanos();
       if (link.jitterNanos() > 0) {
         due += random.nextLong(link.jitterNanos());
@@ -96,7 +99,8 @@ final class Pipe {
     while (!waiting.isEmpty() && waiting.getFirst().due() - now <= 0) {
       ByteBuffer bytes = waiting.getFirst().bytes();
       waitingBytes -= to.write(bytes);
-      if (bytes.hasRemaining()) {
+      full = bytes.hasRemaining();
+      if (full) {
         return true;
       }
       waiting.removeFirst();
@@ -108,9 +112,11 @@ final class Pipe {
     return false;
   }
 
-  /** Nanoseconds until something is due; -1 when nothing waits or the link is cut. */
+  /** Nanoseconds until something is due; -1 when nothing waits, or time alone will not move it. */
   long untilDue(LinkState link, long now) {
-    return waiting.isEmpty() || link.cut() ? -1 : Math.max(0, waiting.getFirst().due() - now);
+    return waiting.isEmpty() || link.cut() || full
+        ? -1
+        : Math.max(0, waiting.getFirst().due() - now);
   }
 
   /** Whether everything was passed on, with the end. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
+import java.nio.ByteBuffer;
 import java.nio.channels.CancelledKeyException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.SelectionKey;
@@ -23,6 +24,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntFunction;
@@ -86,6 +89,19 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   /** Both directions of all connections. */
   private final Set<Pipe> pipes = Collections.newSetFromMap(new IdentityHashMap<>());
 
+  /** Wakes the selector, whose own timeout counts only whole milliseconds. */
+  private final ScheduledExecutorService timer =
+      Executors.newSingleThreadScheduledExecutor(
+          task -> {
+            Thread thread = new Thread(task, "chaos-proxy-timer");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  // Both are confined to the thread that moves bytes.
+  private final ByteBuffer scratch = ByteBuffer.allocateDirect(Pipe.CHUNK);
+  private long alarmNanos;
+
   private volatile boolean closed;
 
   /**
@@ -120,6 +136,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     this.origins = origins;
     this.nanoClock = nanoClock;
     this.random = random;
+    this.alarmNanos = nanoClock.getAsLong();
     this.selector = Selector.open();
     this.arrivals = Selector.open();
     this.threads =
@@ -201,12 +218,11 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   }
 
   private void run() {
-    long pause = IDLE_MILLIS;
     while (!closed) {
       try {
-        selector.select(pause);
+        selector.select(IDLE_MILLIS);
+        moveAll();
         selector.selectedKeys().clear();
-        pause = moveAll();
       } catch (IOException e) {
         LOG.warn("the proxy could not wait for bytes", e);
       }
@@ -224,29 +240,32 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     }
   }
 
-  /** Returns the milliseconds until something is due, as {@link #pause()} does. */
-  private long moveAll() {
+  private void moveAll() {
     rules.lock();
     try {
       resetSome();
       List.copyOf(pipes).forEach(this::move);
-      return pause();
+      setAlarm();
     } finally {
       rules.unlock();
     }
   }
 
-  /** Milliseconds until something is due, at least 1: 0 would be for ever. */
-  private long pause() {
+  /** Makes sure that the thread wakes when the next bytes are due. */
+  private void setAlarm() {
     long now = nanoClock.getAsLong();
-    long least = TimeUnit.MILLISECONDS.toNanos(IDLE_MILLIS);
+    long least = Long.MAX_VALUE;
     for (Pipe pipe : pipes) {
       long due = pipe.untilDue(link(pipe), now);
       if (due >= 0 && due < least) {
         least = due;
       }
     }
-    return Math.max(1, TimeUnit.NANOSECONDS.toMillis(least));
+    long untilAlarm = alarmNanos - now;
+    if (least != Long.MAX_VALUE && (untilAlarm <= 0 || least < untilAlarm)) {
+      alarmNanos = now + least;
+      var unused = timer.schedule(selector::wakeup, least, TimeUnit.NANOSECONDS);
+    }
   }
 
   /**
@@ -313,7 +332,9 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
     try {
       LinkState link = link(pipe);
       long now = nanoClock.getAsLong();
-      pipe.read(link, now, random);
+      if (selector.selectedKeys().contains(pipe.source().keyFor(selector))) {
+        pipe.read(link, now, random, scratch);
+      }
       boolean full = pipe.write(link, now);
       interest(pipe.sink(), SelectionKey.OP_WRITE, full);
       interest(pipe.source(), SelectionKey.OP_READ, pipe.hasRoom());
@@ -387,6 +408,7 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
   }
 
   private void closeAll() throws IOException {
+    timer.shutdownNow();
     for (ServerSocketChannel server : servers) {
       server.close();
     }

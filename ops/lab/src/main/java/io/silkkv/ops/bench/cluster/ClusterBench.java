@@ -13,13 +13,16 @@ import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.ops.bench.report.ShardCost;
 import io.silkkv.ops.bench.report.SmallBesideLarge;
 import io.silkkv.ops.device.Commands;
+import io.silkkv.ops.network.Delays;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The same load against several systems, three server processes each, in one run on one machine.
@@ -30,6 +33,8 @@ import java.util.stream.Stream;
  * @param moreShards each adds a system: SilkKV with its defaults and so many shards
  * @param ops each is measured on its own, one after the other
  * @param inFlight each operation is measured with each of them; none is more than the load's
+ * @param roundTrip between the servers of each system; null for no proxy
+ * @param stages whether to report the {@link StageCosts} of SilkKV
  */
 public record ClusterBench(
     List<String> systems,
@@ -39,7 +44,9 @@ public record ClusterBench(
     List<Integer> inFlight,
     ClusterLoad load,
     Fault fault,
-    Times times)
+    Times times,
+    @Nullable Duration roundTrip,
+    boolean stages)
     implements Benchmark {
   /** Fewer rounds tell nothing about the range. */
   static final int ROUNDS_TO_QUOTE = 3;
@@ -72,6 +79,7 @@ public record ClusterBench(
       List<Contestant> contestants = start(site);
       List<ClusterSystem> all = contestants.stream().map(Contestant::system).toList();
       List<Measurement> measurements = new ArrayList<>();
+      StageCosts costs = new StageCosts();
       // A moment of the machine's moods must not be all that one of the steps gets.
       for (int round = 1; round <= times.rounds(); round++) {
         for (ClusterOp op : ops) {
@@ -84,10 +92,16 @@ public record ClusterBench(
                 if (load.isOpen()) {
                   awaitCalm(all);
                 }
+                var before = threadTimes(contestant);
                 Measurement measured = measure(contestant, load.with(calls), op, round);
                 again = reruns.replaces(measured.load());
                 if (!again) {
                   measurements.add(measured);
+                  costs.add(
+                      measured.system() + " " + measured.workload(),
+                      measured.load().count(),
+                      before,
+                      threadTimes(contestant));
                   bench.report(null, measurements);
                 }
                 heal(contestant);
@@ -102,6 +116,7 @@ public record ClusterBench(
       RunReport report = bench.report(null, measurements);
       return Verdict.of(
           ResultTable.text(report, bench.width())
+              + costs.text(bench.width())
               + SmallBesideLarge.text(report, bench.width())
               + (moreShards.isEmpty()
                   ? ""
@@ -120,6 +135,9 @@ public record ClusterBench(
       String name = each.getKey();
       ClusterSystem system =
           ClusterSystem.of(site, name, variants, variants.settings(name), each.getValue());
+      if (roundTrip != null) {
+        delayLinks(site, system, roundTrip.dividedBy(2));
+      }
       Contestant contestant = new Contestant(site, system, load);
       // Before the next system starts: on few CPUs that would make this client time out.
       contestant.fill();
@@ -129,6 +147,27 @@ public record ClusterBench(
       warmUp(contestant);
     }
     return contestants;
+  }
+
+  /** Clients pass the proxy too, but without delay. */
+  private static void delayLinks(Site site, ClusterSystem system, Duration oneWay)
+      throws IOException {
+    Delays links = system.behindProxy(site);
+    for (String from : system.endpoints()) {
+      for (String to : system.endpoints()) {
+        if (!from.equals(to)) {
+          links.slow(from, to, oneWay, Duration.ZERO, 0);
+        }
+      }
+    }
+  }
+
+  private Map<StageCosts.StageThread, Double> threadTimes(Contestant contestant)
+      throws InterruptedException {
+    return stages && contestant.system() instanceof SilkSystem silk
+        ? StageCosts.read(
+            Stream.concat(silk.pids().stream(), Stream.of(contestant.generatorPid())).toList())
+        : Map.of();
   }
 
   /** Few calls at a time get a share too: code that runs once per batch is cold after full ones. */
@@ -158,7 +197,8 @@ public record ClusterBench(
     try (var io = new Sampler<>(1, contestant.system()::ioBytes)) {
       Measurement measured =
           contestant.drive(
-              step.workload(op, fault),
+              step.workload(op, fault)
+                  + (roundTrip == null ? "" : "-rtt" + roundTrip.toMillis() + "ms"),
               round,
               step.drive(op, times.seconds()),
               fault == Fault.NONE ? null : () -> strike(contestant));

@@ -4,11 +4,14 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.bench.frame.Flags;
 import io.silkkv.ops.bench.frame.Site;
 import io.silkkv.ops.local.FreePorts;
+import io.silkkv.ops.network.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -100,6 +103,20 @@ public interface ClusterSystem extends AutoCloseable {
   /** Before the start: the members listen at another host, and leave their addresses to a proxy. */
   default Proxied listenAt(String host) {
     throw new UnsupportedOperationException(name() + " cannot run behind a proxy");
+  }
+
+  /** Before the start: puts a proxy before all ports. It knows the members by their end points. */
+  default TcpProxy behindProxy(Site site) throws IOException {
+    Proxied servers = listenAt(TcpProxy.LISTEN_HOST);
+    Map<String, List<String>> addresses = new HashMap<>();
+    for (int member = 0; member < members(); member++) {
+      String endpoint = endpoints().get(member);
+      addresses.put(
+          endpoint, Stream.of(endpoint, servers.peerAddresses().get(member)).distinct().toList());
+    }
+    TcpProxy proxy = TcpProxy.before(addresses, servers.pids(), site.bench()::nanos, new Random(0));
+    site.atEnd("the proxy", proxy::close);
+    return proxy;
   }
 
   /** Starts all members and waits until they serve. */

@@ -80,6 +80,10 @@ public final class Contestant {
     return system;
   }
 
+  long generatorPid() {
+    return worker.pid();
+  }
+
   /** Where the kernel shows the generator's threads. */
   public Path generatorTasks() {
     return Path.of("/proc", String.valueOf(worker.pid()), "task");

@@ -13,13 +13,15 @@ import org.jspecify.annotations.Nullable;
  */
 @SPI(name = "silkkv-loopback", priority = 10)
 public final class RheaLoopbackRpc extends BoltRaftRpcFactory {
+  /** Names the host to listen at, when a proxy has taken the advertised one. */
+  static final String HOST_PROPERTY = "silkkv.rheakv.listen-host";
 
   @Override
   public RpcServer createRpcServer(
       Endpoint endpoint, @Nullable ConfigHelper<RpcServer> configuration) {
+    String host = System.getProperty(HOST_PROPERTY, endpoint.getIp());
     RpcServer server =
-        new BoltRpcServer(
-            new com.alipay.remoting.rpc.RpcServer(endpoint.getIp(), endpoint.getPort(), true));
+        new BoltRpcServer(new com.alipay.remoting.rpc.RpcServer(host, endpoint.getPort(), true));
     if (configuration != null) {
       configuration.config(server);
     }

@@ -24,7 +24,9 @@ public final class RheaNode {
       String address,
       List<String> members,
       List<String> splitAt,
-      long memoryBytes) {
+      long memoryBytes,
+      String listenHost) {
+    System.setProperty(RheaLoopbackRpc.HOST_PROPERTY, listenHost);
     if (memoryBytes > 0) {
       sizeMemtables(memoryBytes / 16);
     }

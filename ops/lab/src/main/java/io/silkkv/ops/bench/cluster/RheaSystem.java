@@ -6,12 +6,13 @@ import io.silkkv.ops.bench.load.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** RheaKV as {@link RheaOptions} sets it up; its servers are {@link RheaNode}s. */
@@ -22,10 +23,12 @@ final class RheaSystem implements ClusterSystem {
   private final Site site;
   private final int basePort;
   private final List<String> splitAt;
-  private final Map<Integer, Worker> members = new HashMap<>();
+  private final Map<Integer, Worker> members = new ConcurrentHashMap<>();
 
   /** Of each member; 0 for no limit. */
   private long memoryBytes;
+
+  private String listenHost = "127.0.0.1";
 
   /**
    * @param splitAt first keys of all regions but the first
@@ -44,6 +47,14 @@ final class RheaSystem implements ClusterSystem {
   @Override
   public void fitInto(long bytes) {
     memoryBytes = bytes;
+  }
+
+  @Override
+  public Proxied listenAt(String host) {
+    listenHost = host;
+    return new Proxied(
+        endpoints(),
+        () -> members.keySet().stream().collect(Collectors.toMap(endpoints()::get, this::pid)));
   }
 
   @Override
@@ -68,7 +79,8 @@ final class RheaSystem implements ClusterSystem {
             endpoints().get(index),
             endpoints(),
             splitAt,
-            memoryBytes));
+            memoryBytes,
+            listenHost));
   }
 
   private Worker member(int index) {

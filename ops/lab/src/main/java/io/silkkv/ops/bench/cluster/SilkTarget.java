@@ -38,10 +38,16 @@ final class SilkTarget implements ClusterTarget {
    * @param scans how they read
    * @param separation whether large writes take turns and, with scans, a connection of their own
    * @param background whether its calls give way to others; they keep their own deadline then
+   * @param allThreads whether it uses an I/O thread per two CPUs, however busy they are
    */
-  record Use(ReadMode reads, ScanOptions scans, boolean separation, boolean background) {
+  record Use(
+      ReadMode reads,
+      ScanOptions scans,
+      boolean separation,
+      boolean background,
+      boolean allThreads) {
     /** As an application has it that asks for nothing special. */
-    static final Use DEFAULTS = new Use(ReadMode.LEADER, ScanOptions.all(), true, false);
+    static final Use DEFAULTS = new Use(ReadMode.LEADER, ScanOptions.all(), true, false, false);
   }
 
   /**
@@ -61,6 +67,9 @@ final class SilkTarget implements ClusterTarget {
     }
     if (!use.separation()) {
       builder.bulkApart(false).largeWindowBytes(Integer.MAX_VALUE);
+    }
+    if (use.allThreads()) {
+      builder.ioThreads(Math.max(1, Math.min(16, Runtime.getRuntime().availableProcessors() / 2)));
     }
     this.client = builder.build().reading(use.reads());
     this.async = client.async();

@@ -34,6 +34,7 @@ public final class SilkVariants {
   private static final String ANY_REPLICA = PREFIX + "any-replica";
   private static final String STALE = PREFIX + "stale";
   private static final String SNAPSHOT = PREFIX + "snapshot";
+  private static final String THREADS = PREFIX + "threads";
 
   /** With TLS and access control. */
   public static final String TLS = PREFIX + "tls";
@@ -75,6 +76,7 @@ public final class SilkVariants {
     all.put(SNAPSHOT, List.of());
     all.put(TLS, List.of());
     all.put(BACKGROUND, List.of());
+    all.put(THREADS, List.of());
     all.put(RESP, List.of());
     all.put(PREFIX + "none", List.of("io.policy=none"));
     // Garbage in blob files would start compactions.
@@ -151,11 +153,14 @@ public final class SilkVariants {
   static SilkTarget.Use use(String system) {
     SilkTarget.Use usual = SilkTarget.Use.DEFAULTS;
     return switch (system) {
-      case UNSEPARATED -> new SilkTarget.Use(usual.reads(), usual.scans(), false, false);
-      case ANY_REPLICA -> new SilkTarget.Use(ReadMode.ANY_REPLICA, usual.scans(), true, false);
-      case STALE -> new SilkTarget.Use(ReadMode.stale(MAX_AGE), usual.scans(), true, false);
-      case SNAPSHOT -> new SilkTarget.Use(usual.reads(), usual.scans().snapshot(), true, false);
-      case BACKGROUND -> new SilkTarget.Use(usual.reads(), usual.scans(), true, true);
+      case UNSEPARATED -> new SilkTarget.Use(usual.reads(), usual.scans(), false, false, false);
+      case ANY_REPLICA ->
+          new SilkTarget.Use(ReadMode.ANY_REPLICA, usual.scans(), true, false, false);
+      case STALE -> new SilkTarget.Use(ReadMode.stale(MAX_AGE), usual.scans(), true, false, false);
+      case SNAPSHOT ->
+          new SilkTarget.Use(usual.reads(), usual.scans().snapshot(), true, false, false);
+      case BACKGROUND -> new SilkTarget.Use(usual.reads(), usual.scans(), true, true, false);
+      case THREADS -> new SilkTarget.Use(usual.reads(), usual.scans(), true, false, true);
       default -> usual;
     };
   }

@@ -12,11 +12,8 @@ import io.silkkv.ops.network.TcpProxy;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /** Slow nodes and cut links, made in the same way for every system. For one thread. */
@@ -43,7 +40,7 @@ final class Faults {
     this.system = system;
     this.seconds = Math.max(LEAST_SECONDS, plan.seconds());
     if (rig == Rig.CUT_LINKS) {
-      this.network = proxy(site, system);
+      this.network = system.behindProxy(site);
     } else if (rig == Rig.STALLED_DISK || rig == Rig.SLOW_DISK) {
       ClusterLoad load = plan.load();
       long bytes = SPARE_BYTES + 4L * load.keys() * load.valueBytes();
@@ -51,18 +48,6 @@ final class Faults {
         disks.add(site.journaledDisk(system.dataDirectory(member), bytes));
       }
     }
-  }
-
-  private static TcpProxy proxy(Site site, ClusterSystem system) throws IOException {
-    ClusterSystem.Proxied servers = system.listenAt(TcpProxy.LISTEN_HOST);
-    Map<String, List<String>> addresses = new HashMap<>();
-    for (int member = 0; member < system.members(); member++) {
-      String endpoint = system.endpoints().get(member);
-      addresses.put(endpoint, List.of(endpoint, servers.peerAddresses().get(member)));
-    }
-    TcpProxy proxy = TcpProxy.before(addresses, servers.pids(), site.bench()::nanos, new Random(0));
-    site.atEnd("the proxy", proxy::close);
-    return proxy;
   }
 
   /** The action makes the fault, holds it, and undoes it. */

@@ -76,6 +76,8 @@ public final class ChaosLoad implements AutoCloseable {
               .endpoints(endpoints)
               .deadline(CALL_DEADLINE)
               .attemptTimeout(ATTEMPT_TIMEOUT)
+              // This load is too light for a client to start further threads by itself.
+              .ioThreads(Runtime.getRuntime().availableProcessors() < 4 ? 1 : 3)
               .build());
     }
     this.judge = new Judge(clients.get(CLIENTS - 1), nanoClock);

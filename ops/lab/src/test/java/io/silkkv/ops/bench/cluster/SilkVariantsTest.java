@@ -28,6 +28,7 @@ class SilkVariantsTest {
             "silkkv-snapshot",
             "silkkv-tls",
             "silkkv-background",
+            "silkkv-threads",
             "silkkv-resp",
             "silkkv-none",
             "silkkv-floor",

@@ -41,6 +41,24 @@ record DivisionFollower(String self, RaftGroupId group, RaftTransport transport)
     }
   }
 
+  @Override
+  public void forgetLeader(BooleanSupplier due) {
+    RaftServer.Division division = transport.division(group);
+    if (division == null) {
+      return;
+    }
+    try {
+      synchronized (division) {
+        if (isIdleFollower(division) && due.getAsBoolean()) {
+          Object state = RatisMember.SERVER_STATE.get(division);
+          ((AtomicReference<?>) RatisMember.KNOWN_LEADER.get(state)).set(null);
+        }
+      }
+    } catch (ReflectiveOperationException failure) {
+      LOG.warn("{}: it may refuse a second pre-vote", division.getMemberId(), failure);
+    }
+  }
+
   /** All that Ratis' timer asks but the time; above all, that no append is under way. */
   private static boolean isIdleFollower(RaftServer.Division division)
       throws ReflectiveOperationException {

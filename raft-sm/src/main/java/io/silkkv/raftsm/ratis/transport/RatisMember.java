@@ -32,6 +32,8 @@ public enum RatisMember {
   FOLLOWER_STATE("server.impl.RoleInfo", "followerState", Use.READ, AtomicReference.class),
   IS_ELECTION_DUE("server.impl.FollowerState", "roleChangeChecking", Use.CALL, TimeDuration.class),
   BECOME_CANDIDATE("server.impl.RaftServerImpl", "changeToCandidate", Use.CALL, boolean.class),
+  SERVER_STATE("server.impl.RaftServerImpl", "state", Use.READ, Object.class),
+  KNOWN_LEADER("server.impl.ServerState", "leaderId", Use.READ, AtomicReference.class),
   TRANSFERS("server.impl.RaftServerImpl", "transferLeadership", Use.READ, Object.class),
   TRANSFER_TIMER("server.impl.TransferLeadership", "scheduler", Use.WRITE, TimeoutExecutor.class),
   CATCH_UP_GAP("server.impl.LeaderStateImpl", "stagingCatchupGap", Use.WRITE, int.class),

@@ -169,8 +169,6 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive>
-            <!-- Nearly all of it is compressed already. -->
-            <compress>false</compress>
             <manifestEntries>
               <Automatic-Module-Name>io.silkkv.testkit</Automatic-Module-Name>
             </manifestEntries>

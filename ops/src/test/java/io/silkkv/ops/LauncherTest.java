@@ -216,6 +216,14 @@ class LauncherTest {
   }
 
   @Test
+  void theCommandThatMakesAnArchiveUsesNone() throws Exception {
+    Files.writeString(archives("25").get(1), "classes");
+    assertThat(runWith(script, "kv", "SILKKV_JAVA_OPTS", "-Xshare:dump").out())
+        .contains("-Xshare:dump")
+        .doesNotContain(".archive");
+  }
+
+  @Test
   void theJarsOfANodeAreNamedInOneOrder() throws Exception {
     Path lib = dir.resolve("dist/lib");
     for (String jar : List.of("b.jar", "a.jar", "C.jar")) {

@@ -51,7 +51,7 @@ public final class SilkKvCluster implements Startable {
   /** Null unless the cluster has started. */
   private volatile @Nullable PeerNetwork peers;
 
-  /** For an image such as {@code silkkv:0.1.0}. */
+  /** For an image such as {@code silkkv:latest}. */
   public SilkKvCluster(String image) {
     this.image = DockerImageName.parse(image);
   }

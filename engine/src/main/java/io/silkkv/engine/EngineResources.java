@@ -207,7 +207,13 @@ public final class EngineResources implements AutoCloseable {
     if (policy instanceof IoPolicy.Silk silk) {
       int processors = Runtime.getRuntime().availableProcessors();
       return IoScheduler.silk(
-          name, silk.settings(), files, counters, CpuClock.system().withinCgroup(nanoTime), processors, nanoTime);
+          name,
+          silk.settings(),
+          files,
+          counters,
+          CpuClock.system().withinCgroup(nanoTime),
+          processors,
+          nanoTime);
     }
     return IoScheduler.unlimited(name, files);
   }

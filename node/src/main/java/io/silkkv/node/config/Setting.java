@@ -134,8 +134,7 @@ public final class Setting<T> {
           "node.id",
           text(),
           NodeConfig::nameByAddress,
-          "Name of this node. `auto`: the name in its data directory, or else"
-              + " HOST-PORT.");
+          "Name of this node. `auto`: the name in its data directory, or else" + " HOST-PORT.");
 
   public static final Setting<Optional<NodeAddress>> NODE_ADDRESS =
       of(
@@ -192,7 +191,11 @@ public final class Setting<T> {
           "How the volume of a new SST file is chosen. `overlap` puts files with"
               + " overlapping key ranges on different volumes.");
   public static final Setting<Boolean> NODE_HOT_COPIES =
-      of("node.hot-copies", flag(), "true", "Copies frequently read SST files to less busy volumes.");
+      of(
+          "node.hot-copies",
+          flag(),
+          "true",
+          "Copies frequently read SST files to less busy volumes.");
   public static final Setting<Optional<Path>> NODE_LOG_DIR =
       of(
           "node.log-dir",
@@ -253,7 +256,11 @@ public final class Setting<T> {
           "Smallest delay for which a node can be marked slow; 0: nodes are not compared.");
 
   public static final Setting<Boolean> PLACEMENT_AUTOMATIC =
-      of("placement.automatic", flag(), "true", "Whether the cluster splits, merges, moves and repairs shards by itself.");
+      of(
+          "placement.automatic",
+          flag(),
+          "true",
+          "Whether the cluster splits, merges, moves and repairs shards by itself.");
 
   public static final Setting<Long> PLACEMENT_SPLIT_BYTES =
       of("placement.split-bytes", size(16 * KIB), "512MiB", "Size at which a shard is split.");
@@ -490,7 +497,11 @@ public final class Setting<T> {
               + " also limited to half of the free disk space, and to one entry per 2KiB of"
               + " heap.");
   public static final Setting<Integer> RAFT_PIPELINE_ENTRIES =
-      of("raft.pipeline-entries", count(1), "4", "Maximum number of log entries in flight per group.");
+      of(
+          "raft.pipeline-entries",
+          count(1),
+          "4",
+          "Maximum number of log entries in flight per group.");
   public static final Setting<Integer> RAFT_LARGE_ENTRIES =
       of(
           "raft.large-entries",
@@ -566,9 +577,17 @@ public final class Setting<T> {
           Sizing::diskReaders,
           "Threads for disk reads and scans. `auto`: 4 per CPU if the heap allows; 4 to 64.");
   public static final Setting<Integer> REQUESTS_QUEUE_REQUESTS =
-      of("requests.queue-requests", count(1), "256", "Maximum number of requests in the queue of each worker thread.");
+      of(
+          "requests.queue-requests",
+          count(1),
+          "256",
+          "Maximum number of requests in the queue of each worker thread.");
   public static final Setting<Long> REQUESTS_QUEUE_BYTES =
-      of("requests.queue-bytes", size(1), "16MiB", "Maximum size of the requests in the queue of each worker thread.");
+      of(
+          "requests.queue-bytes",
+          size(1),
+          "16MiB",
+          "Maximum size of the requests in the queue of each worker thread.");
   public static final Setting<Integer> REQUESTS_SCAN_BYTES =
       of(
           "requests.scan-bytes",
@@ -576,15 +595,18 @@ public final class Setting<T> {
           "64KiB",
           "A scan yields to other requests after reading this much.");
   public static final Setting<Integer> REQUESTS_SCAN_MICROS =
-      of("requests.scan-micros", micros(1), "1ms", "A scan yields to other requests after running for this long.");
+      of(
+          "requests.scan-micros",
+          micros(1),
+          "1ms",
+          "A scan yields to other requests after running for this long.");
 
   public static final Setting<Integer> REQUESTS_SLOW_MILLIS =
       of(
           "requests.slow-millis",
           millis(0),
           "100ms",
-          "Calls that take at least this long are logged, with their first key; 0:"
-              + " none.");
+          "Calls that take at least this long are logged, with their first key; 0:" + " none.");
 
   public static final Setting<Integer> VIEWS_LEASE_MILLIS =
       of(
@@ -611,7 +633,11 @@ public final class Setting<T> {
           "How long the change history of a watched shard is retained. Recording also"
               + " continues for this long after the last watcher has left.");
   public static final Setting<Long> WATCH_HISTORY_BYTES =
-      of("watch.history-bytes", size(MIB), "1GiB", "Maximum disk space per node for the change history.");
+      of(
+          "watch.history-bytes",
+          size(MIB),
+          "1GiB",
+          "Maximum disk space per node for the change history.");
   public static final Setting<Integer> WATCH_MAX_WATCHES =
       of("watch.max-watches", count(1), "10000", "Maximum number of watches per node.");
 
@@ -634,7 +660,11 @@ public final class Setting<T> {
           "PEM file with the CAs for node certificates. Anyone with a certificate from"
               + " these CAs is trusted as a node.");
   public static final Setting<Optional<Path>> TLS_CLIENT_CA =
-      of("tls.client-ca", optionalFile(), "", "PEM file with the CAs for client certificates. They must be unrelated to"
+      of(
+          "tls.client-ca",
+          optionalFile(),
+          "",
+          "PEM file with the CAs for client certificates. They must be unrelated to"
               + " those in tls.ca.");
   public static final Setting<TlsMode> TLS_MODE =
       auto(

@@ -1,6 +1,5 @@
 package io.silkkv.ops.lab;
 
-import io.silkkv.ops.base.Units;
 import static io.silkkv.ops.bench.frame.Flags.bad;
 import static io.silkkv.ops.bench.frame.Flags.within;
 

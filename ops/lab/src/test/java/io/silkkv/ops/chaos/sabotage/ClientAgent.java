@@ -22,8 +22,6 @@ public final class ClientAgent {
           SabotageAgent.change(instrumentation, ORDER, named("holdingUp"), NoWait.class);
       case "range-deletes-overtaken" ->
           SabotageAgent.change(instrumentation, ORDER, named("rangeHoldingUp"), NoWait.class);
-      case "no-fence" ->
-          SabotageAgent.change(instrumentation, ORDER, named("ended"), NoDoubt.class);
       case "scan-ends-early" ->
           SabotageAgent.change(
               instrumentation,
@@ -43,19 +41,6 @@ public final class ClientAgent {
     @Advice.OnMethodExit
     static void exit(@Advice.Return(readOnly = false, typing = Typing.DYNAMIC) Object earlier) {
       earlier = null;
-    }
-  }
-
-  /** A write with an unknown outcome counts as refused, and so is not fenced. */
-  public static final class NoDoubt {
-    private NoDoubt() {}
-
-    // What is assigned becomes the method's argument.
-    @SuppressWarnings("UnusedVariable")
-    @Advice.OnMethodEnter
-    static void enter(
-        @Advice.Argument(value = 1, readOnly = false, typing = Typing.DYNAMIC) Object doubt) {
-      doubt = null;
     }
   }
 

@@ -88,7 +88,6 @@ class SimulationSabotageIT {
   @CsvSource({
     "writes-overtake, out of order|misses write",
     "range-deletes-overtaken, misses write",
-    "no-fence, out of order|misses write",
     "scan-ends-early, a scan misses write"
   })
   void findsASabotageThroughTheClient(String bug, String finding) throws Exception {

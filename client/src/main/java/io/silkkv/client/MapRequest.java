@@ -15,6 +15,12 @@ import java.util.concurrent.TimeUnit;
 final class MapRequest implements StreamObserver<GetShardMapResponse> {
   private static final long TRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /**
+   * That time is counted in steps, so that a stall of the I/O thread costs the node only one. In a
+   * new JVM, the thread loads classes for a second or more before the request leaves.
+   */
+  private static final long STEP_NANOS = TRY_NANOS / 10;
+
   /** However busy the link is. */
   private static final long LONGEST_SECONDS = 30;
 
@@ -46,8 +52,16 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
   }
 
   private void giveUpAfter(long nanos) {
-    long before = transfer.totalNanos();
-    loop.schedule(() -> look(transfer.totalNanos() - before), nanos);
+    countDown(nanos, transfer.totalNanos());
+  }
+
+  private void countDown(long leftNanos, long transferBefore) {
+    if (leftNanos > 0 && !ended) {
+      long step = Math.min(leftNanos, STEP_NANOS);
+      loop.schedule(() -> countDown(leftNanos - step, transferBefore), step);
+    } else {
+      look(transfer.totalNanos() - transferBefore);
+    }
   }
 
   private void look(long transferNanos) {

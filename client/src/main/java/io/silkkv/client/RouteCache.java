@@ -115,8 +115,15 @@ final class RouteCache {
     return addresses.of(node);
   }
 
-  /** Completes once there is a map; fails if every endpoint was asked for it in vain. */
+  /**
+   * Completes once there is a map; fails if every endpoint was asked twice in vain. A node that has
+   * just started may be too slow for the first request.
+   */
   CompletableFuture<Void> load() {
+    return loadOnce().exceptionallyComposeAsync(failure -> loadOnce(), loop);
+  }
+
+  private CompletableFuture<Void> loadOnce() {
     if (!loaded.isDone()) {
       refresh();
     }

@@ -144,7 +144,8 @@ public final class ShardStores implements AutoCloseable {
       if (logIndex > tablesLostUpTo) {
         return false;
       }
-      LOG.warn("shard {}: goes on without the lost table {}", entry.shardId(), entry.ingest().id());
+      LOG.warn(
+          "shard {}: goes on without the lost SST file {}", entry.shardId(), entry.ingest().id());
       tablesGivenUp.incrementAndGet();
       return true;
     }

@@ -86,10 +86,11 @@ final class ClientCore {
     if (closed.get()) {
       throw new KvException.Closed(false);
     }
+    CompletableFuture<Void> onLoop = new CompletableFuture<>();
+    CompletableFuture<Void> loaded = onLoop.thenCompose(started -> dispatcher.loadMap());
     try {
-      CompletableFuture.supplyAsync(dispatcher::loadMap, loop)
-          .thenCompose(loaded -> loaded)
-          .get(timeoutNanos, TimeUnit.NANOSECONDS);
+      loop.execute(() -> onLoop.complete(null));
+      loaded.get(timeoutNanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException ended) {
       throw new KvException.Closed(false);
     } catch (ExecutionException failure) {

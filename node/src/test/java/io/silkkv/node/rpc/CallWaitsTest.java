@@ -5,6 +5,8 @@ import static io.silkkv.node.rpc.Requests.get;
 import static io.silkkv.node.rpc.Requests.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.latency.GcPauses;
+import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.TimedOutcome;
@@ -14,6 +16,9 @@ import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -94,14 +99,14 @@ class CallWaitsTest {
 
   @Test
   void theSlowLogLeavesOutReadsOfTheMetaShard() {
-    CallWaits waits = node.services.counters().waits();
-    long before = waits.slowLog().calls();
+    SlowLog log = new SlowLog(Duration.ofSeconds(1), InstantSource.fixed(Instant.EPOCH));
+    CallWaits waits = new CallWaits(GcPauses.ofThisProcess(0), log);
 
     waits.answered(getOfShard(ShardMap.META_SHARD_ID), false, TimeUnit.HOURS.toNanos(1));
-    assertThat(waits.slowLog().calls()).isEqualTo(before);
+    assertThat(log.calls()).isZero();
 
     waits.answered(getOfShard(2), false, TimeUnit.HOURS.toNanos(1));
-    assertThat(waits.slowLog().calls()).isEqualTo(before + 1);
+    assertThat(log.calls()).isOne();
   }
 
   private static PendingCall getOfShard(long shardId) {

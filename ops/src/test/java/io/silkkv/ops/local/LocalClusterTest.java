@@ -295,9 +295,14 @@ class LocalClusterTest {
   @Test
   void nodesWarmUpUnlessThatIsSkipped() throws Exception {
     try (LocalCluster cluster = open(wish(3, null, null), good())) {
-      assertThat(warmUpMillis(cluster)).isEqualTo(20_000);
+      Path file = cluster.directory().configFile("n1");
+      cluster.directory().writeNodeConfig(cluster.spec(), "n1", true);
+      assertThat(file).content().doesNotContain("warm-up-millis");
+
       cluster.directory().skipWarmUp();
+
       assertThat(warmUpMillis(cluster)).isZero();
+      assertThat(file).content().contains("warm-up-millis: 0");
       assertThat(warmUpMillis(cluster, "node.warm-up-millis=3s")).isEqualTo(3000);
     }
   }

@@ -1,5 +1,6 @@
 package io.silkkv.engine;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
@@ -33,6 +34,11 @@ public final class VolumeProbe {
 
   /** Requests at a time: flush, level 0, a deeper compaction and a client. */
   private static final int DEPTH = 4;
+
+  /** A working volume ends some request within this time. */
+  private static final long STALL_NANOS = 200_000_000;
+
+  private static final int ATTEMPTS = 3;
 
   private final FileSystem files;
   private final LongSupplier nanoTime;
@@ -133,21 +139,56 @@ public final class VolumeProbe {
   /** What may still be moved; shared by all threads. */
   private final class Room {
     private final LongAdder moved = new LongAdder();
-    private final long end;
+    private final long began = nanoTime.getAsLong();
+    private final long allowedNanos;
 
-    Room(long end) {
-      this.end = end;
+    @GuardedBy("this")
+    private long elapsedNanos;
+
+    @GuardedBy("this")
+    private long longestGapNanos;
+
+    Room(int millis) {
+      this.allowedNanos = millis * 1_000_000L;
+    }
+
+    /** Returns the nanoseconds since the start. */
+    synchronized long noteProgress() {
+      long before = elapsedNanos;
+      elapsedNanos = nanoTime.getAsLong() - began;
+      longestGapNanos = Math.max(longestGapNanos, elapsedNanos - before);
+      return elapsedNanos;
+    }
+
+    /** Not if all bytes were moved: without direct I/O, the long gap is then their sync. */
+    synchronized boolean hasStalled(long nanos) {
+      return moved.sum() < MOST_BYTES && longestGapNanos > Math.max(STALL_NANOS, nanos / 2);
     }
 
     boolean isLeft() {
-      return moved.sum() < MOST_BYTES && nanoTime.getAsLong() - end < 0;
+      return moved.sum() < MOST_BYTES && noteProgress() < allowedNanos;
     }
   }
 
-  /** Bytes per second of all parts at the same time. */
+  /**
+   * Bytes per second of all parts at the same time. The result limits flushes for good, so a
+   * measurement that met a stall of the volume is repeated.
+   */
   private double measure(int millis, List<Part> parts) throws IOException {
-    long began = nanoTime.getAsLong();
-    Room room = new Room(began + millis * 1_000_000L);
+    double best = 0;
+    for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+      Room room = new Room(millis);
+      runTogether(parts, room);
+      long nanos = Math.max(1, room.noteProgress());
+      best = Math.max(best, room.moved.sum() * 1e9 / nanos);
+      if (!room.hasStalled(nanos)) {
+        break;
+      }
+    }
+    return best;
+  }
+
+  private static void runTogether(List<Part> parts, Room room) throws IOException {
     AtomicInteger number = new AtomicInteger();
     List<CompletableFuture<Void>> running = new ArrayList<>();
     for (Part part : parts) {
@@ -174,8 +215,6 @@ public final class VolumeProbe {
       }
       throw e;
     }
-    long nanos = Math.max(1, nanoTime.getAsLong() - began);
-    return room.moved.sum() * 1e9 / nanos;
   }
 
   private void write(Path path, Room room) throws IOException {
@@ -183,6 +222,7 @@ public final class VolumeProbe {
     synchronized (random) {
       random.nextBytes(bytes);
     }
+    deleteIfThere(path);
     try (WritableFile file = files.createUncached(path, IoClass.METADATA)) {
       while (room.isLeft()) {
         file.write(ByteBuffer.wrap(bytes));

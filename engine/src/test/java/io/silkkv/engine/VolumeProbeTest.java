@@ -21,6 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** On files in memory; every look at the clock lets a millisecond pass. */
 @Timeout(60)
@@ -101,5 +103,23 @@ class VolumeProbeTest {
         .isEqualTo(new DeviceBudget(300 * mb, 100 * mb, 300 * mb));
     assertThat(DeviceBudget.measured(0, Double.NaN, Double.POSITIVE_INFINITY).isUnknown())
         .isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"WRITE", "READ"})
+  void aStallIsNotTakenForASlowVolume(Operation stalling) throws IOException {
+    AtomicLong requests = new AtomicLong();
+    files.failWhen(
+        call -> {
+          if (call.operation() == stalling && requests.incrementAndGet() == 5) {
+            time.addAndGet(3_000_000_000L);
+          }
+          return false;
+        });
+    VolumeProbe.Result found = probe.run(DIRECTORY, MILLIS);
+    assertThat(requests).hasValueGreaterThan(5);
+    assertThat(found.writes()).isBetween(80e6, 140e6);
+    assertThat(found.reads()).isBetween(80e6, 140e6);
+    assertThat(files.list(DIRECTORY)).isEmpty();
   }
 }

@@ -65,15 +65,13 @@ public final class Contestant {
     this.generator = worker.as(LoadGenerator.Calls.class);
   }
 
-  /** Another generator for the same servers, with values of the same size. */
+  /**
+   * Another generator for the same servers, with values of the same size. It lives as long as they
+   * do: a virtual machine may stall while it returns an ended process's memory to its host.
+   */
   public Contestant neighbour(LoadGenerator.Client client, int keys)
       throws IOException, InterruptedException {
     return new Contestant(site, system, ClusterLoad.plain(keys, load.valueBytes()), client);
-  }
-
-  /** Ends the generator. */
-  public void leave() throws InterruptedException {
-    worker.kill();
   }
 
   public ClusterSystem system() {

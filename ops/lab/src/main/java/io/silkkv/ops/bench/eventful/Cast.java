@@ -85,7 +85,6 @@ final class Cast {
     Contestant loader =
         live.neighbour(new LoadGenerator.Client(live.system().name(), BULK), plan.bulkKeys());
     loader.fill();
-    loader.leave();
     return () -> Settling.pause(plan.seconds());
   }
 
@@ -100,7 +99,6 @@ final class Cast {
     Aftermath.await(live.system());
     return () -> {
       double beside = greedy.drive("neighbour", 1, drive).load().rate();
-      greedy.leave();
       site.bench().note("  the neighbour made %,.0f calls/s, and %,.0f alone", beside, alone);
     };
   }

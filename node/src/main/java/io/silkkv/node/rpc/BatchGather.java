@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
+import io.silkkv.router.Shard;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.ErrorDetail;
@@ -13,14 +14,23 @@ import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A batch get whose keys lie in several shards: one call per shard, whose values are put together
- * in the order of the request. The first part that fails fails the whole. Thread-safe.
+ * in the order of the request. The first part that fails fails the whole. Only a limited number of
+ * parts run at once: more than a worker's queue holds would fail in every attempt. Thread-safe.
  */
 final class BatchGather {
   private final PendingCall whole;
+  private final List<Routing.KeyGroup> groups;
+  private final BiConsumer<PendingCall, Shard> read;
+  private final Executor loops;
+  private final AtomicInteger started = new AtomicInteger();
 
   @GuardedBy("this")
   private final @Nullable GetResponse[] values;
@@ -31,14 +41,50 @@ final class BatchGather {
   @GuardedBy("this")
   private long bytes;
 
-  BatchGather(PendingCall whole, int keys, int parts) {
+  /**
+   * @param read starts a part in its shard
+   */
+  BatchGather(
+      PendingCall whole,
+      List<Routing.KeyGroup> groups,
+      BiConsumer<PendingCall, Shard> read,
+      Executor loops) {
     this.whole = whole;
-    this.values = new GetResponse[keys];
-    this.missing = parts;
+    this.groups = groups;
+    this.read = read;
+    this.loops = loops;
+    this.values = new GetResponse[whole.call().getBatchGet().getKeysCount()];
+    this.missing = groups.size();
+  }
+
+  /** Starts this many parts. The answer of each then starts another. */
+  void start(int window) {
+    int first = Math.min(window, groups.size());
+    started.set(first);
+    groups.subList(0, first).forEach(this::startPart);
+  }
+
+  private void startPart(Routing.KeyGroup group) {
+    if (!whole.isAnswered() && whole.hold()) {
+      read.accept(part(group), group.shard());
+    }
+  }
+
+  private void startNext() {
+    int next = started.getAndIncrement();
+    if (next < groups.size()) {
+      Routing.KeyGroup group = groups.get(next);
+      try {
+        // Parts that memory answers would otherwise nest on one stack.
+        loops.execute(() -> startPart(group));
+      } catch (RejectedExecutionException stopping) {
+        whole.fail(Failures.ofClosed(group.shard().shardId()));
+      }
+    }
   }
 
   /** The call for the keys of one shard. It takes over a {@link PendingCall#hold} of the whole. */
-  PendingCall part(Routing.KeyGroup group) {
+  private PendingCall part(Routing.KeyGroup group) {
     BatchGetRequest request = whole.call().getBatchGet();
     // The shard that the caller named, if any, was checked; each part finds its own.
     BatchGetRequest.Builder keys =
@@ -58,6 +104,7 @@ final class BatchGather {
       void deliver(StreamReply.Builder reply) {
         try {
           take(this, group.positions(), reply);
+          startNext();
         } catch (CallRefusedException e) {
           whole.fail(e.error());
         }

@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -154,7 +155,8 @@ public final class DataPlane implements AutoCloseable {
     this.background =
         new BackgroundCalls(
             foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
-    RequestPath.Branches branches = branches(options, locator, work, locks, inner);
+    RequestPath.Branches branches =
+        branches(options, locator, work, locks, inner, channels.threads().loops());
     this.path = new RequestPath(nodeId, maps, nanoTime, counters.waits(), branches, background);
     this.mapWriter = new MapWriter(meta, maps, loop.lane());
     this.services =
@@ -170,11 +172,12 @@ public final class DataPlane implements AutoCloseable {
       ShardLocator locator,
       ReadWork work,
       LockWaits locks,
-      InnerCalls inner) {
+      InnerCalls inner,
+      Executor loops) {
     Limits limits = options.limits();
     WritePath writes = new WritePath(limits, locator, replicas, forwarder, work, loads, locks);
     return new RequestPath.Branches(
-        new GetPath(limits, locator, reads, work, warmer.recent()),
+        new GetPath(limits, locator, reads, work, warmer.recent(), loops),
         writes,
         new ScanPath(
             limits, locator, reads, work, new ScanPages(options, nanoTime), views, forwarder),

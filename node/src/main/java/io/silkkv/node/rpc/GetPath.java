@@ -17,7 +17,9 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.StreamReply;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,8 +44,16 @@ final class GetPath {
   private final RequestOptions options;
   private final ReadWork work;
   private final RecentReads recent;
+  private final Executor loops;
 
-  GetPath(Limits limits, ShardLocator locator, ReadSites reads, ReadWork work, RecentReads recent) {
+  GetPath(
+      Limits limits,
+      ShardLocator locator,
+      ReadSites reads,
+      ReadWork work,
+      RecentReads recent,
+      Executor loops) {
+    this.loops = loops;
     this.recent = recent;
     this.limits = limits;
     this.locator = locator;
@@ -169,12 +179,11 @@ final class GetPath {
     if (groups.size() == 1) {
       batchGetInShard(call, groups.get(0).shard(), replyBytes);
     } else if (work.admit(call)) {
-      BatchGather gather = new BatchGather(call, request.getKeysCount(), groups.size());
-      for (Routing.KeyGroup group : groups) {
-        if (!call.isAnswered() && call.hold()) {
-          batchGetInShard(gather.part(group), group.shard(), replyBytes);
-        }
-      }
+      BiConsumer<PendingCall, Shard> read =
+          (part, shard) ->
+              work.run(part, shard.shardId(), () -> batchGetInShard(part, shard, replyBytes));
+      // Half of a queue stays free for other calls.
+      new BatchGather(call, groups, read, loops).start(Math.max(1, options.queueRequests() / 2));
     }
   }
 

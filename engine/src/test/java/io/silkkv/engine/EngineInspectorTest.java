@@ -62,7 +62,7 @@ class EngineInspectorTest {
     files.delete(table);
     assertThat(verify())
         .singleElement()
-        .matches(problem -> problem.message().contains("the file is missing"));
+        .matches(problem -> problem.message().contains("but it is missing"));
     files.corrupt(only("MANIFEST", ""), 40, 0x01);
     assertThat(verify())
         .singleElement()

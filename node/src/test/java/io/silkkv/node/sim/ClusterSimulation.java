@@ -139,6 +139,9 @@ public final class ClusterSimulation {
                         invariants.compareReplicas()
                             ? Optional.empty()
                             : Optional.of("replicas lag")));
+    if (world.findings().isEmpty()) {
+      cluster.nodes.forEach(SimulatedNode::verifyOffline);
+    }
   }
 
   private void unlessHealing(Runnable task) {

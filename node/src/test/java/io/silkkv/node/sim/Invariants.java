@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.io.VolumeException;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
@@ -53,11 +54,14 @@ final class Invariants {
         .forEach(this::filesAreSound);
   }
 
-  /** A repair must not hide that the product has damaged its own files. */
+  /**
+   * A repair must not hide that the product has damaged its own files. Files on a dead volume count
+   * as damaged.
+   */
   private void filesAreSound(Running up) {
     for (GroupReplica group : up.server().groups()) {
       String damage = group.whole() ? "" : group.state().repair().damage();
-      if (damage.startsWith("corrupt file")) {
+      if (damage.startsWith("corrupt file") && !damage.contains(VolumeException.class.getName())) {
         world.found(up.peerId() + " is damaged on a sound disk: " + damage);
       }
     }

@@ -1,6 +1,7 @@
 package io.silkkv.node.sim;
 
 import io.silkkv.engine.CheckedDigest;
+import io.silkkv.engine.EngineInspector;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.ForwardingFileSystem;
@@ -63,6 +64,16 @@ record Rot(MemFileSystem files) {
         .flatMap(shard -> list(shard.resolve("engine")))
         .filter(file -> CheckedDigest.isTable(file) && isCorrupt(file))
         .findFirst();
+  }
+
+  /** What {@code silkkv engine verify} finds in a shard. */
+  List<EngineInspector.Problem> verify(long shardId) {
+    try {
+      return new EngineInspector(new OfflineFileSystem(files))
+          .verify(SHARDS.resolve(shardId + "/engine"), progress -> {});
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private boolean isCorrupt(Path table) {

@@ -16,6 +16,7 @@ import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;
 import io.silkkv.raftsm.sim.World;
+import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.ReplicaRef;
@@ -267,5 +268,11 @@ public final class SimulatedCluster {
         .flatMap(
             node -> node.corruptFile().map(file -> node.name + " has the corrupt " + file).stream())
         .findFirst();
+  }
+
+  /** Whether all nodes of the map run, and know that the cluster has turned a feature on. */
+  public boolean allowsEverywhere(Feature feature) {
+    return running().stream().filter(up -> up.core().maps().map().allows(feature)).count()
+        >= map().nodes().size();
   }
 }

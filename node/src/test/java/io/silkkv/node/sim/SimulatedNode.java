@@ -19,6 +19,7 @@ import io.silkkv.raftsm.SimulatedServer;
 import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
+import io.silkkv.router.Shard;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -241,6 +242,21 @@ final class SimulatedNode {
   /** A file that still waits for its repair, whether the node knows that or not. */
   Optional<Path> corruptFile() {
     return rotted ? new Rot(disk.files()).find() : Optional.empty();
+  }
+
+  /** Cuts the power, and checks the files of the node's shards as an operator would. */
+  void verifyOffline() {
+    List<Long> shards =
+        cluster.map().all().stream()
+            .filter(shard -> shard.replicaOn(name) != null)
+            .map(Shard::shardId)
+            .toList();
+    stop(true, Duration.ZERO);
+    for (long shardId : shards) {
+      new Rot(disk.files())
+          .verify(shardId)
+          .forEach(problem -> world.found(name + " fails its verification: " + problem.message()));
+    }
   }
 
   /** Moves the machine's wall clock, whether the node runs or not. */

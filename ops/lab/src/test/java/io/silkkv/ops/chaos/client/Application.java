@@ -10,6 +10,7 @@ import io.silkkv.client.SimulatedClient;
 import io.silkkv.node.sim.SimulatedCluster;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.World;
+import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ final class Application {
   final SimulatedClient client;
   private final SimulatedCluster cluster;
   private int unanswered;
+  private boolean featuresOn;
   private boolean calm;
   private boolean closed;
 
@@ -38,6 +40,7 @@ final class Application {
             .endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList())
             .attemptTimeout(world.between(200, 2_000))
             .hedgePercent(world.any(List.of(0, 5, 20)))
+            .background(world.random().nextInt(4) == 0)
             .bulkApart(world.random().nextBoolean());
     int messagesPerStall = world.any(List.of(30, 300));
     BooleanSupplier stalls = () -> !calm && world.random().nextInt(messagesPerStall) == 0;
@@ -61,10 +64,16 @@ final class Application {
     world.every(
         () -> world.between(1, mostMillis),
         () -> {
-          if (!closed && !host.isPaused()) {
+          if (!closed && !host.isPaused() && hasFeatures()) {
             host.run(task);
           }
         });
+  }
+
+  /** A new cluster refuses TTLs and transactions until it has raised its feature level. */
+  private boolean hasFeatures() {
+    featuresOn |= cluster.allowsEverywhere(Feature.TRANSACTIONS);
+    return featuresOn;
   }
 
   <T> void expect(CompletableFuture<T> call, Consumer<T> answered) {

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.Cursor;
 import io.silkkv.engine.api.ReadView;
 import io.silkkv.engine.api.Slice;
-import io.silkkv.engine.io.VolumeException;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.sim.SimulatedNode.Running;
 import io.silkkv.raftsm.GroupReplica;
@@ -61,7 +60,7 @@ final class Invariants {
   private void filesAreSound(Running up) {
     for (GroupReplica group : up.server().groups()) {
       String damage = group.whole() ? "" : group.state().repair().damage();
-      if (damage.startsWith("corrupt file") && !damage.contains(VolumeException.class.getName())) {
+      if (damage.startsWith("corrupt file") && !damage.contains("] is dead")) {
         world.found(up.peerId() + " is damaged on a sound disk: " + damage);
       }
     }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -153,6 +154,7 @@ class DamagedLogTest {
   }
 
   @Test
+  @Tag("thorough")
   void aDamagedByteInAClosedFileIsMendedByTheOthersWhileTheyGoOn() throws Exception {
     try (ReplicaCluster cluster =
         new ReplicaCluster(directory, smallFiles(), EngineOptions.DEFAULTS, List.of(SHARD))

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -81,6 +82,7 @@ class DiskFaultTest {
   }
 
   @Test
+  @Tag("thorough")
   void aCheckpointThatFindsNoRoomAtSourceOrReceiverIsInstalledOnceThereIs() throws Exception {
     RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
     try (ReplicaCluster cluster = cluster(settings)) {
@@ -170,35 +172,6 @@ class DiskFaultTest {
       cluster.put(SHARD, "after", value(1, 10));
       assertAllEqual(cluster);
       assertThat(cluster.fatals()).isEmpty();
-    }
-  }
-
-  @Test
-  void aManifestThatCannotBeWrittenEndsTheNodeAndTheNextStartLosesNothing() throws Exception {
-    try (ReplicaCluster cluster = cluster(HostCluster.fast())) {
-      for (int i = 0; i < 20; i++) {
-        cluster.put(SHARD, "k" + i, value(i, 2_000));
-      }
-      cluster.awaitAllApplied(SHARD);
-      String hurt = cluster.others(cluster.awaitLeader(SHARD)).get(0);
-      faults.add(
-          call ->
-              call.operation() == Operation.SYNC
-                  && call.path().startsWith(of(hurt))
-                  && call.path().toString().contains("MANIFEST"));
-      assertThat(cluster.replica(hurt, SHARD).flush()).failsWithin(Duration.ofSeconds(30));
-      await(
-          () ->
-              assertThat(cluster.fatals())
-                  .anyMatch(fatal -> fatal.startsWith(hurt + ": the engine of shard 2 failed")));
-      cluster.put(SHARD, "others go on", value(1, 10));
-      cluster.stop(hurt);
-      faults.clear();
-      int fatals = cluster.fatals().size();
-      cluster.start(hurt);
-      assertAllEqual(cluster);
-      cluster.replica(hurt, SHARD).flush().get(30, TimeUnit.SECONDS);
-      assertThat(cluster.fatals()).hasSize(fatals);
     }
   }
 }

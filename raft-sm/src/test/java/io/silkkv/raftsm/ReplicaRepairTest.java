@@ -22,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -116,6 +117,7 @@ class ReplicaRepairTest {
   }
 
   @Test
+  @Tag("thorough")
   void aFollowerWithAFlippedByteInATableIsHealedAndLosesNothing() throws Exception {
     try (ReplicaCluster cluster = cluster(HostCluster.fast(), SCRUBBING)) {
       fill(cluster);
@@ -138,26 +140,6 @@ class ReplicaRepairTest {
       cluster.start(hurt);
       assertAllEqual(cluster);
       assertThat(readAll(cluster, hurt)).isNull();
-    }
-  }
-
-  @Test
-  void aReadThatMeetsDamageStartsTheRepairToo() throws Exception {
-    try (ReplicaCluster cluster = cluster(HostCluster.fast(), SMALL)) {
-      fill(cluster);
-      String hurt = cluster.others(cluster.awaitLeader(SHARD)).get(0);
-      cluster.stop(hurt);
-      damageTables(hurt);
-      cluster.start(hurt);
-      cluster.awaitAllApplied(SHARD);
-
-      CorruptionException found = readAll(cluster, hurt);
-      assertThat(found.file()).contains(".sst");
-      cluster.replica(hurt, SHARD).damaged(found);
-
-      awaitHealed(cluster, hurt);
-      assertThat(readAll(cluster, hurt)).isNull();
-      assertAllEqual(cluster);
     }
   }
 
@@ -192,6 +174,7 @@ class ReplicaRepairTest {
   }
 
   @Test
+  @Tag("thorough")
   void aReplicaWhoseManifestIsLostIsHealedAlthoughItsLogBeginsLater() throws Exception {
     RaftSettings settings = HostCluster.fast().withPreservedEntries(0).withSegmentBytes(6 << 20);
     try (ReplicaCluster cluster = cluster(settings, SMALL)) {

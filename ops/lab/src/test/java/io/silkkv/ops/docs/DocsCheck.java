@@ -127,7 +127,8 @@ final class DocsCheck {
         boolean onlyShort =
             refused instanceof MissingParameterException
                 && refused.getCommandLine().getUnmatchedArguments().isEmpty();
-        if (complete || !onlyShort) {
+        boolean completedByLauncher = arguments.equals(List.of("archive"));
+        if ((complete && !completedByLauncher) || !onlyShort) {
           report(file, "silkkv " + String.join(" ", arguments) + ": " + refused.getMessage());
         }
       }

@@ -318,7 +318,4 @@ public final class SilkKvCluster implements Startable {
     }
     return found.get();
   }
-
-  /** Containers run in real time. The router's annotation is not on an application's class path. */
-  private @interface SuppressForbidden {}
 }

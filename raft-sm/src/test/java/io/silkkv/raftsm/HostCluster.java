@@ -100,6 +100,10 @@ public final class HostCluster implements AutoCloseable {
   }
 
   RaftHost start(String name) throws IOException {
+    return start(name, spec);
+  }
+
+  RaftHost start(String name, GroupSpec opened) throws IOException {
     ReplicaListener listener =
         (what, cause) -> {
           synchronized (fatals) {
@@ -118,7 +122,7 @@ public final class HostCluster implements AutoCloseable {
             gid -> machines.compute(name, (n, old) -> new TallyMachine()),
             listener);
     hosts.put(name, host);
-    host.open(spec);
+    host.open(opened);
     return host;
   }
 

@@ -17,20 +17,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Real replicas whose connections are replaced. */
 @Timeout(180)
@@ -118,8 +123,47 @@ class RaftConnectionsTest {
     }
   }
 
-  /** Sends entry 0 on a stream of its own. */
+  @ParameterizedTest
+  @CsvSource({"n3, STARTING", "n1, RUNNING"})
+  void aNewMemberRunsItsElectionTimerOnlyOnceItsLogListsIt(String listed, LifeCycle.State state)
+      throws Exception {
+    try (HostCluster hosts = new HostCluster(directory, HostCluster.fast())) {
+      hosts.start("n1", new GroupSpec(hosts.spec().groupId(), List.of()));
+      var members = RaftConfigurationProto.newBuilder();
+      for (PeerSpec peer : hosts.spec().peers()) {
+        if (List.of("n2", listed).contains(peer.peerId())) {
+          members.addPeers(
+              RaftPeer.newBuilder()
+                  .setId(peer.peerId())
+                  .setAddress(peer.raftAddress())
+                  .build()
+                  .getRaftPeerProto());
+        }
+      }
+      ManagedChannel channel =
+          NettyChannelBuilder.forAddress("127.0.0.1", hosts.options("n1").raftPort())
+              .usePlaintext()
+              .build();
+      try {
+        var entry = LogEntryProto.newBuilder().setConfigurationEntry(members);
+        assertThat(append(channel, entry).get().getMatchIndex()).isZero();
+        assertThat(hosts.division("n1").getInfo().getLifeCycleState()).isEqualTo(state);
+      } finally {
+        channel.shutdownNow();
+      }
+    }
+  }
+
   private static CompletableFuture<AppendEntriesReplyProto> append(ManagedChannel channel) {
+    return append(
+        channel,
+        LogEntryProto.newBuilder()
+            .setStateMachineLogEntry(StateMachineLogEntryProto.getDefaultInstance()));
+  }
+
+  /** Sends entry 0 on a stream of its own. */
+  private static CompletableFuture<AppendEntriesReplyProto> append(
+      ManagedChannel channel, LogEntryProto.Builder entry) {
     CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();
     var replies =
         new StreamObserver<AppendEntriesReplyProto>() {
@@ -142,10 +186,6 @@ class RaftConnectionsTest {
             .setReplyId(ByteString.copyFromUtf8("n1"))
             .setRaftGroupId(
                 ProtoUtils.toRaftGroupIdProtoBuilder(RaftGroupId.valueOf(new UUID(0x51, SHARD))));
-    var entry =
-        LogEntryProto.newBuilder()
-            .setTerm(5)
-            .setStateMachineLogEntry(StateMachineLogEntryProto.getDefaultInstance());
     RaftServerProtocolServiceGrpc.newStub(channel)
         .appendEntries(replies)
         .onNext(
@@ -153,7 +193,7 @@ class RaftConnectionsTest {
                 .setServerRequest(header)
                 .setLeaderTerm(5)
                 .setLeaderCommit(-1)
-                .addEntries(entry)
+                .addEntries(entry.setTerm(5))
                 .build());
     return reply;
   }

@@ -413,7 +413,7 @@ final class ModelGroup
   }
 
   Answer take(Append append) {
-    started |= append.voter();
+    startIfListed(append);
     long bytes = 0;
     for (ModelLog.Entry entry : append.entries()) {
       bytes += entry.data() == null ? 1 : entry.data().length;
@@ -435,8 +435,14 @@ final class ModelGroup
         log.append(entry);
       }
     }
+    startIfListed(append);
     commit(Math.min(append.committed(), index));
     return answer(Answer.Kind.MATCHED, index + 1);
+  }
+
+  /** As {@code NewMemberGuard} has it. */
+  private void startIfListed(Append append) {
+    started |= append.voter() && log.voters().contains(peerId());
   }
 
   Answer take(Offer offer) {

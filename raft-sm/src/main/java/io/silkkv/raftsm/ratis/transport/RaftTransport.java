@@ -131,6 +131,7 @@ public final class RaftTransport {
             ConnectionLimit.forThisProcess(RaftTls.inbound(tls))
                 .guard(builder)
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
+                .intercept(new NewMemberGuard(this::division))
                 .intercept(new AckGuard(this::durableIndex))
                 .intercept(limit)
                 .intercept(guard)

@@ -14,6 +14,9 @@ interface Cluster {
 
   ShardMap map();
 
+  /** False while {@link #map} is only derived from the configuration, as on an empty disk. */
+  boolean hasMap();
+
   /** Reads the map again soon. */
   void refreshMap();
 

@@ -76,6 +76,11 @@ final class ClusterNodes implements Cluster {
   }
 
   @Override
+  public boolean hasMap() {
+    return node.maps().confirmed();
+  }
+
+  @Override
   public void refreshMap() {
     node.refreshMap().run();
   }

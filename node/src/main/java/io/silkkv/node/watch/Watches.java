@@ -1,5 +1,6 @@
 package io.silkkv.node.watch;
 
+import io.silkkv.node.rpc.Failures;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -76,6 +77,9 @@ final class Watches {
 
   /** Why a watch is not opened here; null when it is. */
   @Nullable ErrorDetail refusal(WatchCursor cursor) {
+    if (!cluster.hasMap()) {
+      return Failures.mapNotLoaded(cluster.self());
+    }
     ErrorDetail bad = WatchedKeys.check(cursor, map().foundingId());
     return bad != null || count.get() < limit
         ? bad

@@ -60,6 +60,7 @@ final class ModelCluster {
   private long lastId = ShardMap.META_SHARD_ID;
   private long now;
   private ShardMap map;
+  boolean mapLoaded = true;
 
   private static final class Model {
     long id;
@@ -254,6 +255,11 @@ final class ModelCluster {
     @Override
     public ShardMap map() {
       return map;
+    }
+
+    @Override
+    public boolean hasMap() {
+      return mapLoaded;
     }
 
     @Override

@@ -283,6 +283,17 @@ class WatchesTest {
   }
 
   @Test
+  void aNodeWithoutTheShardMapDoesNotJudgeAToken() {
+    WatchCursor good = open("n0", 0).cursor;
+    ModelWatcher watcher = new ModelWatcher(cluster, "", true);
+    watcher.cursor = good.toBuilder().setClusterId(UuidBytes.of(new UUID(3, 4))).build();
+    cluster.mapLoaded = false;
+    watcher.connect("n1", PLENTY);
+    pass(1);
+    assertThat(watcher.error.getReason()).isEqualTo(Reason.UNAVAILABLE);
+  }
+
+  @Test
   void cursorsThatDoNotFitAreRefused() {
     WatchCursor good = open("n0", 0).cursor;
     WatchPosition.Builder position = good.getPositions(0).toBuilder();

@@ -129,6 +129,7 @@
               <includes>
                 <include>io/silkkv/node/sim/**</include>
                 <include>io/silkkv/node/admission/CallContexts*</include>
+                <include>io/silkkv/node/config/Configs*</include>
                 <include>io/silkkv/node/watch/Model*</include>
               </includes>
             </configuration>

@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class UpCommand implements Callable<Integer> {
   private static final Duration START_LIMIT = Duration.ofMinutes(2);
+  private static final Duration FEATURES_LIMIT = Duration.ofSeconds(3);
 
   private final Console console;
 
@@ -148,7 +149,7 @@ final class UpCommand implements Callable<Integer> {
         cluster.directory().skipWarmUp();
       }
       try {
-        cluster.start(settings, START_LIMIT, node -> printWait(cluster, node));
+        start(cluster);
         if (respPort != null) {
           startGateway(cluster, respPort);
         }
@@ -165,6 +166,16 @@ final class UpCommand implements Callable<Integer> {
       cluster.stop();
       console.err().println("silkkv: no node runs any more; start the cluster again with 'up'");
       return ExitCode.FAULT;
+    }
+  }
+
+  private void start(LocalCluster cluster) throws IOException, InterruptedException {
+    boolean founding = !cluster.founded();
+    cluster.start(settings, START_LIMIT, node -> printWait(cluster, node));
+    if (founding) {
+      for (NodeProcess node : cluster.nodes()) {
+        node.awaitFeatures(FEATURES_LIMIT);
+      }
     }
   }
 

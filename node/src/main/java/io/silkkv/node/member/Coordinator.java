@@ -216,7 +216,6 @@ public final class Coordinator {
     if (raised.equals(map)) {
       return done();
     }
-    LOG.info("all nodes support feature level {}", raised.featureLevel());
     return writer.change(now -> FeatureLevels.raised(now, statuses)).thenAccept(this::hint);
   }
 

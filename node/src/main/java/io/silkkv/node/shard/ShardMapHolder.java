@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The shard map that this node uses now. Readers take the reference and keep it for the whole call;
@@ -16,6 +18,8 @@ import java.util.function.Consumer;
  * been created with another one. Thread-safe.
  */
 public final class ShardMapHolder {
+  private static final Logger LOG = LoggerFactory.getLogger(ShardMapHolder.class);
+
   private final Object lock = new Object();
   private final List<Consumer<ShardMap>> listeners = new CopyOnWriteArrayList<>();
 
@@ -126,6 +130,7 @@ public final class ShardMapHolder {
         readSinceStart = true;
         return false;
       }
+      int levelBefore = map.featureLevel();
       history = history.with(read);
       recorded = read;
       move(Moves.NONE);
@@ -133,6 +138,10 @@ public final class ShardMapHolder {
       readSinceStart = true;
       for (Consumer<ShardMap> listener : listeners) {
         listener.accept(map);
+      }
+      if (read.featureLevel() > levelBefore) {
+        // The test kit and 'up' wait for this line.
+        LOG.info("all nodes support feature level {}", read.featureLevel());
       }
       return true;
     }

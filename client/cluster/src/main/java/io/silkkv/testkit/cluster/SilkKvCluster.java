@@ -109,18 +109,19 @@ public final class SilkKvCluster implements Startable {
         container.start();
       }
       nodes().forEach(node -> awaitReady(node, WAIT_LIMIT));
-      var unused =
-          await(
-              () ->
-                  containers.values().stream()
-                      .filter(node -> node.getLogs().contains(FEATURES_ON))
-                      .findAny(),
-              WAIT_LIMIT,
-              () -> "the cluster has not turned its features on");
+      nodes().forEach(this::awaitFeatures);
     } catch (RuntimeException failure) {
       stop();
       throw failure;
     }
+  }
+
+  private void awaitFeatures(String node) {
+    var unused =
+        await(
+            () -> Optional.of(find(node).getLogs()).filter(log -> log.contains(FEATURES_ON)),
+            WAIT_LIMIT,
+            () -> "node " + node + " has not turned its features on" + endOfLog(node));
   }
 
   private String configuration(PeerNetwork network) {

@@ -27,7 +27,7 @@ public final class ClientAgent {
               instrumentation,
               "io.silkkv.node.rpc.ScanPath$PassingPage",
               named("answer"),
-              EmptyPageEnds.class);
+              FullPageEnds.class);
       default -> throw new IllegalArgumentException(bug);
     }
   }
@@ -44,15 +44,15 @@ public final class ClientAgent {
     }
   }
 
-  /** A page without entries ends its scan, though other shards follow. */
-  public static final class EmptyPageEnds {
-    private EmptyPageEnds() {}
+  /** A full page says that its shard has no more keys. */
+  public static final class FullPageEnds {
+    private FullPageEnds() {}
 
     // What is assigned becomes the method's argument.
     @SuppressWarnings("UnusedVariable")
     @Advice.OnMethodEnter
     static void enter(@Advice.Argument(value = 0, readOnly = false) ScanPage page) {
-      page = page.getEntriesCount() == 0 ? ScanPage.getDefaultInstance() : page;
+      page = page.toBuilder().clearMore().clearResumeKey().build();
     }
   }
 }

@@ -12,6 +12,9 @@ final class Delays {
   private static final int RECENT = 5;
   private static final int LASTING = 30;
 
+  /** A fault that strikes all nodes shows in the neighbours' reports this many samples later. */
+  private static final int REPORT_LAG = 3;
+
   /** Ways to be slow. Each needs several samples, so that one hiccup is none of them. */
   enum Pattern {
     STEADY(RECENT, 4, 1),
@@ -32,6 +35,10 @@ final class Delays {
       this.window = window;
       this.needed = needed;
       this.floors = floors;
+    }
+
+    boolean isFits() {
+      return this == FITS || this == LONG_FITS;
     }
 
     int of(PeakDelay peak) {
@@ -56,18 +63,20 @@ final class Delays {
 
   /** The unexplained delay that as many samples reach as the pattern needs. */
   int level(Pattern pattern) {
-    return highest(unexplained, pattern.window, pattern.needed);
+    // The other patterns need more samples than the reports lag behind.
+    return highest(unexplained, pattern.isFits() ? REPORT_LAG : 0, pattern.window, pattern.needed);
   }
 
   PeakDelay peak() {
     return PeakDelay.newBuilder()
-        .setRecentMillis(highest(measured, RECENT, 2))
-        .setLastingMillis(highest(measured, LASTING, 2))
+        .setRecentMillis(highest(measured, 0, RECENT, 2))
+        .setLastingMillis(highest(measured, 0, LASTING, 2))
         .build();
   }
 
-  private int highest(int[] samples, int window, int rank) {
-    System.arraycopy(samples, 0, sorted, 0, window);
+  private int highest(int[] samples, int from, int to, int rank) {
+    int window = to - from;
+    System.arraycopy(samples, from, sorted, 0, window);
     Arrays.sort(sorted, 0, window);
     return sorted[window - rank];
   }

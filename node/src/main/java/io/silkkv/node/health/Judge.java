@@ -56,7 +56,7 @@ final class Judge {
 
   private record Finding(Signal signal, Pattern pattern, int millis, int othersMillis) {
     String detail() {
-      String fits = pattern == Pattern.FITS || pattern == Pattern.LONG_FITS ? " in fits" : "";
+      String fits = pattern.isFits() ? " in fits" : "";
       String own = signal.phrase + " " + millis + " ms" + fits;
       return othersMillis == Sample.NONE
           ? own

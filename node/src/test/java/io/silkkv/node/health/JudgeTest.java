@@ -183,11 +183,22 @@ class JudgeTest {
   }
 
   @Test
+  void aFaultOfAllDisksMarksNobodyThoughItsNewsComesLate() {
+    suffer(a, "disk", 300, 1);
+    run(5);
+    suffer(a, "disk", 300, 0.5);
+    nodes.forEach(node -> node.delays.put("disk", 300));
+    run(30);
+    assertThat(everMarked).isEmpty();
+  }
+
+  @Test
   void threeLongFitsAreEnough() {
     for (int i = 0; i < 3; i++) {
       run(5);
       suffer(a, "disk", 600, 0.5);
     }
+    run(1.5);
     assertThat(marked()).containsExactly(a.id);
   }
 

@@ -116,7 +116,8 @@ final class ModelLeader {
       return;
     }
     for (Follower follower : followers.values()) {
-      if (group.now() - follower.sentAt
+      boolean newsForWatchers = follower.matched >= group.applied() && follower.told < group.applied() && group.gate().isWatched();
+      if (newsForWatchers || group.now() - follower.sentAt
           >= group.settings().electionTimeoutMin().toNanos() * 2 / 5) {
         send(follower);
       }

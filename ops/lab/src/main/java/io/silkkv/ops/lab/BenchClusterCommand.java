@@ -267,12 +267,13 @@ final class BenchClusterCommand extends BenchmarkCommand {
 
   @Option(
       names = "--rtt",
+      split = ",",
       paramLabel = "MS",
       converter = Units.Millis.class,
       description =
-          "Round trip between the servers of each system, such as 1ms. A proxy adds it, and costs"
-              + " time itself: compare with --rtt 0. Linux only.")
-  private @Nullable Integer roundTrip;
+          "Round trips between the servers of each system, measured in turns. A proxy adds them,"
+              + " and costs time itself, so include 0, as in 0,1ms,10ms. Linux only.")
+  private List<Integer> roundTrips = new ArrayList<>();
 
   @Option(
       names = "--stages",
@@ -459,22 +460,19 @@ final class BenchClusterCommand extends BenchmarkCommand {
                   : ClusterLoad.Large.NONE),
           happens,
           new ClusterBench.Times(seconds, warmUpSeconds, rounds),
-          roundTrip(),
+          roundTrips(),
           stages);
     } catch (IllegalArgumentException e) {
       throw bad(String.valueOf(e.getMessage()));
     }
   }
 
-  private @Nullable Duration roundTrip() {
-    if (roundTrip == null) {
-      return null;
-    }
-    if (systems.contains("redis")) {
+  private List<Duration> roundTrips() {
+    if (!roundTrips.isEmpty() && systems.contains("redis")) {
       throw bad("redis is one server, with no links for --rtt: leave it out of --systems");
     }
-    within("--rtt", roundTrip, 0, MOST_ROUND_TRIP_MILLIS);
-    return Duration.ofMillis(roundTrip);
+    roundTrips.forEach(millis -> within("--rtt", millis, 0, MOST_ROUND_TRIP_MILLIS));
+    return roundTrips.stream().distinct().map(Duration::ofMillis).toList();
   }
 
   private void checkShards() {

@@ -56,6 +56,20 @@ class BenchClusterIT {
     assertThat(report.getAsJsonArray("systems").toString()).contains("requests.separation=false");
   }
 
+  @Test
+  void roundTripsTakeTurnsOnOneClusterAndStagesAreReported() throws Exception {
+    JsonArray results =
+        bench("--rtt=0,100ms", "--stages", "--seconds=2", "--rounds=1").getAsJsonArray("results");
+
+    assertThat(results)
+        .extracting(row -> row.getAsJsonObject().get("workload").getAsString())
+        .containsExactly("put-inflight8-1024B-rtt0ms", "put-inflight8-1024B-rtt100ms");
+    assertThat(results.get(1).getAsJsonObject().get("p50_us").getAsDouble()).isGreaterThan(99_000);
+    assertThat(dir.resolve("out"))
+        .content()
+        .contains("client loop", "connection loop", "raft loop", "log worker", "apply");
+  }
+
   private JsonObject bench(String... arguments) throws IOException, InterruptedException {
     Path json = dir.resolve("out.json");
     List<String> command =

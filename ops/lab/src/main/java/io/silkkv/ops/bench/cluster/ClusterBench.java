@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * @param moreShards each adds a system: SilkKV with its defaults and so many shards
  * @param ops each is measured on its own, one after the other
  * @param inFlight each operation is measured with each of them; none is more than the load's
- * @param roundTrip between the servers of each system; null for no proxy
+ * @param roundTrips between the servers of each system, in turns; none for no proxy
  * @param stages whether to report the {@link StageCosts} of SilkKV
  */
 public record ClusterBench(
@@ -45,7 +46,7 @@ public record ClusterBench(
     ClusterLoad load,
     Fault fault,
     Times times,
-    @Nullable Duration roundTrip,
+    List<Duration> roundTrips,
     boolean stages)
     implements Benchmark {
   /** Fewer rounds tell nothing about the range. */
@@ -66,6 +67,9 @@ public record ClusterBench(
    */
   public record Times(double seconds, double warmUpSeconds, int rounds) {}
 
+  /** What each system does once in a round. */
+  private record Step(ClusterOp op, int inFlight, @Nullable Duration roundTrip) {}
+
   /** Marks what too few rounds found. */
   static Measurement quotable(Measurement round, int rounds) {
     return rounds >= ROUNDS_TO_QUOTE
@@ -76,37 +80,40 @@ public record ClusterBench(
   @Override
   public Verdict run(Bench bench) throws IOException, InterruptedException {
     try (Site site = bench.site()) {
-      List<Contestant> contestants = start(site);
+      Map<ClusterSystem, Delays> proxies = new HashMap<>();
+      List<Contestant> contestants = start(site, proxies);
       List<ClusterSystem> all = contestants.stream().map(Contestant::system).toList();
       List<Measurement> measurements = new ArrayList<>();
       StageCosts costs = new StageCosts();
       // A moment of the machine's moods must not be all that one of the steps gets.
       for (int round = 1; round <= times.rounds(); round++) {
-        for (ClusterOp op : ops) {
-          for (int calls : inFlight) {
-            for (Contestant contestant : contestants) {
-              Reruns reruns = new Reruns(times.rounds());
-              boolean again;
-              do {
-                // Latencies at a rate show what else the machine does; a closed loop keeps it busy.
-                if (load.isOpen()) {
-                  awaitCalm(all);
-                }
-                var before = threadTimes(contestant);
-                Measurement measured = measure(contestant, load.with(calls), op, round);
-                again = reruns.replaces(measured.load());
-                if (!again) {
-                  measurements.add(measured);
-                  costs.add(
-                      measured.system() + " " + measured.workload(),
-                      measured.load().count(),
-                      before,
-                      threadTimes(contestant));
-                  bench.report(null, measurements);
-                }
-                heal(contestant);
-              } while (again);
-            }
+        for (Step step : steps()) {
+          Duration roundTrip = step.roundTrip();
+          if (roundTrip != null) {
+            proxies.forEach((system, links) -> delay(system, links, roundTrip.dividedBy(2)));
+          }
+          for (Contestant contestant : contestants) {
+            Reruns reruns = new Reruns(times.rounds());
+            boolean again;
+            do {
+              // Latencies at a rate show what else the machine does; a closed loop keeps it busy.
+              if (load.isOpen()) {
+                awaitCalm(all);
+              }
+              var before = threadTimes(contestant);
+              Measurement measured = measure(contestant, step, round);
+              again = reruns.replaces(measured.load());
+              if (!again) {
+                measurements.add(measured);
+                costs.add(
+                    measured.system() + " " + measured.workload(),
+                    measured.load().count(),
+                    before,
+                    threadTimes(contestant));
+                bench.report(null, measurements);
+              }
+              heal(contestant);
+            } while (again);
           }
         }
       }
@@ -124,7 +131,22 @@ public record ClusterBench(
     }
   }
 
-  private List<Contestant> start(Site site) throws IOException, InterruptedException {
+  private List<Step> steps() {
+    List<Step> steps = new ArrayList<>();
+    for (ClusterOp op : ops) {
+      for (int calls : inFlight) {
+        if (roundTrips.isEmpty()) {
+          steps.add(new Step(op, calls, null));
+        }
+        roundTrips.forEach(roundTrip -> steps.add(new Step(op, calls, roundTrip)));
+      }
+    }
+    return steps;
+  }
+
+  /** Adds to {@code proxies}, which delay nothing during the warm-up. */
+  private List<Contestant> start(Site site, Map<ClusterSystem, Delays> proxies)
+      throws IOException, InterruptedException {
     Map<String, List<String>> splits = new LinkedHashMap<>();
     systems.forEach(name -> splits.put(name, load.splitAt()));
     for (int shards : moreShards) {
@@ -135,8 +157,8 @@ public record ClusterBench(
       String name = each.getKey();
       ClusterSystem system =
           ClusterSystem.of(site, name, variants, variants.settings(name), each.getValue());
-      if (roundTrip != null) {
-        delayLinks(site, system, roundTrip.dividedBy(2));
+      if (!roundTrips.isEmpty()) {
+        proxies.put(system, system.behindProxy(site));
       }
       Contestant contestant = new Contestant(site, system, load);
       // Before the next system starts: on few CPUs that would make this client time out.
@@ -150,9 +172,7 @@ public record ClusterBench(
   }
 
   /** Clients pass the proxy too, but without delay. */
-  private static void delayLinks(Site site, ClusterSystem system, Duration oneWay)
-      throws IOException {
-    Delays links = system.behindProxy(site);
+  private static void delay(ClusterSystem system, Delays links, Duration oneWay) {
     for (String from : system.endpoints()) {
       for (String to : system.endpoints()) {
         if (!from.equals(to)) {
@@ -192,15 +212,17 @@ public record ClusterBench(
     }
   }
 
-  private Measurement measure(Contestant contestant, ClusterLoad step, ClusterOp op, int round)
+  private Measurement measure(Contestant contestant, Step step, int round)
       throws IOException, InterruptedException {
+    ClusterLoad calls = load.with(step.inFlight());
+    Duration roundTrip = step.roundTrip();
     try (var io = new Sampler<>(1, contestant.system()::ioBytes)) {
       Measurement measured =
           contestant.drive(
-              step.workload(op, fault)
+              calls.workload(step.op(), fault)
                   + (roundTrip == null ? "" : "-rtt" + roundTrip.toMillis() + "ms"),
               round,
-              step.drive(op, times.seconds()),
+              calls.drive(step.op(), times.seconds()),
               fault == Fault.NONE ? null : () -> strike(contestant));
       return quotable(measured, times.rounds())
           .with(Measurement.Watched.of(Sampler.gains(io.end(0))))

@@ -1,5 +1,9 @@
 package io.silkkv.node.runtime;
 
+import com.google.common.collect.Iterables;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
 import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -18,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +40,30 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
   private final boolean epoll = Epoll.isAvailable();
 
   /**
+   * Gives accepted connections to the loops in turn. Netty's own turn also advances with every task
+   * and timer, so several connections of a busy client would share a loop while others have none.
+   */
+  private static final class EvenLoops extends MultiThreadIoEventLoopGroup {
+    private final AtomicInteger connections = new AtomicInteger();
+
+    EvenLoops(int threads, IoHandlerFactory polling) {
+      super(threads, Threads.numbered("silkkv-grpc"), polling);
+    }
+
+    @Override
+    public ChannelFuture register(Channel connection) {
+      int turn = Math.floorMod(connections.getAndIncrement(), executorCount());
+      return ((EventLoop) Iterables.get(this, turn)).register(connection);
+    }
+  }
+
+  /**
    * @param loopThreads number of event loops; 1 or more. On two cores one is best: the other core
    *     is busy with the log
    */
   public GrpcThreads(int loopThreads) {
     IoHandlerFactory polling = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
-    loops = new MultiThreadIoEventLoopGroup(loopThreads, Threads.numbered("silkkv-grpc"), polling);
+    loops = new EvenLoops(loopThreads, polling);
     for (EventExecutor loop : loops) {
       loop.execute(() -> loopOfThread.put(Thread.currentThread(), loop));
     }

@@ -1,0 +1,24 @@
+package io.silkkv.node.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import org.junit.jupiter.api.Test;
+
+class GrpcThreadsTest {
+  @Test
+  void successiveConnectionsGetDifferentLoopsWhateverRunsBetweenThem() throws Exception {
+    Set<Executor> used = new HashSet<>();
+    try (GrpcThreads threads = new GrpcThreads(4)) {
+      for (int i = 0; i < 4; i++) {
+        Channel connection = threads.channelType().getConstructor().newInstance();
+        used.add(threads.loops().register(connection).sync().channel().eventLoop());
+        threads.current().execute(() -> {});
+      }
+    }
+    assertThat(used).hasSize(4);
+  }
+}

@@ -144,7 +144,7 @@ public record ClusterBench(
     return steps;
   }
 
-  /** Adds to {@code proxies}, which delay nothing during the warm-up. */
+  /** Adds to {@code proxies}, which begin with the shortest round trip. */
   private List<Contestant> start(Site site, Map<ClusterSystem, Delays> proxies)
       throws IOException, InterruptedException {
     Map<String, List<String>> splits = new LinkedHashMap<>();
@@ -158,7 +158,9 @@ public record ClusterBench(
       ClusterSystem system =
           ClusterSystem.of(site, name, variants, variants.settings(name), each.getValue());
       if (!roundTrips.isEmpty()) {
-        proxies.put(system, system.behindProxy(site));
+        Delays links = system.behindProxy(site);
+        delay(system, links, Collections.min(roundTrips).dividedBy(2));
+        proxies.put(system, links);
       }
       Contestant contestant = new Contestant(site, system, load);
       // Before the next system starts: on few CPUs that would make this client time out.

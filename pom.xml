@@ -972,11 +972,18 @@
         <module>ops/lab/ycsb</module>
       </modules>
     </profile>
-    <!-- -Pthorough: what CI adds to "mvn verify" on every change. -->
+    <!-- -Plint-tests: Error Prone also reads the tests. -->
+    <profile>
+      <id>lint-tests</id>
+      <properties>
+        <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-test-sources/.* -Xep:MissingSummary:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:OFF</errorprone.test>
+      </properties>
+    </profile>
+
+    <!-- -Pthorough: all rounds of the seeded tests, and the tests with that tag. -->
     <profile>
       <id>thorough</id>
       <properties>
-        <errorprone.test>-Xplugin:ErrorProne -XepExcludedPaths:.*/target/generated-test-sources/.* -Xep:MissingSummary:OFF -Xep:GuardedBy:ERROR -Xep:NullAway:OFF</errorprone.test>
         <test.excluded-long>long</test.excluded-long>
         <test.rounds>100</test.rounds>
         <test.class-archive>true</test.class-archive>

@@ -1,6 +1,5 @@
 package io.silkkv.node.runtime;
 
-import com.google.common.collect.Iterables;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.EventLoop;
@@ -18,11 +17,13 @@ import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.EventExecutor;
 import io.silkkv.raftsm.runtime.Threads;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,16 +45,18 @@ public final class GrpcThreads implements EventLoops, AutoCloseable {
    * and timer, so several connections of a busy client would share a loop while others have none.
    */
   private static final class EvenLoops extends MultiThreadIoEventLoopGroup {
+    private final List<EventLoop> members;
     private final AtomicInteger connections = new AtomicInteger();
 
     EvenLoops(int threads, IoHandlerFactory polling) {
       super(threads, Threads.numbered("silkkv-grpc"), polling);
+      members = StreamSupport.stream(spliterator(), false).map(EventLoop.class::cast).toList();
     }
 
     @Override
     public ChannelFuture register(Channel connection) {
-      int turn = Math.floorMod(connections.getAndIncrement(), executorCount());
-      return ((EventLoop) Iterables.get(this, turn)).register(connection);
+      int turn = Math.floorMod(connections.getAndIncrement(), members.size());
+      return members.get(turn).register(connection);
     }
   }
 

@@ -116,9 +116,13 @@ final class ModelLeader {
       return;
     }
     for (Follower follower : followers.values()) {
-      boolean newsForWatchers = follower.matched >= group.applied() && follower.told < group.applied() && group.gate().isWatched();
-      if (newsForWatchers || group.now() - follower.sentAt
-          >= group.settings().electionTimeoutMin().toNanos() * 2 / 5) {
+      boolean newsForWatchers =
+          follower.matched >= group.applied()
+              && follower.told < group.applied()
+              && group.gate().isWatched();
+      if (newsForWatchers
+          || group.now() - follower.sentAt
+              >= group.settings().electionTimeoutMin().toNanos() * 2 / 5) {
         send(follower);
       }
     }

@@ -116,7 +116,8 @@ public record AllBench(
             process.destroy();
             process.waitFor();
           });
-      int limit = section.minutes() * 2 + 3;
+      // Slow CPUs alone can double the estimate.
+      int limit = section.minutes() * 4;
       if (!process.waitFor(limit, TimeUnit.MINUTES)) {
         throw new OpsException(ExitCode.FAULT, "it was stopped after " + limit + " minutes");
       }

@@ -249,7 +249,13 @@ public final class SabotageAgent {
     static void exit(
         @Advice.FieldValue("shardId") long shardId,
         @Advice.Return(readOnly = false) boolean flushed) {
-      flushed |= shardId == OVERLOOKED_SHARD;
+      // Staged SST files would go too early as well, which ends a node before the log is missed.
+      flushed |=
+          shardId == OVERLOOKED_SHARD
+              && !StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE)
+                  .getCallerClass()
+                  .getName()
+                  .endsWith(".StagedTables");
     }
   }
 

@@ -99,12 +99,9 @@ class BenchAllCommandTest {
     }
   }
 
-  /**
-   * Figures of a trial, or of a command that has changed since, must not stand in the manual. The
-   * eventful run may stand there with more rounds than {@code bench all} has time for.
-   */
+  /** Figures of a trial, or of a command that has changed since, must not stand in the manual. */
   @ParameterizedTest
-  @EnumSource(value = Section.class, names = "EVENTFUL", mode = EnumSource.Mode.EXCLUDE)
+  @EnumSource(Section.class)
   void theManualShowsTheFiguresOfASectionsOwnCommand(Section section) throws IOException {
     assertThat(Files.readString(Path.of("../../docs/benchmarks.md")).replace("\\\n  ", ""))
         .contains(

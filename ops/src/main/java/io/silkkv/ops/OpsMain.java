@@ -57,18 +57,22 @@ public final class OpsMain {
 
   /** Runs one command and returns its exit code. */
   public static int run(Console console, String... args) {
-    // Scripts call kv in loops, and the models of the other commands cost CPU at every start.
-    CommandLine commands =
-        args.length > 0 && args[0].equals("kv")
-            ? configure(
-                new CommandLine(new OpsMain()).addSubcommand(KvCommand.commandLine(console)),
-                console)
-            : commandLine(console);
     if (args.length == 0) {
-      commands.usage(console.err());
+      commandLine(console).usage(console.err());
       return ExitCode.BAD_INPUT;
     }
+    // These two must start quickly, and building the models of all commands costs CPU.
+    CommandLine commands =
+        switch (args[0]) {
+          case "kv" -> only(KvCommand.commandLine(console), console);
+          case "up" -> only(new CommandLine(new UpCommand(console)), console);
+          default -> commandLine(console);
+        };
     return commands.execute(args);
+  }
+
+  private static CommandLine only(CommandLine command, Console console) {
+    return configure(new CommandLine(new OpsMain()).addSubcommand(command), console);
   }
 
   /** All commands of this installation. */

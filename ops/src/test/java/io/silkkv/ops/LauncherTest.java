@@ -323,6 +323,7 @@ class LauncherTest {
     write("dist/lib/a.jar", "old");
     Path archive = Files.writeString(archives("17").get(1), "classes");
     assertThat(run(script, jdk, "kv").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
+    assertThat(run(script, jdk, "up").out().lines()).contains("-XX:SharedArchiveFile=" + archive);
     write("dist/lib/a.jar", "upgraded");
     assertThat(run(script, jdk, "status").out()).doesNotContain("SharedArchiveFile");
   }

@@ -35,18 +35,31 @@ final class CapacitySearch {
     double high = closedRate * HIGHEST;
     for (int i = 0; i < BISECTIONS; i++) {
       double middle = Math.sqrt(low * high);
-      if (brief.holds(middle)) {
+      if (holdsInOneOfTwoRuns(brief, middle)) {
         low = middle;
       } else {
         high = middle;
       }
     }
     for (int i = 0; i < CONFIRMATIONS; i++) {
-      if (whole.holds(low)) {
+      if (holdsInOneOfTwoRuns(whole, low)) {
         return low;
       }
       low *= RETREAT;
     }
     return 0;
+  }
+
+  /**
+   * The search never returns to a rate that failed, so one stall of the machine must not decide.
+   */
+  private static boolean holdsInOneOfTwoRuns(Trial trial, double rate)
+      throws IOException, InterruptedException {
+    for (int run = 0; run < 2; run++) {
+      if (trial.holds(rate)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,15 @@ class CapacitySearchTest {
   void findsTheLimitToATenth(double limit) throws Exception {
     assertThat(CapacitySearch.find(1000, rate -> rate <= limit, rate -> rate <= limit))
         .isBetween(0.9 * limit, limit);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8})
+  void oneStallDoesNotLowerTheResult(int stalledRun) throws Exception {
+    AtomicInteger runs = new AtomicInteger();
+    CapacitySearch.Trial trial = rate -> runs.incrementAndGet() != stalledRun && rate <= 800;
+
+    assertThat(CapacitySearch.find(1000, trial, trial)).isBetween(720.0, 800.0);
   }
 
   @Test

@@ -66,7 +66,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
     this.group = group;
     this.name = "shard " + store.shardId();
     this.reads = new FollowerReads(this::appliedIndex, READ_WAIT, means.nanoTime());
-    this.time = new Timekeeper(store.clock(), new StampLog(), means);
+    this.time = new Timekeeper(store.clock(), new StampLog(), means, store::mayShowExpiredKeys);
     store.tellApplied(reads::applied);
   }
 
@@ -256,6 +256,16 @@ public final class ShardReplica implements Replica, AutoCloseable {
   @Override
   public long clockMillis() {
     return store.clock().millis();
+  }
+
+  @Override
+  public boolean isOverdue(long expiresAt, long arrivalNanos) {
+    return time.holdsReadOf(expiresAt, arrivalNanos) && leads();
+  }
+
+  @Override
+  public void logTime(Runnable logged) {
+    time.catchUp(logged);
   }
 
   /** This shard's part of the entries that were written here since the start, and applied. */

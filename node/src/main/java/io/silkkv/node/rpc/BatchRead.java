@@ -2,7 +2,6 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.engine.api.VersionedValue;
-import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.GetResponse;
 import java.util.ArrayList;
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BatchRead {
   private final PendingCall call;
-  private final Replica replica;
+  private final ReadSite site;
   private final AtomicLong replyBytes;
   private final List<ByteString> keys;
   private final @Nullable GetResponse[] values;
@@ -30,9 +29,9 @@ final class BatchRead {
   /**
    * @param replyBytes of the values so far, shared by the parts of one batch get
    */
-  BatchRead(PendingCall call, Replica replica, AtomicLong replyBytes) {
+  BatchRead(PendingCall call, ReadSite site, AtomicLong replyBytes) {
     this.call = call;
-    this.replica = replica;
+    this.site = site;
     this.replyBytes = replyBytes;
     this.keys = call.call().getBatchGet().getKeysList();
     this.values = new GetResponse[keys.size()];
@@ -45,7 +44,7 @@ final class BatchRead {
    */
   void probe(long mostBytes) {
     for (; probed < values.length && bytes < mostBytes; probed++) {
-      GetResponse found = GetPath.probe(replica, keys.get(probed));
+      GetResponse found = GetPath.probe(call, site, keys.get(probed));
       if (found == null) {
         missing.add(probed);
       } else if (found.getFound()) {
@@ -69,11 +68,11 @@ final class BatchRead {
       missing.add(probed++);
     }
     List<@Nullable VersionedValue> found =
-        replica
+        site.replica()
             .engine()
             .getAll(missing.stream().map(i -> Bytes.slice(keys.get(i))).toList(), this::count);
     for (int i = 0; i < found.size(); i++) {
-      values[missing.get(i)] = GetPath.response(replica, found.get(i));
+      values[missing.get(i)] = GetPath.response(call, site, found.get(i));
     }
   }
 

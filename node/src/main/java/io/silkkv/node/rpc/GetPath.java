@@ -88,9 +88,9 @@ final class GetPath {
   private void get(PendingCall call, ReadSite site, ByteString key) {
     refuseIfFutile(call);
     Replica replica = site.replica();
-    GetResponse inMemory = options.separation() ? probe(replica, key) : null;
+    GetResponse inMemory = options.separation() ? probe(call, site, key) : null;
     if (inMemory == null) {
-      queue(call, replica, () -> answer(call, site, key, read(call, replica, key)));
+      queue(call, replica, () -> answer(call, site, key, read(call, site, key)));
       return;
     }
     int bytes = inMemory.getValue().size();
@@ -190,7 +190,7 @@ final class GetPath {
   /** All keys of the call lie in one shard. */
   private void batchGetInShard(PendingCall call, Shard shard, AtomicLong replyBytes) {
     reads.whenReadable(
-        call, shard, site -> batchGet(call, site, new BatchRead(call, site.replica(), replyBytes)));
+        call, shard, site -> batchGet(call, site, new BatchRead(call, site, replyBytes)));
   }
 
   private void batchGet(PendingCall call, ReadSite site, BatchRead batch) {
@@ -258,21 +258,21 @@ final class GetPath {
   }
 
   /** What memory says; null when files must be asked. */
-  static @Nullable GetResponse probe(Replica replica, ByteString key) {
-    Probe probe = replica.engine().probe(Bytes.slice(key));
+  static @Nullable GetResponse probe(PendingCall call, ReadSite site, ByteString key) {
+    Probe probe = site.replica().engine().probe(Bytes.slice(key));
     if (probe instanceof Probe.Found found) {
-      return response(replica, found.value());
+      return response(call, site, found.value());
     }
     return probe instanceof Probe.Absent ? ABSENT : null;
   }
 
-  private static GetResponse read(PendingCall call, Replica replica, ByteString key) {
-    GetResponse response = response(replica, replica.engine().get(Bytes.slice(key)));
+  private static GetResponse read(PendingCall call, ReadSite site, ByteString key) {
+    GetResponse response = response(call, site, site.replica().engine().get(Bytes.slice(key)));
     call.reserveValues(Footprint.ofValue(response.getValue().size()));
     return response;
   }
 
-  static GetResponse response(Replica replica, @Nullable VersionedValue value) {
+  static GetResponse response(PendingCall call, ReadSite site, @Nullable VersionedValue value) {
     if (value == null) {
       return ABSENT;
     }
@@ -280,7 +280,7 @@ final class GetPath {
         .setFound(true)
         .setValue(Bytes.byteString(value.value()))
         .setVersion(value.version())
-        .setMillisLeft(replica.millisLeft(value.expiresAt()))
+        .setMillisLeft(site.millisLeft(call, value.expiresAt()))
         .build();
   }
 }

@@ -150,6 +150,8 @@ final class PageRead implements AutoCloseable {
   }
 
   private void add() {
+    // Asked for a count too, because it stops the read at an overdue key.
+    long left = millisLeft.applyAsLong(cursor.expiresAt());
     keys++;
     if (request.getCount()) {
       page.setCount(keys);
@@ -160,7 +162,7 @@ final class PageRead implements AutoCloseable {
         Entry.newBuilder()
             .setKey(Bytes.copy(cursor.key()))
             .setVersion(cursor.version())
-            .setMillisLeft(millisLeft.applyAsLong(cursor.expiresAt()));
+            .setMillisLeft(left);
     bytes += cursor.key().length();
     if (!request.getKeysOnly()) {
       entry.setValue(Bytes.copy(cursor.value()));

@@ -19,6 +19,18 @@ record ReadSite(Replica replica, @Nullable Duration maxAge, long lapsedAt) {
     this(replica, maxAge, replica.locks().lapsedAt());
   }
 
+  /**
+   * {@link Replica#millisLeft} of a key that a call has found.
+   *
+   * @throws OverdueKeyException if the call is linearizable, and came after the key's end
+   */
+  long millisLeft(PendingCall call, long expiresAt) {
+    if (expiresAt != 0 && maxAge == null && replica.isOverdue(expiresAt, call.arrivalNanos())) {
+      throw new OverdueKeyException(replica);
+    }
+    return replica.millisLeft(expiresAt);
+  }
+
   /** Whether a key that was read before this call belongs to another shard, or may be locked. */
   boolean lost(ByteString key) {
     Slice end = replica.end();

@@ -131,6 +131,8 @@ final class ReadWork {
       return work.get();
     } catch (CallRefusedException e) {
       call.fail(e.error());
+    } catch (OverdueKeyException e) {
+      locator.awaitTime(call, e.leader());
     } catch (CorruptionException e) {
       LOG.error("Shard {}: a read met damaged data", shardId, e);
       health.corrupt(shardId, e);

@@ -17,6 +17,7 @@ import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.StreamReply;
 import java.util.concurrent.Semaphore;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -257,7 +258,10 @@ final class ScanPath {
     @Nullable PageRead begin() {
       PageRead read =
           pages.begin(
-              site.replica().engine(), site.replica()::millisLeft, call.call().getScan(), shard);
+              site.replica().engine(),
+              expiresAt -> site.millisLeft(call, expiresAt),
+              call.call().getScan(),
+              shard);
       return mayShow(call, site, shard) ? read : refuse(read);
     }
 
@@ -303,14 +307,10 @@ final class ScanPath {
       this.keep = keep;
     }
 
-    final PageRead begin(Pinned taken) {
+    final PageRead begin(Pinned taken, LongUnaryOperator millisLeft) {
       pin = taken;
       return pages.begin(
-          taken.view(),
-          this::leave,
-          taken.replica()::millisLeft,
-          call.call().getScan(),
-          taken.shard());
+          taken.view(), this::leave, millisLeft, call.call().getScan(), taken.shard());
     }
 
     private void leave() {
@@ -382,7 +382,7 @@ final class ScanPath {
                 "this node has as many pinned views as it may have; scan later, or without one"));
         return null;
       }
-      PageRead read = begin(pin);
+      PageRead read = begin(pin, expiresAt -> site.millisLeft(call, expiresAt));
       return mayShow(call, site, shard) ? read : refuse(read);
     }
   }
@@ -406,7 +406,8 @@ final class ScanPath {
     @Override
     PageRead begin() {
       begun = true;
-      return begin(taken);
+      // No key expires within a snapshot.
+      return begin(taken, taken.replica()::millisLeft);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
 import io.silkkv.raftsm.ProposalException;
+import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -133,6 +134,12 @@ final class ShardLocator {
     } else {
       retries.retry(call, refusal);
     }
+  }
+
+  /** Retries a read once its shard has logged the present time. */
+  void awaitTime(PendingCall call, Replica leader) {
+    leader.logTime(retries::wake);
+    retries.retry(call, Failures.expiryNotLogged(leader.shardId()));
   }
 
   /** Fails or retries a call that its replica refused. */

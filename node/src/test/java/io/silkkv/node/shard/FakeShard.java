@@ -192,6 +192,16 @@ public final class FakeShard {
     }
 
     @Override
+    public boolean isOverdue(long expiresAt, long arrivalNanos) {
+      return false;
+    }
+
+    @Override
+    public void logTime(Runnable logged) {
+      logged.run();
+    }
+
+    @Override
     public long appliedIndex() {
       return applied.getOrDefault(peerId, leadersIndex);
     }

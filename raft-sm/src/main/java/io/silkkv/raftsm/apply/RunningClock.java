@@ -60,6 +60,11 @@ public final class RunningClock {
     return own.millisAt(nanoTime.getAsLong());
   }
 
+  /** The shard's time at a recent reading of the monotonic clock. */
+  public long millisAt(long nanos) {
+    return own.millisAt(nanos);
+  }
+
   /** For a command that this replica proposes now. */
   public synchronized TimeStamp stamp() {
     Run run = own;

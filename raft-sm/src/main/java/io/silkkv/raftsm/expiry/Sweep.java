@@ -70,6 +70,9 @@ public final class Sweep {
   /** The stored keys that the last step met. */
   private volatile int sweptKeys;
 
+  /** The time of the last step. Keys that expired before it may be missing from {@link #keys}. */
+  private volatile long steppedAt;
+
   /** Whether the scan must reach its end, because memory lacks keys. Confined to the steps. */
   private boolean learning = true;
 
@@ -116,11 +119,18 @@ public final class Sweep {
     return scanFrom != null || keys.earliest() < now;
   }
 
+  /** False only if no stored key has expired between two times. */
+  public boolean mayHaveExpired(long since, long now) {
+    // In this order, because a step notes its time before it takes a key.
+    return hasWork(now) || steppedAt > since;
+  }
+
   /**
    * Reads a little, and returns deletes of keys that have expired. Call {@link #applied} or {@link
    * #retry} before the next step. After an exception keys may be missed: begin another sweep.
    */
   public List<Update> step(long now) {
+    steppedAt = now;
     Search search = new Search(now);
     search.lookUpDueKeys();
     planScan(now);

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.expiry;
 
+import io.silkkv.engine.api.VersionedValue;
 import io.silkkv.raftsm.apply.RunningClock;
 import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.command.Command;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe; nothing here waits.
  */
 public final class Timekeeper {
-  /** So late a key is hidden at most when the sweep is behind. */
+  /** So late a follower hides a key at most when the sweep is behind. */
   private static final long STAMP_MILLIS = 1_000;
 
   /** A logged clock that is so far behind has not been moved for lack of a leader. */
@@ -43,6 +44,7 @@ public final class Timekeeper {
   private final RunningClock clock;
   private final Log log;
   private final Means means;
+  private final BooleanSupplier mayShowExpiredKeys;
 
   /** Held from the making of a stamp of its own until the outcome. */
   private final AtomicBoolean stamping = new AtomicBoolean();
@@ -72,10 +74,14 @@ public final class Timekeeper {
     CompletableFuture<?> propose(Command stamp);
   }
 
-  public Timekeeper(RunningClock clock, Log log, Means means) {
+  /**
+   * @param mayShowExpiredKeys false only if no key has expired since the last stamp
+   */
+  public Timekeeper(RunningClock clock, Log log, Means means, BooleanSupplier mayShowExpiredKeys) {
     this.clock = clock;
     this.log = log;
     this.means = means;
+    this.mayShowExpiredKeys = mayShowExpiredKeys;
   }
 
   /** Whether a read might find keys that expired while the shard was out of service. */
@@ -83,11 +89,18 @@ public final class Timekeeper {
     return isBehind() && grace > 0;
   }
 
+  /**
+   * Whether a read that began at a time of the nano clock must wait for a stamp that hides a key.
+   */
+  public boolean holdsReadOf(long expiresAt, long beganNanos) {
+    return VersionedValue.isOver(expiresAt, clock.millisAt(beganNanos)) && grace > 0;
+  }
+
   /** A command with the stamp that it needs; null when it must wait for {@link #catchUp}. */
   public @Nullable Command timed(Command command) {
     if (!command.needsTime()
         && command.time() == null
-        && !(command.dependsOnTime() && isBehind())) {
+        && !(command.dependsOnTime() && (mayShowExpiredKeys.getAsBoolean() || isBehind()))) {
       return command;
     }
     TimeStamp stamp = stamp();
@@ -110,7 +123,7 @@ public final class Timekeeper {
       catchUp();
     } else if (!logged.origins().isEmpty()) {
       // Without origins the shard needs no stamps, and no call ever waits for one.
-      propose(() -> clock.stampRightAfter(logged).with(WallOrigins.NONE));
+      propose(() -> clock.stampRightAfter(logged).with(WallOrigins.NONE), () -> {});
     }
     if (!log.leaseHeld()) {
       grace = grace == 0 ? 0 : FIRST_GRACE_TICKS;
@@ -139,6 +152,15 @@ public final class Timekeeper {
 
   /** Logs the present time, unless that is under way or waits for witnesses. */
   public void catchUp() {
+    catchUp(() -> {});
+  }
+
+  /**
+   * The same with a callback.
+   *
+   * @param logged runs on the applying thread, and only if this call has logged a stamp
+   */
+  public void catchUp(Runnable logged) {
     propose(
         () -> {
           TimeStamp stamp = stamp();
@@ -146,7 +168,8 @@ public final class Timekeeper {
             return stamp;
           }
           return countDowntime() ? stamp() : null;
-        });
+        },
+        logged);
   }
 
   /** False while it waits for witnesses. */
@@ -173,7 +196,7 @@ public final class Timekeeper {
     return new Witnesses(means.walls(), log.voters(), logged.origins());
   }
 
-  private void propose(Supplier<@Nullable TimeStamp> next) {
+  private void propose(Supplier<@Nullable TimeStamp> next, Runnable logged) {
     if (!log.leaderReady() || !stamping.compareAndSet(false, true)) {
       return;
     }
@@ -184,6 +207,7 @@ public final class Timekeeper {
     }
     var unused =
         log.propose(Command.updating(null, List.of(), List.of()).at(stamp))
-            .whenComplete((result, failure) -> stamping.set(false));
+            .whenComplete((result, failure) -> stamping.set(false))
+            .thenRun(logged);
   }
 }

@@ -92,6 +92,21 @@ public interface Replica {
   }
 
   /**
+   * Whether this replica leads, and a key that readers still see had expired when a call arrived.
+   * Only a later time in the log hides the key; see {@link #logTime}.
+   *
+   * @param arrivalNanos by the platform's monotonic clock
+   */
+  boolean isOverdue(long expiresAt, long arrivalNanos);
+
+  /**
+   * Logs the shard's present time, unless that is under way. Returns at once.
+   *
+   * @param logged runs on the applying thread, and only if this call has logged the time
+   */
+  void logTime(Runnable logged);
+
+  /**
    * The first key that the shard has given to another one; null when it never did. To be asked
    * after a read of {@link #engine()}: what was found from here on counts for nothing.
    */

@@ -14,6 +14,7 @@ import io.silkkv.engine.io.FileSystem;
 import io.silkkv.raftsm.apply.CommandApplier;
 import io.silkkv.raftsm.apply.IngestApplier;
 import io.silkkv.raftsm.apply.RunningClock;
+import io.silkkv.raftsm.apply.ShardClock;
 import io.silkkv.raftsm.apply.ShardState;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -861,6 +862,17 @@ public final class ReplicaStore implements AutoCloseable {
   public boolean expiryAdmits(Command command) {
     Sweep now = sweep;
     return now == null || now.admits(command) || damage() != null;
+  }
+
+  /** False only if no key has expired since the last stamp. For the leader; reads no file. */
+  public boolean mayShowExpiredKeys() {
+    ShardClock logged = clock.logged();
+    Sweep now = sweep;
+    // The sweep learns of a transaction's TTLs only at the commit.
+    return logged.inUse()
+        && (now == null
+            || !locks().isEmpty()
+            || now.mayHaveExpired(logged.millis(), clock.millis()));
   }
 
   private void passOnWritten(CommandApplier applier) {

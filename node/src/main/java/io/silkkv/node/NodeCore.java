@@ -504,7 +504,7 @@ public final class NodeCore implements AutoCloseable {
     Optional.ofNullable(members).ifPresent(MemberTasks::close);
     resources.freeFlushes();
     try {
-      new GracefulShutdown(nodeId, replicas, maps, data::warm, loop)
+      new GracefulShutdown(nodeId, replicas, maps, peers, data::warm, loop)
           .run(config.get(Setting.NODE_SHUTDOWN_MILLIS), data::beginShutdown);
     } catch (RuntimeException e) {
       // After a fault, groups close by themselves meanwhile.

@@ -1,14 +1,19 @@
 package io.silkkv.node.control;
 
+import io.silkkv.node.cluster.StatusSource;
+import io.silkkv.node.health.Successors;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.replica.Group;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.ReplicaRef;
+import io.silkkv.v1.NodeStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
@@ -35,6 +40,7 @@ public final class GracefulShutdown {
   private final String nodeId;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
+  private final StatusSource peers;
   private final Warmer warmer;
   private final ControlLoop loop;
   private final LongSupplier nanoTime;
@@ -48,11 +54,13 @@ public final class GracefulShutdown {
       String nodeId,
       ReplicaDirectory replicas,
       ShardMapHolder maps,
+      StatusSource peers,
       Warmer warmer,
       ControlLoop loop) {
     this.nodeId = nodeId;
     this.replicas = replicas;
     this.maps = maps;
+    this.peers = peers;
     this.warmer = warmer;
     this.loop = loop;
     this.nanoTime = loop.nanoTime();
@@ -88,12 +96,13 @@ public final class GracefulShutdown {
   private void moveLeaders(long limitNanos) {
     long end = nanoTime.getAsLong() + limitNanos;
     List<Group> led = replicas.groups().stream().filter(Group::leads).toList();
+    List<NodeStatus> statuses = askSuccessors(led, Math.min(TURN_NANOS, limitNanos / 4));
     List<CompletableFuture<?>> transfers = new ArrayList<>();
     for (Group group : led) {
       var planned = maps.map().group(group.number());
       if (group.leads() && planned != null) {
         long turn = Math.min(TURN_NANOS, limitNanos / 2 / led.size());
-        List<String> successors = group.successors();
+        List<String> successors = Successors.bestFirst(group.successors(), statuses);
         if (!successors.isEmpty()) {
           awaitTurn(
               warmer.warm(group.number(), successors.get(0), Duration.ofNanos(turn / 2)), turn / 2);
@@ -107,6 +116,19 @@ public final class GracefulShutdown {
     await("moving leaders away", transfers, end - nanoTime.getAsLong());
   }
 
+  /** What the nodes that could take over say within the time given. */
+  private List<NodeStatus> askSuccessors(List<Group> led, long nanos) {
+    Set<String> peerIds =
+        led.stream().flatMap(group -> group.successors().stream()).collect(Collectors.toSet());
+    List<CompletableFuture<Optional<NodeStatus>>> answers =
+        maps.map().nodes().stream()
+            .filter(node -> peerIds.contains(node.peerId()))
+            .map(peers::status)
+            .toList();
+    awaitTurn(CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)), nanos);
+    return answers.stream().flatMap(answer -> answer.getNow(Optional.empty()).stream()).toList();
+  }
+
   private void awaitTurn(CompletableFuture<Void> step, long nanos) {
     try {
       loop.platform().await(step, Duration.ofNanos(nanos));
@@ -117,7 +139,7 @@ public final class GracefulShutdown {
     }
   }
 
-  /** To one that answers and has most of the log; to the next when that one fails. */
+  /** To the first; to the next when that one fails. */
   private static CompletableFuture<Void> toBest(Group group, List<String> successors) {
     CompletableFuture<Void> done = CompletableFuture.failedFuture(new IllegalStateException());
     for (String successor : successors) {

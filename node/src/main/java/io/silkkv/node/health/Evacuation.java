@@ -8,7 +8,6 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.HealthStatus;
 import io.silkkv.v1.NodeStatus;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,15 +64,11 @@ public final class Evacuation {
 
   /** Whether a node with this verdict may have leads to give away. */
   public static boolean isDue(HealthStatus health) {
-    return isUnfit(health) || health.getCutOffFromCount() > 0;
-  }
-
-  private static boolean isUnfit(HealthStatus health) {
-    return health.getOutlier() || !health.getSlow().isEmpty();
+    return Verdicts.isUnfit(health) || health.getCutOffFromCount() > 0;
   }
 
   private static boolean suits(HealthStatus health, List<ReplicaRef> members) {
-    return !isUnfit(health)
+    return !Verdicts.isUnfit(health)
         && members.stream().map(ReplicaRef::nodeId).noneMatch(health.getCutOffFromList()::contains);
   }
 
@@ -129,18 +124,17 @@ public final class Evacuation {
             .filter(node -> !node.draining())
             .map(peers::status)
             .toList();
-    Comparator<NodeStatus> bestFirst =
-        Comparator.comparing((NodeStatus node) -> node.getHealth().getProbation())
-            .thenComparingInt(node -> successors.indexOf(node.getPeerId()));
     return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
         .thenApply(
-            all ->
-                answers.stream()
-                    .flatMap(answer -> answer.join().stream())
-                    .filter(node -> node.getReady() && !node.getDisk().getSlow())
-                    .filter(node -> suits(node.getHealth(), members))
-                    .sorted(bestFirst)
-                    .map(NodeStatus::getPeerId)
-                    .toList());
+            all -> {
+              List<NodeStatus> better =
+                  answers.stream()
+                      .flatMap(answer -> answer.join().stream())
+                      .filter(node -> Successors.isFit(node) && suits(node.getHealth(), members))
+                      .toList();
+              List<String> peerIds = better.stream().map(NodeStatus::getPeerId).toList();
+              return Successors.bestFirst(
+                  successors.stream().filter(peerIds::contains).toList(), better);
+            });
   }
 }

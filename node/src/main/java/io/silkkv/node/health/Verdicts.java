@@ -1,5 +1,6 @@
 package io.silkkv.node.health;
 
+import io.silkkv.v1.HealthStatus;
 import io.silkkv.v1.NodeStatus;
 import java.util.List;
 
@@ -14,6 +15,11 @@ public final class Verdicts {
   public static final List<String> REASONS = List.of("cpu", DISK, NETWORK);
 
   private Verdicts() {}
+
+  /** Whether a node with this verdict should lead nothing. */
+  static boolean isUnfit(HealthStatus health) {
+    return health.getOutlier() || !health.getSlow().isEmpty();
+  }
 
   /**
    * Whether its disk or CPU is slow, so that it should get no more work. A slow network does not

@@ -3,6 +3,7 @@ package io.silkkv.node.member;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.silkkv.node.cluster.Peers;
+import io.silkkv.node.health.Successors;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.GroupMembers;
@@ -152,8 +153,8 @@ public final class GroupChanger {
                   || (removal && !canSpare(group, map, planned, snapshot))) {
                 return done();
               }
-              return step(
-                  group, map, planned, removal ? null : newcomer(group, map, planned, snapshot));
+              String newcomer = removal ? null : newcomer(group, map, planned, snapshot);
+              return step(group, map, planned, newcomer, snapshot);
             });
   }
 
@@ -200,7 +201,11 @@ public final class GroupChanger {
   }
 
   private CompletableFuture<Void> step(
-      Group group, ShardMap map, Replicated planned, @Nullable String newcomer) {
+      Group group,
+      ShardMap map,
+      Replicated planned,
+      @Nullable String newcomer,
+      StatusSnapshot snapshot) {
     Set<String> now = group.members().voters();
     Set<String> wanted = planned.wanted();
     if (newcomer == null && !now.containsAll(wanted)) {
@@ -215,7 +220,8 @@ public final class GroupChanger {
     }
     if (!next.contains(peerId)) {
       // The next leader removes this one.
-      return group.transferLeadership(successors.get(0));
+      return group.transferLeadership(
+          Successors.bestFirst(successors, snapshot.statuses().values()).get(0));
     }
     List<PeerSpec> voters =
         planned.replicas().stream()

@@ -2,6 +2,7 @@ package io.silkkv.node.placement;
 
 import io.silkkv.node.config.ClusterSettings;
 import io.silkkv.node.config.Setting;
+import io.silkkv.node.health.Successors;
 import io.silkkv.node.health.Verdicts;
 import io.silkkv.router.Feature;
 import io.silkkv.router.NodeInfo;
@@ -209,6 +210,7 @@ public final class Placer {
                     seen.recovering.contains(nodeId)
                         || status.getHealth().getProbation()
                         || status.getDisk().getSlow(),
+                    Successors.isCold(status),
                     status.getDisk().getTotalBytes() == 0
                         ? Long.MAX_VALUE
                         : Math.max(

@@ -2,6 +2,8 @@ package io.silkkv.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.cluster.StatusSource;
+import io.silkkv.node.member.FakePeers;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
@@ -22,15 +24,46 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class GracefulShutdownTest {
   private static GracefulShutdown shutdown(FakeReplicas replicas) {
-    ShardMap map =
-        ShardMap.initial(
-            UUID.randomUUID(), List.of(new NodeInfo("n1", "h:1", "h:2", "h:3")), List.of());
+    return shutdown(replicas, new FakePeers());
+  }
+
+  private static GracefulShutdown shutdown(FakeReplicas replicas, StatusSource peers) {
+    ShardMap map = ShardMap.initial(new UUID(1, 0), List.of(node(1), node(2), node(3)), List.of());
     return new GracefulShutdown(
         "n1",
         replicas,
         new ShardMapHolder(map, false),
+        peers,
         (group, peer, limit) -> CompletableFuture.completedFuture(null),
         new ControlLoop(Platform.system(System::nanoTime)));
+  }
+
+  private static NodeInfo node(int number) {
+    return new NodeInfo("n" + number, "h:" + number, "h:1" + number, "h:2" + number);
+  }
+
+  /** The peers that n1 hands its lead to, of which n2 has most of the log. */
+  private static List<String> transfers(StatusSource peers) {
+    FakeShard shard = new FakeShard(2);
+    shard.leader = "n1";
+    shard.successors = List.of("n2", "n3");
+    shutdown(new FakeReplicas().add(shard.on("n1")), peers).run(50_000, () -> {});
+    return shard.transfers;
+  }
+
+  @Test
+  void theLeadGoesToAWarmNodeUnlessThatIsDown() {
+    FakePeers peers = new FakePeers();
+    assertThat(transfers(peers)).containsExactly("n2");
+    peers.cold.add("n2");
+    assertThat(transfers(peers)).containsExactly("n3");
+    peers.down.add("n3");
+    assertThat(transfers(peers)).containsExactly("n2");
+  }
+
+  @Test
+  void successorsThatTellNoStatusHoldUpNoTransfer() {
+    assertThat(transfers(node -> new CompletableFuture<>())).containsExactly("n2");
   }
 
   @Test

@@ -128,6 +128,49 @@ class CoordinatorTest {
     assertThat(cluster.leaders.values()).contains("n3").doesNotContain("n2");
   }
 
+  private void rounds(int count) {
+    for (int i = 0; i < count; i++) {
+      round();
+    }
+  }
+
+  @Test
+  void aColdNodeGetsItsShareOfLeadsOnceItIsWarm() {
+    cluster.cold.add("n2");
+    rounds(40);
+    assertThat(cluster.leaders.values()).contains("n3").doesNotContain("n2");
+    cluster.cold.clear();
+    rounds(40);
+    assertThat(cluster.leaders.values()).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aClusterThatHasJustStartedIsBalanced() {
+    cluster.cold.addAll(List.of("n1", "n2", "n3", "n4"));
+    rounds(40);
+    assertThat(cluster.leaders.values()).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void leadsThatMustLeaveGoToAColdNodeOnlyIfNoWarmOneIsThere() {
+    cluster.cold.add("n2");
+    cluster.slow.add("n1");
+    rounds(3);
+    assertThat(cluster.leaders.values()).containsOnly("n3");
+    cluster.slow.add("n3");
+    rounds(3);
+    assertThat(cluster.leaders.values()).containsOnly("n2");
+  }
+
+  @Test
+  void aLeadStaysWhileAColdLearnerOfItsGroupCatchesUp() {
+    writer.change(map -> Membership.replace(map, 2, "n2", "n4")).join();
+    cluster.cold.add("n4");
+    cluster.slow.add("n1");
+    rounds(3);
+    assertThat(cluster.transfers).isNotEmpty().noneMatch(transfer -> transfer.startsWith("2 "));
+  }
+
   @Test
   void aNodeIsEmptiedLeadersFirst() {
     writer.change(map -> Membership.drain(map, "n1", true)).join();

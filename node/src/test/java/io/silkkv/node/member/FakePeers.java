@@ -32,6 +32,9 @@ public final class FakePeers implements Peers {
   public final Set<String> full = new TreeSet<>();
   public final Set<String> old = new TreeSet<>();
 
+  /** Nodes that have just started. */
+  public final Set<String> cold = new TreeSet<>();
+
   /** Nodes whose replicas lack a shard. */
   final Set<String> lacking = new TreeSet<>();
 
@@ -57,6 +60,7 @@ public final class FakePeers implements Peers {
         NodeStatus.newBuilder()
             .setNodeId(node.nodeId())
             .setReady(true)
+            .setUptimeMillis(cold.contains(node.nodeId()) ? 5_000 : 3_600_000)
             .setTurn(turns.getOrDefault(node.nodeId(), TurnStatus::getDefaultInstance).get())
             .setShardMapVersion(mapVersion)
             .setPeerId(node.peerId())

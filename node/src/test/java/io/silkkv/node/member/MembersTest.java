@@ -163,6 +163,16 @@ class MembersTest {
     assertThat(shard.members.voters()).containsExactlyInAnyOrder("n1", "n2", "n3");
   }
 
+  @Test
+  void aLeaderThatIsToLeavePassesOverAColdNode() {
+    shard.founded = true;
+    leadsWith("n4", "n2", "n3");
+    peers.cold.add("n4");
+    ShardMap moving = Membership.replace(map(), SHARD, "n1", "n4");
+    changer(moving, moving).tick();
+    assertThat(shard.transfers).containsExactly("n2");
+  }
+
   private static ShardMap without(ShardMap map, String nodeId) {
     ShardMap removing = Membership.remove(map, SHARD, nodeId);
     return Membership.settled(removing, SHARD, Membership.wanted(removing.byId(SHARD)));

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when {@link LeaderBalance} is followed. */
@@ -38,6 +39,7 @@ final class Leaders {
    */
   boolean evacuate() {
     Map<Long, String> leaders = leaders();
+    leaders.keySet().removeIf(this::hasLearnerCatchingUp);
     List<Move> fresh = new ArrayList<>();
     List<Move> refused = new ArrayList<>();
     Move move = nextToLeave(leaders);
@@ -54,12 +56,13 @@ final class Leaders {
     return !moves.isEmpty();
   }
 
-  /** To a node that is recovering only if no other can take it. */
+  /** To a node that is cold or recovering only if no other can take it. */
   private @Nullable Move nextToLeave(Map<Long, String> leaders) {
-    Set<String> fit = round.nodes.saying(node -> node.ready() && !node.recovering());
-    Set<String> ready = round.nodes.saying(NodeFigures::ready);
-    for (Set<String> able : fit.equals(ready) ? List.of(fit) : List.of(fit, ready)) {
-      Move move = LeaderBalance.next(round.map(), leaders, able, slow);
+    Predicate<NodeFigures> ready = NodeFigures::ready;
+    Predicate<NodeFigures> warm = ready.and(node -> !node.cold());
+    Predicate<NodeFigures> rested = ready.and(node -> !node.recovering());
+    for (Predicate<NodeFigures> able : List.of(warm.and(rested), warm, rested, ready)) {
+      Move move = LeaderBalance.next(round.map(), leaders, round.nodes.saying(able), slow);
       if (move != null && mustLeave(move.fromNode())) {
         return move;
       }
@@ -84,7 +87,7 @@ final class Leaders {
     able.removeIf(node -> round.layout.copiesTo(node) > 0);
     List<Long> moved = new ArrayList<>();
     while (moved.size() < Math.max(1, able.size() / NODES_PER_MOVE)) {
-      Move move = LeaderBalance.next(round.map(), leaders, able, slow);
+      Move move = nextToSpread(leaders, able);
       if (move == null || moved.contains(move.shardId())) {
         return;
       }
@@ -92,6 +95,27 @@ final class Leaders {
       leaders.put(move.shardId(), move.toNode());
       moved.add(move.shardId());
     }
+  }
+
+  /** A cold node gets leads only from another cold one, as in a cluster that has just started. */
+  private @Nullable Move nextToSpread(Map<Long, String> leaders, Set<String> able) {
+    Set<String> cold = round.nodes.saying(NodeFigures::cold);
+    Set<String> takers = new HashSet<>(able);
+    takers.removeAll(cold);
+    Move toWarm = LeaderBalance.next(round.map(), leaders, takers, slow);
+    if (toWarm != null || cold.isEmpty()) {
+      return toWarm;
+    }
+    Map<Long, String> coldLeaders = new HashMap<>(leaders);
+    coldLeaders.values().retainAll(cold);
+    cold.retainAll(able);
+    return LeaderBalance.next(round.map(), coldLeaders, cold, slow);
+  }
+
+  /** Raft refuses a transfer meanwhile, whether or not the learner's node may get leads. */
+  private boolean hasLearnerCatchingUp(long shardId) {
+    return Objects.requireNonNull(round.map().byId(shardId)).learners().stream()
+        .anyMatch(learner -> round.nodes.says(learner.nodeId(), NodeFigures::ready));
   }
 
   private boolean mustLeave(String nodeId) {

@@ -11,6 +11,7 @@ package io.silkkv.router.placement;
  * @param slow whether it is too slow to lead
  * @param recovering whether it is catching up on compactions or was slow lately, and should get no
  *     lead for now
+ * @param cold whether it has just started, and should get no lead that a warm node can have
  * @param freeBytes {@link Long#MAX_VALUE} when unknown
  */
 public record NodeFigures(
@@ -21,4 +22,5 @@ public record NodeFigures(
     boolean full,
     boolean slow,
     boolean recovering,
+    boolean cold,
     long freeBytes) {}

@@ -260,6 +260,7 @@ final class SimulatedCluster {
                 free <= 0,
                 slow.contains(id),
                 false,
+                false,
                 Math.max(0, free)));
       }
     }

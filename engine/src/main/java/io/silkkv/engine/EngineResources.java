@@ -46,11 +46,16 @@ public final class EngineResources implements AutoCloseable {
   /** A written memtable holds one or two slabs at least, and a node may have a thousand. */
   private static final int SLAB_BYTES = 32 << 10;
 
+  /** The part of the heap that range tombstones may take. */
+  private static final int RANGES_ONE_IN = 8;
+
   private final IoScheduler io;
   private final SlabPool slabs;
   private final BlockCache cache;
   private final BackgroundJobs jobs;
   private final MemoryBudget budget;
+  private final RangeBudget ranges =
+      new RangeBudget(Runtime.getRuntime().maxMemory() / RANGES_ONE_IN);
   private final TableRoom room;
   private final InstantSource wallClock;
   private final LongSupplier nanoTime;
@@ -145,6 +150,7 @@ public final class EngineResources implements AutoCloseable {
     this.budget = new MemoryBudget(slabs, nanoTime);
     this.room = new TableRoom(slabs::usedBytes);
     slabs.onShortage(budget::check);
+    heartbeat.add(ranges::choose);
     io.watchMemory(() -> slabs.budgetBytes() - slabs.usedBytes());
     this.seeds = new SplittableRandom(seed);
   }
@@ -342,6 +348,21 @@ public final class EngineResources implements AutoCloseable {
     return blobsAllowed.getAsBoolean();
   }
 
+  /** Derives the budget of range tombstones from this heap, not from that of the whole JVM. */
+  public void sizeForHeap(long heapBytes) {
+    ranges.limit(heapBytes / RANGES_ONE_IN);
+  }
+
+  /** The heap that the range tombstones of all memtables and SST files take. */
+  public long rangeTombstoneBytes() {
+    return ranges.usedBytes();
+  }
+
+  /** At so many {@link #rangeTombstoneBytes}, new range deletes are refused. */
+  public long rangeTombstoneBudgetBytes() {
+    return ranges.budgetBytes();
+  }
+
   /** Memory of all memtables: the disk needs about as much room for their flushes. */
   public long unflushedBytes() {
     return slabs.usedBytes();
@@ -423,6 +444,10 @@ public final class EngineResources implements AutoCloseable {
 
   MemoryBudget budget() {
     return budget;
+  }
+
+  RangeBudget ranges() {
+    return ranges;
   }
 
   synchronized RandomGenerator newRandom() {

@@ -27,6 +27,7 @@ final class EngineWriter {
   private final PublishedState state;
   private final FlushQueue queue;
   private final MemoryBudget.Account memory;
+  private final RangeBudget.Account rangeMemory;
   private final EngineResources resources;
 
   /** Replaced by the single writer only; kept by the published state. */
@@ -49,7 +50,9 @@ final class EngineWriter {
       PublishedState state,
       FlushQueue queue,
       EngineResources resources,
+      RangeBudget.Account rangeMemory,
       Runnable flushWanted) {
+    this.rangeMemory = rangeMemory;
     this.resources = resources;
     this.active = first;
     this.memtables = memtables;
@@ -74,9 +77,10 @@ final class EngineWriter {
       mutation.accept(
           put -> memtable.add(put, at),
           delete -> memtable.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
-          range -> ranges.add(new RangeDeletion(range.start().copy(), range.end().copy(), at)));
+          range -> ranges.add(new RangeDeletion(range.start(), range.end(), at)));
     }
     if (!ranges.isEmpty()) {
+      rangeMemory.awaitRoom();
       memtable.addRanges(ranges);
     }
     writtenBytes.setRelease(writtenBytes.getPlain() + memtable.sizeBytes() - before);
@@ -85,7 +89,7 @@ final class EngineWriter {
       memory.wrote();
     }
     if (!ranges.isEmpty()) {
-      memory.wroteRanges(memtable.rangeWeight());
+      rangeMemory.wrote();
     }
   }
 

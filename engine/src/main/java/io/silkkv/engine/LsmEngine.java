@@ -83,6 +83,7 @@ public final class LsmEngine implements StorageEngine {
   private final Upkeep upkeep;
   private final Runnable heartbeat;
   private final EngineWriter writer;
+  private final RangeBudget.Account rangeMemory;
   private final WriteStalls stalls;
   private final Backpressure backpressure = new Backpressure();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -133,9 +134,8 @@ public final class LsmEngine implements StorageEngine {
     this.state =
         new PublishedState(
             name, first, versions.durable().version(), flushed(), keyVersions, sources);
-    this.writer =
-        new EngineWriter(
-            first, this::newMemTable, state, flushQueue, resources, notices::flushWanted);
+    this.rangeMemory = resources.ranges().account(state::rangeBytes, this::isPurging);
+    this.writer = newWriter(first);
     this.io = resources.newEngineIo(this::load);
     this.compactions =
         new CompactionScheduler(
@@ -150,6 +150,7 @@ public final class LsmEngine implements StorageEngine {
                 this::installCompacted,
                 this::isStopped,
                 this::fail,
+                rangeMemory::isAsked,
                 io,
                 resources.room()));
     this.flushes =
@@ -201,7 +202,9 @@ public final class LsmEngine implements StorageEngine {
   private void start() {
     writer.memory().open();
     io.open();
+    rangeMemory.open();
     compactions.requestIfDue();
+    purgeIfAsked();
     resources.heartbeat().add(heartbeat);
   }
 
@@ -215,6 +218,11 @@ public final class LsmEngine implements StorageEngine {
       obsoleteFiles.close();
       throw new VersionsLostException(name);
     }
+  }
+
+  private EngineWriter newWriter(MemTable first) {
+    return new EngineWriter(
+        first, this::newMemTable, state, flushQueue, resources, rangeMemory, notices::flushWanted);
   }
 
   private Scrubber newScrubber() {
@@ -254,6 +262,23 @@ public final class LsmEngine implements StorageEngine {
     compactions.noteWrites(writer.writtenBytes(), resources.heartbeat().writes());
     store.findLoss(versions.durable().version(), damaged);
     resumeAfterShortage();
+    purgeIfAsked();
+  }
+
+  private void purgeIfAsked() {
+    if (!rangeMemory.isAsked()) {
+      return;
+    }
+    // Not for a few: a flush every second would fill level 0 while the tables are purged.
+    if (writer.active().rangeBytes() > versions.durable().version().rangeBytes()) {
+      writer.memory().ask();
+    }
+    io.changed();
+    compactions.request();
+  }
+
+  private boolean isPurging() {
+    return compactions.isPurging();
   }
 
   private void resumeAfterShortage() {
@@ -357,6 +382,11 @@ public final class LsmEngine implements StorageEngine {
   @Override
   public boolean nearsStall() {
     return !acceptsWrites() || refusedShare() > 0;
+  }
+
+  @Override
+  public boolean acceptsRangeDeletes() {
+    return rangeMemory.accepts();
   }
 
   private double refusedShare() {
@@ -505,6 +535,7 @@ public final class LsmEngine implements StorageEngine {
   }
 
   private void flushed(LogPosition position) {
+    rangeMemory.treeChanged();
     io.changed();
     notices.flushed(position);
     if (wantsRotation()) {
@@ -517,6 +548,7 @@ public final class LsmEngine implements StorageEngine {
 
   private void installCompacted(Version next) {
     state.install(next, null, null);
+    rangeMemory.treeChanged();
     io.changed();
     stalls.note(stallCause());
   }
@@ -531,7 +563,7 @@ public final class LsmEngine implements StorageEngine {
         l0Fill(),
         deferredFill(levels),
         compactions.debtBytes(levels),
-        compactions.isTrimming());
+        compactions.isTrimming() || isPurging());
   }
 
   /**
@@ -606,6 +638,7 @@ public final class LsmEngine implements StorageEngine {
     }
     resources.heartbeat().remove(heartbeat);
     writer.memory().close();
+    rangeMemory.close();
     notices.close();
     flushQueue.fail(new EngineClosedException(name));
     io.wakeStopped();

@@ -3,10 +3,8 @@ package io.silkkv.engine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.memtable.SlabPool;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -19,8 +17,7 @@ import org.jspecify.annotations.Nullable;
  * memtables would free too little for their fsyncs. By size alone, idle ones would keep their
  * memory and leave none to a busy one. Close to a stall only size counts.
  *
- * <p>Range deletions are on the heap, and take no slab. Their weights have a budget of the same
- * size.
+ * <p>Range deletions are on the heap, and take no slab; see {@link RangeBudget}.
  *
  * <p>Thread-safe; its lock is a leaf.
  */
@@ -42,10 +39,6 @@ final class MemoryBudget {
   /** Those that were asked or have rotated, until they are seen to have flushed. */
   @GuardedBy("lock")
   private final Set<Account> flushing = new LinkedHashSet<>();
-
-  /** Sum over the accounts. */
-  @GuardedBy("lock")
-  private long allRangeWeight;
 
   /**
    * @param nanoTime a clock that never goes back, in nanoseconds
@@ -151,9 +144,6 @@ final class MemoryBudget {
     /** Size of the memtable at the last check. Confined to the engine's writer. */
     private long checkedBytes;
 
-    /** Of the memtable's range deletions. Guarded by the lock. */
-    private long rangeWeight;
-
     private Account(LongSupplier activeBytes, LongSupplier waitingBytes, Runnable wanted) {
       this.activeBytes = activeBytes;
       this.waitingBytes = waitingBytes;
@@ -178,28 +168,6 @@ final class MemoryBudget {
         checkedBytes = held;
         check();
       }
-    }
-
-    /** The range deletions of the engine's memtable have grown to a weight. */
-    void wroteRanges(long weight) {
-      Optional<Account> heaviest;
-      synchronized (lock) {
-        setRangeWeight(weight);
-        if (allRangeWeight < limitBytes) {
-          return;
-        }
-        heaviest =
-            accounts.stream()
-                .filter(each -> each.rangeWeight > 0 && each.mayBeAsked())
-                .max(Comparator.comparingLong(each -> each.rangeWeight));
-      }
-      heaviest.ifPresent(Account::ask);
-    }
-
-    @GuardedBy("lock")
-    private void setRangeWeight(long weight) {
-      allRangeWeight += weight - rangeWeight;
-      rangeWeight = weight;
     }
 
     /** Asks for a rotation if there are writes. */
@@ -229,7 +197,6 @@ final class MemoryBudget {
       checkedBytes = 0;
       synchronized (lock) {
         hasWrites = false;
-        setRangeWeight(0);
         rotationWanted = false;
         flushing.add(this);
       }
@@ -250,7 +217,6 @@ final class MemoryBudget {
     /** The engine is gone. */
     void close() {
       synchronized (lock) {
-        setRangeWeight(0);
         accounts.remove(this);
         flushing.remove(this);
       }

@@ -74,15 +74,6 @@ class EngineMemoryTest {
           new LogPosition(1, last.index() + 1, last.sequence() + 1));
     }
 
-    void deleteRanges(int count) {
-      LogPosition last = engine.applied();
-      WriteBatch batch = new WriteBatch();
-      for (int i = 0; i < count; i++) {
-        batch.deleteRange(Slice.utf8(i + "/a"), Slice.utf8(i + "/z"));
-      }
-      engine.write(batch, new LogPosition(1, last.index() + 1, last.sequence() + count));
-    }
-
     @CanIgnoreReturnValue
     CompletableFuture<LogPosition> rotate() {
       return engine.rotate(new byte[0]);
@@ -91,22 +82,6 @@ class EngineMemoryTest {
     @Override
     public void close() {
       engine.close();
-    }
-  }
-
-  @Test
-  void rangeDeletionsOfAllEnginesShareABudget() {
-    try (Owner heavy = new Owner("heavy", EngineOptions.DEFAULTS);
-        Owner light = new Owner("light", EngineOptions.DEFAULTS)) {
-      heavy.deleteRanges(12);
-      assertThat(heavy.engine.wantsRotation()).isFalse();
-
-      light.deleteRanges(5);
-      assertThat(heavy.engine.wantsRotation()).isTrue();
-
-      heavy.rotate();
-      light.deleteRanges(5);
-      assertThat(light.engine.wantsRotation()).isFalse();
     }
   }
 

@@ -57,6 +57,16 @@ public final class KvErrors {
     return retryLater(Reason.OVERLOADED, OVERLOADED_RETRY_MILLIS, message);
   }
 
+  /** The refusal of a range delete while range tombstones fill their part of the leader's heap. */
+  public static ErrorDetail tooManyRangeDeletes(long shardId) {
+    return overloaded(
+        "shard "
+            + shardId
+            + ": the tombstones of earlier range and prefix deletes fill their part of the node's"
+            + " heap until compactions drop them, which open scans and a full disk delay; retry"
+            + " later, delete single keys, or give the node more memory");
+  }
+
   /** This node is not the leader; {@code leaderNodeId} is, when it is known. */
   public static ErrorDetail notLeader(long shardId, @Nullable String leaderNodeId) {
     ErrorDetail.Builder detail =

@@ -89,6 +89,15 @@ public interface StorageEngine extends AutoCloseable {
     return acceptsWrites();
   }
 
+  /**
+   * Whether a leader should admit new range deletes: false while range tombstones fill their part
+   * of the node's heap. Advisory, but far beyond that limit a {@link #write} of one waits for
+   * compactions, a few seconds at most.
+   */
+  default boolean acceptsRangeDeletes() {
+    return true;
+  }
+
   /** Whether {@link #admitWrite} refuses any writes now. */
   default boolean nearsStall() {
     return !acceptsWrites();

@@ -150,6 +150,15 @@ public final class BlockCache {
     return identity == null ? ids.next() : ids.acquire(identity);
   }
 
+  /**
+   * What the first open reader of a {@link #sharedId} has passed here, so that all keep one copy.
+   *
+   * @param own equal for all links of the file
+   */
+  public <T> T sharedByLinks(long cacheId, Class<T> type, T own) {
+    return type.cast(ids.share(cacheId, own));
+  }
+
   /** A reader is done with a number of either kind. Returns false while others still use it. */
   @CanIgnoreReturnValue
   public boolean releaseId(long cacheId) {

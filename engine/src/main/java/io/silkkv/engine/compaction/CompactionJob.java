@@ -3,6 +3,7 @@ package io.silkkv.engine.compaction;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
@@ -66,8 +67,7 @@ final class CompactionJob {
   private final long createdSeconds;
   private final Tier tier;
   private final TableLayout layout;
-  private final RangeDeletions allRanges;
-  private final RangeDeletions keptRanges;
+  private final RangeUnion allRanges;
 
   /**
    * @param version holds all tables of the compaction
@@ -98,10 +98,7 @@ final class CompactionJob {
     this.tier = Tier.ofCompaction(compaction.shape(), compaction.level(), compaction.outputLevel());
     this.layout = place.store.layout(tier);
     this.allRanges =
-        RangeDeletions.merged(open(compaction.tables()).stream().map(TableFile::ranges).toList());
-    this.keptRanges =
-        ShadowFilter.visible(allRanges, live)
-            .filter((from, to, newer, sequence) -> needed(from, to, sequence));
+        RangeUnion.of(open(compaction.tables()).stream().map(TableFile::ranges).toList());
   }
 
   Place place() {
@@ -137,13 +134,17 @@ final class CompactionJob {
   }
 
   /** Range deletions of all inputs. */
-  RangeDeletions allRanges() {
+  RangeUnion allRanges() {
     return allRanges;
   }
 
-  /** Those that the outputs have to hold. */
-  RangeDeletions keptRanges() {
-    return keptRanges;
+  /** Those that the outputs of {@code [from, to)} have to hold. The caller holds no lock. */
+  RangeDeletions keptRanges(@Nullable Slice from, @Nullable Slice to) {
+    return allRanges.merged(
+        from,
+        to,
+        (first, behind, newer, sequence) ->
+            ShadowFilter.isVisible(newer, sequence, live) && needed(first, behind, sequence));
   }
 
   /** Whether somebody may still see what a range deletion deletes outside of this job. */

@@ -54,6 +54,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link Trim} runs on the lane of level 0 too, because the deeper lane may be paused or
  * deferred. The engine has no job on that lane meanwhile, unless it is short of disk space.
  *
+ * <p>So does a {@link RangePurge}, in turns with the lane's own jobs. Deeper jobs in its way give
+ * up.
+ *
  * <p>A job leases its room on the disk first. One that does not fit becomes a {@link Portion}, or
  * waits ({@link Shortage}).
  *
@@ -100,6 +103,17 @@ public final class CompactionScheduler {
   @GuardedBy("lock")
   private boolean drainIsNext;
 
+  /** The last job of the level 0 lane purged no range tombstones. */
+  @GuardedBy("lock")
+  private boolean purgeIsNext;
+
+  /** A purge waits for deeper jobs to give up, and no other may start meanwhile. */
+  @GuardedBy("lock")
+  private boolean purgeWaits;
+
+  /** The lane of level 0 last found nothing to do or to wait for. Written under the lock. */
+  private volatile boolean idle;
+
   /** Level 0 has stopped to wait without a job of its own: nobody else would wake the others. */
   @GuardedBy("lock")
   private boolean deeperMayGoOn;
@@ -137,6 +151,7 @@ public final class CompactionScheduler {
    * @param install publishes a version
    * @param stopped whether jobs should give up
    * @param failed takes whatever a job failed with
+   * @param purge whether range tombstones take too much heap; takes no lock
    * @param io where jobs are announced
    * @param room of the disk; never asked for an offer under the scheduler's lock
    */
@@ -145,6 +160,7 @@ public final class CompactionScheduler {
       Consumer<Version> install,
       BooleanSupplier stopped,
       Consumer<Throwable> failed,
+      BooleanSupplier purge,
       EngineIo io,
       TableRoom room) {}
 
@@ -211,7 +227,7 @@ public final class CompactionScheduler {
     }
     TableRoom.Offer room = callbacks.room().offer();
     synchronized (lock) {
-      Situation now = situation(levels, callbacks.live().get());
+      Situation now = situation(version, callbacks.live().get());
       CompactionOptions use = options.get();
       BlobPicker blobs = new BlobPicker(now, use);
       return running.isEmpty()
@@ -219,7 +235,7 @@ public final class CompactionScheduler {
           && CoveredTables.pick(now, version.ranges()).isEmpty()
           && new LevelZeroPicker(use).pick(now, waitsForOverlap(version)).job().isEmpty()
           && new DeepPicker(use).pick(now, false).isEmpty()
-          && new SmallFiles(now, use).pick(room).isEmpty();
+          && new SmallFiles(now.avoiding(RangePurge.heavy(version)), use).pick(room).isEmpty();
     }
   }
 
@@ -283,6 +299,14 @@ public final class CompactionScheduler {
   }
 
   /**
+   * Whether a {@link RangePurge} is wanted, and neither a view, damage nor a full disk is known to
+   * stop it. Takes no lock.
+   */
+  public boolean isPurging() {
+    return callbacks.purge().getAsBoolean() && !idle && !callbacks.stopped().getAsBoolean();
+  }
+
+  /**
    * Once it is done, or out of time, or no job can do more for it: a view or damage is in the way.
    */
   private void endTrim() {
@@ -309,7 +333,7 @@ public final class CompactionScheduler {
   private boolean isStuck(Trim wanted) {
     synchronized (lock) {
       Version version = versions.durable().version();
-      Situation now = situation(version.levels(), callbacks.live().get());
+      Situation now = situation(version, callbacks.live().get());
       CompactionOptions use = options.get();
       return running.isEmpty()
           && CoveredTables.pick(now, version.ranges()).isEmpty()
@@ -546,18 +570,19 @@ public final class CompactionScheduler {
       Version version = versions.pin().version();
       // After the version: whoever opens a view later does not need what its tables may drop.
       LiveSequences live = callbacks.live().get();
-      Situation now = situation(version.levels(), live);
+      Situation now = situation(version, live);
       CompactionOptions use = options.get();
       // On this lane, because the deeper one pauses in a peak.
       Compaction covered = CoveredTables.pick(now, version.ranges()).orElse(null);
       if (covered != null) {
+        idle = false;
         return start(version, Portion.of(covered, version, room), use, live, true);
       }
       LevelZeroPicker.Choice choice = new LevelZeroPicker(use).pick(now, waitsForOverlap(version));
-      boolean waited = levelZeroWaits;
+      boolean waited = levelZeroWaits || purgeWaits;
       levelZeroWaits = makeWay(choice.inTheWay());
-      deeperMayGoOn |= waited && !levelZeroWaits;
-      Compaction next = choice.job().orElse(null);
+      purgeWaits = false;
+      Compaction next = RangePurge.bounded(choice.job().orElse(null), version);
       if (next != null && next.outputLevel() > 0) {
         Compaction relief = new DeepPicker(use).relief(now, reliefIsNext).orElse(null);
         reliefIsNext =
@@ -570,17 +595,20 @@ public final class CompactionScheduler {
       }
       Portion portion = fit(next, version, room);
       if (next != null && portion == null) {
-        portion = shortage.mergeNewest(now, room);
+        Compaction merge = RangePurge.bounded(shortage.mergeNewest(now, room), version);
+        portion = merge == null ? null : new Portion(merge, null, merge.bytes());
       }
       if (choice.inTheWay().isEmpty()) {
         if (portion == null && trim != null) {
           Compaction job = new DeepPicker(use).pickFor(trim, shortage.shownIn(now)).orElse(null);
           portion = fit(job, version, room);
         }
-        portion = orDrain(portion, now, version, room);
+        portion = orPurge(orDrain(portion, now, version, room), now, version, room);
       }
       picked = start(version, portion, use, live, true);
-      waits = levelZeroWaits;
+      waits = levelZeroWaits || purgeWaits;
+      idle = !waits && running.stream().noneMatch(RunningJob::isUrgent);
+      deeperMayGoOn |= waited && !waits;
     }
     if (waits) {
       // Who gives up may be waiting for the volume.
@@ -602,6 +630,23 @@ public final class CompactionScheduler {
     return drain == null ? own : drain;
   }
 
+  /** Another job of the lane, or one of a purge if there is none or it is its turn. */
+  @GuardedBy("lock")
+  private @Nullable Portion orPurge(
+      @Nullable Portion other, Situation now, Version version, TableRoom.Offer room) {
+    Portion purge = null;
+    if (callbacks.purge().getAsBoolean() && (other == null || purgeIsNext)) {
+      Set<Long> busy = now.busy();
+      List<Compaction> jobs = RangePurge.jobs(version, now, options.get());
+      for (int i = 0; i < jobs.size() && purge == null; i++) {
+        purge = now.conflicts(jobs.get(i), busy) ? null : fit(jobs.get(i), version, room);
+      }
+      purgeWaits = purge == null && !jobs.isEmpty() && makeWay(now.inTheWay(jobs.get(0)));
+    }
+    purgeIsNext = purge == null && (other != null || purgeIsNext);
+    return purge == null ? other : purge;
+  }
+
   /** Whether nothing but deeper jobs keeps level 0 waiting; they are told to give up. */
   @GuardedBy("lock")
   private boolean makeWay(List<Compaction> inTheWay) {
@@ -617,7 +662,7 @@ public final class CompactionScheduler {
   private @Nullable RunningJob pickDeeper() {
     TableRoom.Offer room = callbacks.room().offer();
     synchronized (lock) {
-      if (isTrimming() && !shortage.exists()) {
+      if (purgeWaits || (isTrimming() && !shortage.exists())) {
         return null;
       }
       Version version = versions.pin().version();
@@ -626,7 +671,7 @@ public final class CompactionScheduler {
       shortage.review(version.levels(), room);
       Portion portion = null;
       for (int i = 0; i < MOST_TRIES && portion == null; i++) {
-        Situation now = shortage.shownIn(situation(version.levels(), live));
+        Situation now = shortage.shownIn(situation(version, live));
         DeepPicker.Choice choice = new DeepPicker(use).pick(now, levelZeroWaits).orElse(null);
         if (choice == null) {
           break;
@@ -635,10 +680,11 @@ public final class CompactionScheduler {
         choice.passedOver().forEach(reason -> passedOver[reason]++);
         portion = fit(new SmallFiles(now, use).widen(choice.compaction(), room), version, room);
       }
-      Situation now = situation(version.levels(), live);
+      Situation now = situation(version, live);
       if (portion == null && !isLevelZeroNext(now, version)) {
         BlobPicker blobs = new BlobPicker(shortage.shownIn(now), use);
-        SmallFiles small = new SmallFiles(shortage.shownIn(now), use);
+        SmallFiles small =
+            new SmallFiles(shortage.shownIn(now).avoiding(RangePurge.heavy(version)), use);
         portion = fit(blobs.pick(room).or(() -> small.pick(room)).orElse(null), version, room);
       }
       return start(version, portion, use, live, false);
@@ -678,11 +724,15 @@ public final class CompactionScheduler {
   }
 
   @GuardedBy("lock")
-  private Situation situation(Levels levels, LiveSequences live) {
+  private Situation situation(Version version, LiveSequences live) {
+    Levels levels = version.levels();
     long now = clock.instant().getEpochSecond();
     Set<Long> toMove = new HashSet<>(reclaimable);
     if (trim != null) {
       toMove.addAll(trim.tables(levels));
+    }
+    if (callbacks.purge().getAsBoolean() || RangePurge.crowdsLevelZero(version, options.get())) {
+      toMove.addAll(RangePurge.levelZero(version));
     }
     return new Situation(
         levels,

@@ -1,6 +1,6 @@
 package io.silkkv.engine.compaction;
 
-import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.version.Levels;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.TableMetadata;
@@ -17,7 +17,7 @@ final class CoveredTables {
   private CoveredTables() {}
 
   /** Whether nobody can see anything of a table. */
-  static boolean isCovered(TableMetadata table, RangeDeletions ranges, LiveSequences live) {
+  static boolean isCovered(TableMetadata table, RangeUnion ranges, LiveSequences live) {
     long deleted =
         ranges.isEmpty()
             ? 0
@@ -30,7 +30,7 @@ final class CoveredTables {
    *
    * @param ranges of all tables of the tree
    */
-  static Optional<Compaction> pick(Situation now, RangeDeletions ranges) {
+  static Optional<Compaction> pick(Situation now, RangeUnion ranges) {
     Set<Long> busy = ranges.isEmpty() ? Set.of() : now.busy();
     for (int level = Levels.LAST; level >= 0 && !ranges.isEmpty(); level--) {
       List<TableMetadata> covered =

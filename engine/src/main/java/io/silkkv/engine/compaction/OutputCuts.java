@@ -19,6 +19,7 @@ final class OutputCuts {
   private final List<TableMetadata> below;
   private final long targetBytes;
   private final long maxBelowBytes;
+  private final boolean single;
   private int next;
   private long metBytes;
 
@@ -27,8 +28,7 @@ final class OutputCuts {
    */
   OutputCuts(Compaction compaction, @Nullable Slice from, CompactionOptions options) {
     // These merges are there to make one table out of several.
-    boolean single =
-        compaction.outputLevel() == 0 || compaction.reason() == Compaction.Reason.FILES;
+    this.single = compaction.outputLevel() == 0 || compaction.reason() == Compaction.Reason.FILES;
     boolean cut = !single && compaction.outputLevel() < Levels.LAST;
     this.below = cut ? compaction.shape().tables(compaction.outputLevel() + 1) : List.of();
     this.targetBytes = single ? Long.MAX_VALUE : options.targetFileBytes();
@@ -60,6 +60,22 @@ final class OutputCuts {
       metBytes = 0;
     }
     return cut;
+  }
+
+  /**
+   * Like {@link #before}, for a table that is full because of its range tombstones. One instance is
+   * asked only one of the two questions.
+   *
+   * @param heapBytes of those tombstones
+   */
+  boolean beforeRange(Slice key, long heapBytes) {
+    double fill = (double) heapBytes / RangePurge.OUTPUT_BYTES;
+    boolean passed = false;
+    while (next < below.size() && below.get(next).endsBefore(key)) {
+      passed = true;
+      next++;
+    }
+    return !single && fill >= (passed ? 0.5 : 1);
   }
 
   /** Bytes of the level below its own that an output table should not exceed in its range. */

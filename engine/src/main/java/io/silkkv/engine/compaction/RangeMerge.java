@@ -58,8 +58,13 @@ final class RangeMerge {
   private final @Nullable Slice from;
   private final @Nullable Slice to;
   private final OutputCuts cuts;
-  private final RangeDeletions ranges;
   private final boolean zeroes;
+
+  /** Those that the outputs hold; set when the merge begins. */
+  private RangeDeletions ranges = RangeDeletions.NONE;
+
+  /** Keys before which an output has enough range deletions, in order. */
+  private final Deque<Slice> rangeCuts = new ArrayDeque<>();
 
   private final List<TableFile> outputs = new ArrayList<>();
 
@@ -97,7 +102,6 @@ final class RangeMerge {
     this.from = from;
     this.to = to;
     this.cuts = new OutputCuts(compaction, from, job.options());
-    this.ranges = job.keptRanges().within(from, to);
     this.rangesFrom = from;
     this.zeroes =
         !job.options().keyVersions() && job.tier() == Tier.LAST && compaction.outputLevel() > 0;
@@ -132,6 +136,8 @@ final class RangeMerge {
    *     written
    */
   void run(BooleanSupplier stopped) {
+    ranges = job.keptRanges(from, to);
+    rangeCuts.addAll(ranges.cuts(new OutputCuts(compaction, from, job.options())::beforeRange));
     Deque<TableMetadata> below = boundariesInRanges();
     ShadowFilter shadows = new ShadowFilter(live, job.allRanges());
     intact.addAll(IntactTables.of(job, from, to));
@@ -145,6 +151,7 @@ final class RangeMerge {
         entries++;
         passIntact(all.key());
         addBoundaries(below, all.key());
+        cutRangesUpTo(all.key());
         boolean hidden = shadows.hides(all.key(), all.sequence());
         origins.entry(shadows.sameKeyAsBefore(), all.child() >= lower);
         if (!hidden && !isDeadDeletion(all)) {
@@ -154,6 +161,7 @@ final class RangeMerge {
     }
     passIntact(null);
     addBoundaries(below, null);
+    cutRangesUpTo(null);
     if (writer != null || !ranges.within(rangesFrom, null).isEmpty()) {
       finishOutput(output(), null);
     }
@@ -274,12 +282,28 @@ final class RangeMerge {
     while (!below.isEmpty()
         && (before == null || below.getFirst().smallest().compareTo(before) < 0)) {
       Slice key = below.removeFirst().smallest();
+      cutRangesUpTo(key);
       finishFullOutput(key);
       output().add(key, ranges.newestOf(key, Long.MAX_VALUE), ValueKind.DELETE, Slice.EMPTY);
     }
     if (before != null && !below.isEmpty() && below.getFirst().smallest().equals(before)) {
       // An entry of that key is at hand: the output can end there too.
       below.removeFirst();
+    }
+  }
+
+  /**
+   * Ends the outputs that are full of range deletions before a key is added.
+   *
+   * @param key null for all that are left
+   */
+  private void cutRangesUpTo(@Nullable Slice key) {
+    while (!rangeCuts.isEmpty() && (key == null || rangeCuts.getFirst().compareTo(key) <= 0)) {
+      Slice cut = rangeCuts.removeFirst();
+      // Empty when an output has just ended there for its entries.
+      if (!ranges.within(rangesFrom, cut).isEmpty()) {
+        finishOutput(output(), cut);
+      }
     }
   }
 

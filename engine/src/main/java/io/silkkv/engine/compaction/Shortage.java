@@ -56,25 +56,14 @@ final class Shortage {
 
   /** For the choice of a deeper job: as if those tables were damaged. */
   Situation shownIn(Situation now) {
-    Set<Long> avoided = new HashSet<>(now.damaged());
-    avoided.addAll(tables);
-    return new Situation(
-        now.levels(),
-        now.running(),
-        avoided,
-        now.live(),
-        now.nowSeconds(),
-        now.passedOver(),
-        now.quiet(),
-        now.peak(),
-        now.reclaimable());
+    return now.avoiding(tables);
   }
 
   /**
    * While level 0 cannot go down, its newest tables are merged with each other. Otherwise the
    * flushes of deletes would fill it, and further deletes would be refused.
    */
-  @Nullable Portion mergeNewest(Situation now, TableRoom.Offer offer) {
+  @Nullable Compaction mergeNewest(Situation now, TableRoom.Offer offer) {
     Set<Long> busy = now.busy();
     List<TableMetadata> newest = new ArrayList<>();
     for (TableMetadata table : now.levels().tables(0)) {
@@ -88,7 +77,6 @@ final class Shortage {
       return null;
     }
     merged = newest.get(0).number();
-    var job = new Compaction(now.levels(), 0, 0, newest, List.of(), Compaction.Reason.L0_COUNT);
-    return new Portion(job, null, job.bytes());
+    return new Compaction(now.levels(), 0, 0, newest, List.of(), Compaction.Reason.L0_COUNT);
   }
 }

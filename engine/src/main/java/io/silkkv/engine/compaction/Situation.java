@@ -50,6 +50,14 @@ public record Situation(
         levels, List.of(), Set.of(), LiveSequences.NONE, 0, List.of(), false, false, Set.of());
   }
 
+  /** As if some more tables were damaged. */
+  Situation avoiding(Set<Long> tables) {
+    Set<Long> avoided = new HashSet<>(damaged);
+    avoided.addAll(tables);
+    return new Situation(
+        levels, running, avoided, live, nowSeconds, passedOver, quiet, peak, reclaimable);
+  }
+
   /** Numbers of the tables that no job may take. */
   Set<Long> busy() {
     Set<Long> busy = new HashSet<>(damaged);

@@ -6,6 +6,7 @@ import io.silkkv.engine.io.VolumeException;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.memtable.MemTable;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.KeySketch;
 import io.silkkv.engine.version.LiveSequences;
 import io.silkkv.engine.version.Overlap;
@@ -121,7 +122,7 @@ public final class FlushJob {
     boolean finished = false;
     try (InternalIterator entries = memtable.iterator()) {
       RangeDeletions ranges = memtable.ranges();
-      ShadowFilter shadows = new ShadowFilter(live, ranges);
+      ShadowFilter shadows = new ShadowFilter(live, RangeUnion.of(ranges));
       KeySketch keys = new KeySketch();
       for (entries.seekToFirst(); entries.valid(); entries.next()) {
         if (stopped.getAsBoolean()) {

@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A sorted run of internal entries outside the Java heap. One thread at a time adds; any number of
  * threads read without locks and see each entry entirely or not at all. Nothing is allocated on the
- * heap by {@link #add}; an empty memtable holds no slab. Range deletions are few: they are held on
- * the heap.
+ * heap by {@link #add}; an empty memtable holds no slab. Range deletions are held on the heap.
  *
  * <p>The creator holds the first reference. Whoever reads holds one too; when the last is released,
  * the slabs go back to the pool and every further use is an {@link IllegalStateException}.
@@ -43,7 +42,7 @@ public final class MemTable {
   /** A node has far less heap than memory for memtables. */
   private static final int HEAP_WEIGHT = 8;
 
-  /** The new fragments of a range that meets no other, with their links. */
+  /** More than a fragment takes: each write of a range copies the list, so it must stay short. */
   private static final int RANGE_OVERHEAD_BYTES = 256;
 
   /** What each fragment that a range meets costs: it has one sequence more. */
@@ -60,8 +59,8 @@ public final class MemTable {
   /** Written by the single writer, before the sequence that makes it visible. */
   private volatile RangeDeletions ranges = RangeDeletions.NONE;
 
-  /** What the range deletions take on the heap, roughly. Written by the single writer. */
-  private volatile long rangeBytes;
+  /** What the range deletions count as; at least their heap. Written by the single writer. */
+  private volatile long rangeCost;
 
   /** Written by the single writer, after the tombstone. */
   private final AtomicLong lastTombstone = new AtomicLong();
@@ -121,26 +120,24 @@ public final class MemTable {
     return hasExpiring;
   }
 
-  /**
-   * Adds the range deletions of one batch, oldest first, after its other entries. Keeps their keys.
-   */
+  /** Adds the range deletions of one batch, oldest first, after its other entries. */
   public void addRanges(List<RangeDeletion> deletions) {
     checkHeld();
     RangeDeletions batch = RangeDeletions.ofBatch(deletions);
     RangeDeletions before = ranges;
-    long bytes = rangeBytes;
+    long bytes = rangeCost;
     for (RangeDeletion each : batch.deletions()) {
       bytes += RANGE_OVERHEAD_BYTES + each.start().length() + each.end().length();
       bytes += (long) FRAGMENT_BYTES * before.fragmentsIn(each.start(), each.end());
     }
     ranges = before.with(batch);
-    rangeBytes = bytes;
+    rangeCost = Math.max(bytes, ranges.heapBytes());
     lastTombstone.setRelease(Math.max(lastTombstone.getPlain(), batch.largestSequence()));
   }
 
-  /** The heap that its range deletions take, weighted to compare with memtable memory. */
-  public long rangeWeight() {
-    return HEAP_WEIGHT * rangeBytes;
+  /** The heap that its range deletions take. Needs no reference. */
+  public long rangeBytes() {
+    return ranges.heapBytes();
   }
 
   /** Sequence of the last point or range tombstone; 0 when there is none. */
@@ -232,7 +229,7 @@ public final class MemTable {
 
   /** Its size as a part of the limit. */
   public double fill() {
-    return (double) (sizeBytes() + HEAP_WEIGHT * rangeBytes) / limitBytes;
+    return (double) (sizeBytes() + HEAP_WEIGHT * rangeCost) / limitBytes;
   }
 
   /** Entries added, range deletions not included; all versions count. */

@@ -271,6 +271,12 @@ public final class PublishedState {
     return state == null ? 0 : state.ingested().size();
   }
 
+  /** The heap that the range deletions of memtables and tables take. Takes no lock. */
+  public long rangeBytes() {
+    ReadState state = current;
+    return state == null ? 0 : state.rangeBytes();
+  }
+
   /** Replaces the version, and lets go of a memtable and a staged table whose content is in it. */
   public void install(Version next, @Nullable MemTable flushed, @Nullable TableFile linked) {
     replace(

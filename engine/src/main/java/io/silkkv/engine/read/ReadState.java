@@ -9,7 +9,7 @@ import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
 import io.silkkv.engine.iterator.MergingIterator;
 import io.silkkv.engine.memtable.MemTable;
-import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.BlobReference;
 import io.silkkv.engine.sstable.Found;
 import io.silkkv.engine.version.ReadSources;
@@ -236,13 +236,18 @@ final class ReadState {
     return value == null ? ABSENT : new Probe.Found(value);
   }
 
-  /** The range deletions of all parts, where there are any. */
-  List<RangeDeletions> ranges() {
-    List<RangeDeletions> all = new ArrayList<>();
-    memtables.forEach(memtable -> all.add(memtable.ranges()));
-    all.add(version.ranges());
-    all.removeIf(RangeDeletions::isEmpty);
+  /** The range deletions of all parts. */
+  RangeUnion ranges() {
+    RangeUnion all = version.ranges();
+    for (MemTable memtable : memtables) {
+      all = all.plus(memtable.ranges());
+    }
     return all;
+  }
+
+  /** The heap that they take. Needs no reference. */
+  long rangeBytes() {
+    return version.rangeBytes() + memtables.stream().mapToLong(MemTable::rangeBytes).sum();
   }
 
   /**

@@ -7,10 +7,9 @@ import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
-import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +40,7 @@ final class UserCursor implements Cursor {
   }
 
   private final InternalIterator entries;
-  private final List<RangeDeletions> ranges;
+  private final RangeUnion ranges;
   private final ReadState state;
   private final long sequence;
   private final long clock;
@@ -379,12 +378,7 @@ final class UserCursor implements Cursor {
   }
 
   private boolean survivesRanges(Slice at) {
-    for (RangeDeletions each : ranges) {
-      if (each.newestOf(at, sequence) > entries.sequence()) {
-        return false;
-      }
-    }
-    return true;
+    return ranges.isEmpty() || ranges.newestOf(at, sequence) <= entries.sequence();
   }
 
   /** Before every move: one that fails leaves no position. */

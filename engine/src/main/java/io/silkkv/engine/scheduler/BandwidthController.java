@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * follows the latter.
  *
  * <p>Where {@link CpuShare} leaves little, level 0 keeps only the part of its floor that it needs.
- * During a trim it has a floor that neither deferral nor the CPU share lowers.
+ * During a trim, or a purge of range tombstones, it has a floor that neither deferral nor the CPU
+ * share lowers.
  *
  * <p>A function of its inputs and of what it saw before; never waits, knows no clock and no thread.
  * Inputs may be any: totals that go back count as no progress, absurd ones are cut, and within
@@ -77,7 +78,7 @@ final class BandwidthController {
    * @param due bytes of compactions until nothing is due any more
    * @param writeRate bytes per second that the engines get
    * @param fill as in {@link Strain}
-   * @param trimming whether a shard merge waits for compactions of the class L0
+   * @param trimming whether a trim or a purge waits for compactions of the class L0
    */
   record Needs(
       double flush, double l0, double due, double writeRate, double fill, boolean trimming) {

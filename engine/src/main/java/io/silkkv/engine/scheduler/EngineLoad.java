@@ -9,7 +9,7 @@ package io.silkkv.engine.scheduler;
  * @param l0Fill tables of level 0, as a multiple of the number that starts a compaction
  * @param deferredFill those tables or the debt, as a part of the most that may be deferred
  * @param debtBytes what compactions have to write until the tree has its shape
- * @param trimming whether a shard merge waits for its compactions
+ * @param trimming whether a shard merge or a purge of range tombstones waits for its compactions
  */
 public record EngineLoad(
     long writtenBytes,

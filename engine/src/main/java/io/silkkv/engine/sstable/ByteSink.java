@@ -3,6 +3,7 @@ package io.silkkv.engine.sstable;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.LittleEndian;
 import io.silkkv.engine.base.Varint;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /** A byte array that grows at its end and is reused from block to block. Not thread-safe. */
@@ -60,6 +61,14 @@ final class ByteSink {
     reserve(length);
     System.arraycopy(source, offset, bytes, size, length);
     size += length;
+  }
+
+  /** Appends bytes that the caller fills at once. */
+  ByteBuffer extend(int length) {
+    // With room for the trailer of the block, which would otherwise double a large array.
+    reserve(Math.addExact(length, SSTableFormat.TRAILER_BYTES));
+    size += length;
+    return ByteBuffer.wrap(bytes, size - length, length);
   }
 
   private void reserve(int more) {

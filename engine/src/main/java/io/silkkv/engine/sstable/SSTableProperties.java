@@ -84,7 +84,10 @@ public record SSTableProperties(
       target.putVarint(numbers[i]);
     }
     if (!ranges.isEmpty()) {
-      put(target, RANGES, Slice.wrap(ranges.encode()));
+      int length = ranges.encodedBytes();
+      target.putVarint(RANGES);
+      target.putVarint(length);
+      ranges.encode(target.extend(length));
     }
   }
 

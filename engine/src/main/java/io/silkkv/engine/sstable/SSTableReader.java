@@ -67,8 +67,10 @@ public final class SSTableReader implements AutoCloseable {
       file.useDictionary(this::dictionary);
     }
     this.sequenceShift = isForIngest() ? listing.sequence() : 0;
+    SSTableProperties stored = readProperties(opening, footer.propertiesHandle(), why);
+    // Each split would otherwise double the heap that the range deletions of a file take.
     this.properties =
-        readProperties(opening, footer.propertiesHandle(), why).shifted(sequenceShift);
+        cache.sharedByLinks(cacheId, SSTableProperties.class, stored).shifted(sequenceShift);
     this.top = TopIndex.decode(opening.readBlock(footer.topHandle(), why), footer, file.name());
     boolean packs = properties.compression() != Compression.NONE;
     this.blocks = new TableBlocks(file, cache, cacheId, top, packs);
@@ -182,6 +184,7 @@ public final class SSTableReader implements AutoCloseable {
   public long memoryBytes() {
     return BASE_BYTES
         + top.memoryBytes()
+        + properties.ranges().heapBytes()
         + properties.smallest().length()
         + properties.largest().length();
   }

@@ -2,6 +2,7 @@ package io.silkkv.engine.version;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.range.RangeUnion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ShadowFilter {
   private final LiveSequences live;
-  private final RangeDeletions ranges;
+  private final RangeUnion ranges;
   private @Nullable Slice lastKey;
   private long lastSequence;
   private boolean sameKey;
@@ -19,7 +20,7 @@ public final class ShadowFilter {
   /**
    * @param ranges all range deletions among what the entries come from
    */
-  public ShadowFilter(LiveSequences live, RangeDeletions ranges) {
+  public ShadowFilter(LiveSequences live, RangeUnion ranges) {
     this.live = live;
     this.ranges = ranges;
   }
@@ -51,7 +52,16 @@ public final class ShadowFilter {
 
   /** Range deletions without those that a newer one of the same keys hides from every reader. */
   public static RangeDeletions visible(RangeDeletions ranges, LiveSequences live) {
-    return ranges.filter(
-        (start, end, newer, sequence) -> newer == 0 || !live.hides(newer, sequence));
+    return RangeUnion.of(ranges)
+        .merged(null, null, (start, end, newer, sequence) -> isVisible(newer, sequence, live));
+  }
+
+  /**
+   * Whether a reader can tell a range deletion from a newer one of the same keys.
+   *
+   * @param newer 0 when there is none
+   */
+  public static boolean isVisible(long newer, long sequence, LiveSequences live) {
+    return newer == 0 || !live.hides(newer, sequence);
   }
 }

@@ -32,6 +32,7 @@ public final class TableFile {
   private final ObsoleteFiles obsoleteFiles;
   private final AtomicLong tableMemory;
   private final RangeDeletions ranges;
+  private final long newestRange;
 
   /** By number; with a reference of what opened the file. */
   private final Map<Long, TableFile> blobs;
@@ -83,6 +84,7 @@ public final class TableFile {
     boolean whole = TableMetadata.smallest(reader.properties()).compareTo(metadata.smallest()) >= 0;
     this.first = whole ? null : metadata.smallest();
     this.ranges = reader.properties().ranges().within(first, null);
+    this.newestRange = ranges.isEmpty() ? 0 : ranges.largestSequence();
   }
 
   /** The part of it from a key on, as a table of its own with a reference for the caller. */
@@ -135,6 +137,16 @@ public final class TableFile {
   /** Its range deletions. */
   public RangeDeletions ranges() {
     return ranges;
+  }
+
+  /** The sequence of its newest range deletion; 0 when it has none. */
+  public long newestRange() {
+    return newestRange;
+  }
+
+  /** The heap that the range deletions of its file take, also those before its first key. */
+  public long rangeBytes() {
+    return reader.properties().ranges().heapBytes();
   }
 
   /**

@@ -4,7 +4,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.SortedKeys;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
-import io.silkkv.engine.range.RangeDeletions;
+import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.BlobAccess;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
@@ -43,7 +43,9 @@ public final class Version {
 
   private final long cursorBytes;
   private final AtomicInteger references = new AtomicInteger(1);
-  private volatile @Nullable RangeDeletions ranges;
+  private final List<TableFile> withRanges;
+  private final RangeUnion ranges;
+  private final long rangeBytes;
 
   private Version(Levels levels, List<List<TableFile>> tables) {
     this.levels = levels;
@@ -62,6 +64,10 @@ public final class Version {
       bytes += level == 0 ? entryBytes.sum() : entryBytes.max().orElse(0);
     }
     this.cursorBytes = bytes;
+    this.withRanges =
+        tables.stream().flatMap(List::stream).filter(file -> file.rangeBytes() > 0).toList();
+    this.ranges = RangeUnion.of(withRanges.stream().map(TableFile::ranges).toList());
+    this.rangeBytes = withRanges.stream().mapToLong(TableFile::rangeBytes).sum();
   }
 
   /** Retains the tables that the shape names; all of them must be in the map. */
@@ -178,16 +184,18 @@ public final class Version {
   }
 
   /** The range deletions of all tables. */
-  public RangeDeletions ranges() {
-    RangeDeletions known = ranges;
-    if (known == null) {
-      // Made by the first reader that asks; others may do the same work at the same time.
-      List<RangeDeletions> all = new ArrayList<>();
-      tables.forEach(level -> level.forEach(file -> all.add(file.ranges())));
-      known = RangeDeletions.merged(all);
-      ranges = known;
-    }
-    return known;
+  public RangeUnion ranges() {
+    return ranges;
+  }
+
+  /** The heap that they take. */
+  public long rangeBytes() {
+    return rangeBytes;
+  }
+
+  /** The tables whose files have range deletions. */
+  public List<TableFile> tablesWithRanges() {
+    return withRanges;
   }
 
   /** The table of a deep level whose range holds a key, or null. */

@@ -7,7 +7,9 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.testkit.Seeded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -24,6 +26,13 @@ class RangeDeletionsTest {
     int from = seeded.random().nextInt(KEYS - 1);
     int to = from + 1 + seeded.random().nextInt(KEYS - 1 - from);
     return new RangeDeletion(key(from), key(to), sequence);
+  }
+
+  private static byte[] encode(RangeDeletions ranges) {
+    ByteBuffer bytes = ByteBuffer.allocate(ranges.encodedBytes());
+    ranges.encode(bytes);
+    assertThat(bytes.remaining()).isZero();
+    return bytes.array();
   }
 
   private static long newest(List<RangeDeletion> all, Slice key, long limit) {
@@ -72,7 +81,7 @@ class RangeDeletionsTest {
       }
       assertSame(one, all);
       assertSame(RangeDeletions.merged(parts), all);
-      assertSame(RangeDeletions.decode(ByteBuffer.wrap(one.encode())), all);
+      assertSame(RangeDeletions.decode(ByteBuffer.wrap(encode(one))), all);
       assertThat(one.largestSequence()).isEqualTo(count);
       assertThat(one.smallestSequence()).isEqualTo(1);
     }
@@ -92,7 +101,7 @@ class RangeDeletionsTest {
         batched = batched.with(RangeDeletions.ofBatch(all.subList(from, all.size())));
         ends.add(all.size());
       }
-      assertThat(RangeDeletions.decode(ByteBuffer.wrap(batched.encode()))).isEqualTo(batched);
+      assertThat(RangeDeletions.decode(ByteBuffer.wrap(encode(batched)))).isEqualTo(batched);
       for (int end : ends) {
         for (int number = 0; number < KEYS; number++) {
           assertThat(batched.newestOf(key(number), end)).isEqualTo(newest(all, key(number), end));
@@ -126,6 +135,62 @@ class RangeDeletionsTest {
     }
   }
 
+  /** Keys of different lengths that begin with each other, since an end is stored as a suffix. */
+  @Test
+  void unionOfManyListsSaysWhatTheirDeletionsSay() {
+    List<Slice> keys =
+        Stream.of("", "a", "aa", "aaa", "aab", "ab", "aba", "abb", "b", "ba", "bab", "bb", "c")
+            .map(Slice::utf8)
+            .toList();
+    for (int round = 0; round < 300; round++) {
+      List<RangeDeletion> all = new ArrayList<>();
+      List<RangeDeletions> lists = new ArrayList<>(Collections.nCopies(6, RangeDeletions.NONE));
+      for (int sequence = 1; sequence <= 10; sequence++) {
+        int from = seeded.random().nextInt(keys.size() - 1);
+        int to = Math.min(keys.size() - 1, from + 1 + seeded.random().nextInt(4));
+        all.add(new RangeDeletion(keys.get(from), keys.get(to), sequence));
+        int at = seeded.random().nextInt(lists.size());
+        lists.set(at, lists.get(at).with(all.get(sequence - 1)));
+      }
+      RangeUnion union = RangeUnion.of(lists);
+      int from = seeded.random().nextInt(keys.size() - 1);
+      int to = seeded.random().nextInt(from + 1, keys.size());
+      long limit = seeded.random().nextInt(12);
+      RangeDeletions part =
+          union.merged(keys.get(from), keys.get(to), (start, end, newer, sequence) -> true);
+      List<Long> deletedAt = new ArrayList<>();
+      for (int at = 0; at < keys.size(); at++) {
+        Slice key = keys.get(at);
+        long expected = newest(all, key, limit);
+        assertThat(union.newestOf(key, limit)).isEqualTo(expected);
+        assertThat(part.newestOf(key, limit)).isEqualTo(at >= from && at < to ? expected : 0);
+        assertThat(union.oldestAfter(key, limit))
+            .isEqualTo(RangeDeletions.merged(lists).oldestAfter(key, limit));
+        if (at >= from && at <= to) {
+          deletedAt.add(union.oldestAfter(key, limit));
+        }
+      }
+      long last = deletedAt.contains(0L) ? 0 : Collections.max(deletedAt);
+      assertThat(union.allDeletedAt(keys.get(from), keys.get(to), limit)).isEqualTo(last);
+      for (RangeDeletions list : lists) {
+        assertThat(list.heapBytes())
+            .isEqualTo(RangeDeletions.decode(ByteBuffer.wrap(encode(list))).heapBytes());
+      }
+    }
+  }
+
+  @Test
+  void deletedPrefixIsKeptOnceAndAMergeSharesIt() {
+    String prefix = "p".repeat(16_000);
+    RangeDeletions one =
+        RangeDeletions.NONE.with(
+            new RangeDeletion(Slice.utf8(prefix + "/"), Slice.utf8(prefix + "0"), 1));
+    RangeDeletions other = RangeDeletions.NONE.with(new RangeDeletion(key(1), key(2), 2));
+
+    assertThat(one.heapBytes()).isBetween(16_000L, 16_100L);
+    assertThat(RangeDeletions.merged(List.of(one, other)).fragment(1)).isSameAs(one.fragment(0));
+  }
+
   @Test
   void spanIsDeletedWhenNoKeyOfItIsLeft() {
     RangeDeletions ranges =
@@ -148,19 +213,24 @@ class RangeDeletionsTest {
       ranges = ranges.with(new RangeDeletion(key(0), key(i), i));
     }
     assertThat(ranges.size()).isEqualTo(30);
-    RangeDeletions left = ranges.filter((start, end, newer, sequence) -> newer == 0);
+    RangeDeletions left =
+        RangeUnion.of(ranges).merged(null, null, (start, end, newer, sequence) -> newer == 0);
     assertThat(left.size()).isEqualTo(1);
     assertThat(left.deletions()).containsExactly(new RangeDeletion(key(0), key(30), 30));
-    assertThat(ranges.filter((start, end, newer, sequence) -> false).isEmpty()).isTrue();
+    assertThat(
+            RangeUnion.of(ranges)
+                .merged(null, null, (start, end, newer, sequence) -> false)
+                .isEmpty())
+        .isTrue();
   }
 
   @Test
   void damagedBytesAreRefused() {
     byte[] bytes =
-        RangeDeletions.NONE
-            .with(new RangeDeletion(key(1), key(5), 3))
-            .with(new RangeDeletion(key(3), key(8), 7))
-            .encode();
+        encode(
+            RangeDeletions.NONE
+                .with(new RangeDeletion(key(1), key(5), 3))
+                .with(new RangeDeletion(key(3), key(8), 7)));
     int refused = 0;
     for (int i = 0; i < 3000; i++) {
       byte[] damaged = bytes.clone();

@@ -48,6 +48,14 @@ public final class Meters {
         "Heap that open SST files take outside of the block cache",
         () -> resources.usage().tableMemoryBytes());
     metrics.gauge(
+        "silkkv.range.tombstones.bytes",
+        "Heap that the range tombstones of memtables and SST files take",
+        resources::rangeTombstoneBytes);
+    metrics.gauge(
+        "silkkv.range.tombstones.budget.bytes",
+        "Heap of range tombstones at which range deletes are refused",
+        resources::rangeTombstoneBudgetBytes);
+    metrics.gauge(
         "silkkv.block.cache.bytes", "Size of cached blocks", () -> resources.usage().cacheBytes());
     metrics.gauge(
         "silkkv.block.cache.meta.bytes",

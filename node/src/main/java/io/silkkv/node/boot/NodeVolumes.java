@@ -165,6 +165,7 @@ public final class NodeVolumes {
             config.ioPolicy());
     EngineResources resources =
         closers.add("engine resources", machine.startEngines(files, firstIo, options));
+    resources.sizeForHeap(config.capacity().heapBytes());
     calibrate(data, files, resources::calibrate);
     return resources;
   }

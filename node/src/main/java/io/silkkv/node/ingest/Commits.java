@@ -44,6 +44,9 @@ record Commits(
     WriteBatch.DeleteRange clear = ingest.clear();
     if (clear != null) {
       checkRange(shard, replica, bytes(clear.start()), bytes(clear.end()));
+      if (!replica.engine().acceptsRangeDeletes()) {
+        throw KvErrors.toStatus(KvErrors.tooManyRangeDeletes(shardId));
+      }
     }
     TableSummary table = ingest.table();
     if (table != null) {

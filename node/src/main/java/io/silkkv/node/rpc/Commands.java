@@ -113,6 +113,15 @@ final class Commands {
     };
   }
 
+  static boolean deletesRange(WriteRequest request) {
+    for (int i = 0; i < request.getMutationsCount(); i++) {
+      if (request.getMutations(i).hasDeleteRange()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Of a write, commit or step that has passed its checks. */
   static Command of(StreamCall call) {
     WriteRequest request = PendingCall.write(call);

@@ -14,6 +14,7 @@ import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Feature;
 import io.silkkv.router.KeyOrder;
+import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Routing;
 import io.silkkv.router.Shard;
@@ -136,6 +137,10 @@ final class WritePath {
     String noRoom = work.noRoom(shard);
     if (!noRoom.isEmpty() && Commands.needsRoom(request)) {
       call.fail(Failures.diskFull(noRoom));
+      return;
+    }
+    if (Commands.deletesRange(request) && !replica.engine().acceptsRangeDeletes()) {
+      call.fail(KvErrors.tooManyRangeDeletes(shard.shardId()));
       return;
     }
     if (request.getMutationsCount() > 0) {

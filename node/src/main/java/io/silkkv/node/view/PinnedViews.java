@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * counted: bytes of the shard's log. (A deletion counts with its own few bytes, but then the
  * deleted value is what was there before.)
  *
+ * <p>A view also keeps newer range tombstones on the heap. A leader refuses further range deletes
+ * when those fill their budget. A follower cannot, and ends its views instead.
+ *
  * <p>Thread-safe. The lock is a leaf: views are opened and closed outside of it.
  */
 public final class PinnedViews implements AutoCloseable {
@@ -203,6 +206,15 @@ public final class PinnedViews implements AutoCloseable {
       Pinned victim = oldest;
       bytesEnded.add(endThose(pin -> pin == victim));
     }
+    for (Pinned pin : all()) {
+      if (!pin.replica.leads() && !pin.replica.engine().acceptsRangeDeletes()) {
+        bytesEnded.add(endThose(each -> each == pin));
+      }
+    }
+  }
+
+  private synchronized List<Pinned> all() {
+    return List.copyOf(views.values());
   }
 
   private static boolean isOverdue(Pinned pin, long now) {

@@ -335,6 +335,21 @@ class KvServiceTest {
   }
 
   @Test
+  void withTooManyRangeTombstonesAShardRefusesOnlyRangeDeletes() {
+    cluster.shard(2).engine.fullOfRanges = true;
+    node.kv().write(write("a", "1"));
+
+    ErrorDetail error = errorOf(() -> deleteRange("a", "b"));
+
+    assertThat(error.getReason()).isEqualTo(Reason.OVERLOADED);
+    assertThat(error.getApplied()).isEqualTo(Applied.NEVER);
+    assertThat(error.getMessage()).contains("prefix deletes", "delete single keys");
+    assertThat(node.kv().get(get("a")).getFound()).isTrue();
+    cluster.shard(2).engine.fullOfRanges = false;
+    assertThat(deleteRange("a", "b").getApplied()).isTrue();
+  }
+
+  @Test
   void damagedDataIsReportedToTheCallerAndToTheNode() {
     cluster.shard(2).engine.inFiles = true;
     cluster.shard(2).engine.readFailure = new CorruptionException("7.sst", 16, "bad checksum");

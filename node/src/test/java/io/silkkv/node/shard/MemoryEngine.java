@@ -28,6 +28,7 @@ public final class MemoryEngine implements StorageEngine {
   public volatile boolean inFiles;
 
   public volatile boolean stalled;
+  public volatile boolean fullOfRanges;
   public volatile @Nullable EngineException readFailure;
 
   /** When set, cursors of views cannot be opened any more. */
@@ -75,6 +76,11 @@ public final class MemoryEngine implements StorageEngine {
   @Override
   public boolean acceptsWrites() {
     return !stalled;
+  }
+
+  @Override
+  public boolean acceptsRangeDeletes() {
+    return !fullOfRanges;
   }
 
   @Override

@@ -94,6 +94,22 @@ class PinnedViewsTest {
   }
 
   @Test
+  void onlyAFollowerEndsViewsForTooManyRangeTombstones() {
+    long id = kept();
+    fake.leader = "n2";
+    views.tick();
+    fake.leader = "n1";
+    fake.engine.fullOfRanges = true;
+    views.tick();
+    assertThat(fake.engine.openViews).hasValue(1);
+
+    fake.leader = "n2";
+    views.tick();
+    assertThat(views.take(id)).isNull();
+    assertThat(fake.engine.openViews).hasValue(0);
+  }
+
+  @Test
   void noMoreViewsThanAllowedAreOpen() {
     Pinned first = pin();
     long second = kept();

@@ -100,6 +100,13 @@ final class EngineReference implements StorageEngine {
   }
 
   @Override
+  public boolean acceptsRangeDeletes() {
+    // Without an engine, the proposal is refused for that reason.
+    StorageEngine engine = current;
+    return engine == null || engine.acceptsRangeDeletes();
+  }
+
+  @Override
   public boolean keepsVersions() {
     // The same for all engines of a replica.
     StorageEngine engine = current;

@@ -143,7 +143,7 @@ class EngineRangeBudgetTest {
         passSeconds(1);
       }
     }
-    passSeconds(1);
+    passSeconds(30);
     assertThat(used()).isLessThanOrEqualTo(BUDGET / 4);
   }
 
@@ -206,7 +206,8 @@ class EngineRangeBudgetTest {
       new Shard().keys.addAll(parent.keys);
     }
     assertThat(parent.engine.acceptsRangeDeletes()).isFalse();
-    passSeconds(1);
+    // An engine learns at a heartbeat that it has become one of the largest.
+    passSeconds(30);
     assertThat(used()).isLessThanOrEqualTo(BUDGET / 4);
   }
 

@@ -19,6 +19,9 @@ final class BodyWriter {
    */
   private static final int MOST_REFERRED_BLOCKS = 256;
 
+  /** A data block is at least about so many times as large as its key in the index. */
+  private static final int SEPARATORS_PER_BLOCK = 16;
+
   private final ChunkedOutput output;
   private final BlockPacker packer;
   private final int blockBytes;
@@ -46,7 +49,7 @@ final class BodyWriter {
    * @param newKey whether the key differs from the one before
    */
   void append(Slice key, long sequence, ValueKind kind, Slice value, boolean newKey) {
-    if (!data.isEmpty() && isFull((long) data.sizeBytes() + key.length() + value.length())) {
+    if (!data.isEmpty() && endsBefore(key, value)) {
       endBlock();
     }
     if (pendingBlock != null) {
@@ -62,14 +65,23 @@ final class BodyWriter {
     }
   }
 
+  private boolean endsBefore(Slice key, Slice value) {
+    long sizeWithEntry = (long) data.sizeBytes() + key.length() + value.length();
+    if (!isFull(sizeWithEntry, blockBytes)) {
+      return false;
+    }
+    int separator = data.lastKey().commonPrefixLength(key);
+    return isFull(sizeWithEntry, Separator.blockBytes(blockBytes, separator, SEPARATORS_PER_BLOCK));
+  }
+
   /**
    * Whether the block is to be closed before an entry with which it would have a size. One that is
    * far from full takes the entry and becomes a little too large: with entries of a quarter of a
    * block, blocks would else be a quarter too small on average, and compress worse.
    */
-  private boolean isFull(long sizeWithEntry) {
-    return sizeWithEntry > blockBytes
-        && (data.sizeBytes() >= blockBytes - blockBytes / 10 || sizeWithEntry > 2L * blockBytes);
+  private boolean isFull(long sizeWithEntry, long limit) {
+    return sizeWithEntry > limit
+        && (data.sizeBytes() >= limit - limit / 10 || sizeWithEntry > 2 * limit);
   }
 
   /** Bytes that are not in the output yet; slightly too large. */

@@ -24,6 +24,9 @@ final class PartitionWriter {
    */
   private static final long MOST_FILTER_BYTES = 64 << 10;
 
+  /** An index partition is at least about so many times as large as its key in the top index. */
+  private static final int SEPARATORS_PER_PARTITION = 64;
+
   private final BlockPacker packer;
   private final int mostIndexBytes;
   private final PrefixRule prefixes;
@@ -71,7 +74,8 @@ final class PartitionWriter {
    */
   void addBlock(Slice key, long sequence, BlockHandle block) {
     index.add(key, sequence, ValueKind.PUT, block.encode());
-    if (index.sizeBytes() >= mostIndexBytes
+    if (index.sizeBytes()
+            >= Separator.blockBytes(mostIndexBytes, key.length(), SEPARATORS_PER_PARTITION)
         || (filter != null && filter.sizeBytes() >= MOST_FILTER_BYTES)) {
       closePartition();
     }

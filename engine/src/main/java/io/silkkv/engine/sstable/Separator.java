@@ -4,7 +4,21 @@ import io.silkkv.engine.api.Slice;
 
 /** Short keys between two keys: they keep the index small. */
 final class Separator {
+  /** Separators up to this length need no larger blocks. */
+  private static final int SHORT_BYTES = 64;
+
   private Separator() {}
+
+  /**
+   * The size at which a block ends, if a separator of a length would follow it. Keys with a long
+   * common prefix have no short separator. With blocks of the usual size, the top index would hold
+   * nearly each of them on the heap.
+   *
+   * @param separators how many of them the block should be worth
+   */
+  static long blockBytes(int usual, int separatorBytes, int separators) {
+    return Math.max(usual, (long) separators * (separatorBytes - SHORT_BYTES));
+  }
 
   /**
    * A key that is at or after {@code last} and before {@code next}, as short as is easily found.

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The calls that one replica serves. A call costs one atomic increment; keys are sampled only while
@@ -20,7 +21,8 @@ final class ShardLoad {
   private final AtomicLong reads = new AtomicLong();
   private final AtomicLong writes = new AtomicLong();
   private final AtomicLong sampled = new AtomicLong();
-  private final AtomicReferenceArray<ByteString> ring = new AtomicReferenceArray<>(SAMPLES);
+  private final AtomicReferenceArray<@Nullable ByteString> ring =
+      new AtomicReferenceArray<>(SAMPLES);
 
   /** Every so many calls a key is kept; 0 for none. Written by the thread that looks. */
   private volatile long stride;
@@ -65,9 +67,13 @@ final class ShardLoad {
     if (rate >= busy) {
       // The ring spans half a window. An odd stride does not fall in step with alternating calls.
       stride = (long) (rate * windowSeconds / 2 / SAMPLES) | 1;
-    } else {
+    } else if (stride > 0 || sampled.get() > 0) {
       stride = 0;
       sampled.set(0);
+      // Few shards are busy at a time, but any number may have been, with a MiB of long keys each.
+      for (int i = 0; i < SAMPLES; i++) {
+        ring.set(i, null);
+      }
     }
   }
 

@@ -11,6 +11,7 @@ final class Attempt {
   private final String nodeId;
   private final NodeStream stream;
   private final StreamCall call;
+  private final CallWindow window;
   private long sinceNanos;
 
   /** The transfer time of its connection at {@link #sinceNanos}. */
@@ -18,6 +19,10 @@ final class Attempt {
 
   private long timeoutNanos;
   private @Nullable String awaitedLeader;
+
+  /** The calls in its window when it entered; 0 while it has no place there. */
+  private int ahead;
+
   private boolean sent;
   private boolean abandoned;
 
@@ -27,12 +32,14 @@ final class Attempt {
       String nodeId,
       NodeStream stream,
       StreamCall call,
+      CallWindow window,
       long nowNanos) {
     this.operation = operation;
     this.shard = shard;
     this.nodeId = nodeId;
     this.stream = stream;
     this.call = call;
+    this.window = window;
     this.sinceNanos = nowNanos;
     this.transferNanos = stream.transfer().totalNanos();
   }
@@ -56,6 +63,33 @@ final class Attempt {
 
   StreamCall call() {
     return call;
+  }
+
+  CallWindow window() {
+    return window;
+  }
+
+  /** Takes a place in its window. A hedge needs none. */
+  void enterWindow() {
+    ahead = window.enter();
+  }
+
+  boolean isInWindow() {
+    return ahead > 0;
+  }
+
+  /** Returns whether it had a place until now. */
+  boolean leaveWindow() {
+    boolean had = isInWindow();
+    if (had) {
+      ahead = 0;
+      window.leave();
+    }
+    return had;
+  }
+
+  CallWindow.Sample sample(long nowNanos) {
+    return new CallWindow.Sample(sinceNanos, waitedNanos(nowNanos), ahead);
   }
 
   /**

@@ -86,6 +86,11 @@ final class CloseSessionOperation extends Operation<Boolean> {
   }
 
   @Override
+  boolean isHousekeeping() {
+    return true;
+  }
+
+  @Override
   String name() {
     return "close-session";
   }

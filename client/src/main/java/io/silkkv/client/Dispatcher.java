@@ -45,6 +45,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private final NodeChoice nodes;
   private final Probes probes;
   private final LateAttempts late;
+  private final CallWindows windows;
+  private final RetryBudget budget;
   private final Hedges hedges;
   private final WatchStreams watches;
   private final IoThreads threads;
@@ -81,13 +83,17 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     this.nodes = new NodeChoice(routes, streams, runtime.nanoTime());
     this.probes = new Probes(streams, routes, loop, runtime.nanoTime());
     this.late = new LateAttempts(options, streams, routes);
+    this.windows =
+        new CallWindows(options.attemptNanos(), loop, runtime.nanoTime(), this::dispatch);
+    this.budget = new RetryBudget(options.maxInFlightCalls(), runtime.nanoTime());
     this.watches =
         new WatchStreams(
             loop, routes, streams, retryPolicy, options.endpoints(), runtime.random().nextInt());
     this.order = new WriteOrder(this, loop);
     this.retries = new Retries(this, loop, routes, sessions, retryPolicy);
     this.hedges =
-        new Hedges(options.hedgePercent(), nodes, runtime.nanoTime(), loop::schedule, this::hedge);
+        new Hedges(
+            options.hedgePercent(), budget, nodes, runtime.nanoTime(), loop::schedule, this::hedge);
   }
 
   @Nullable ShardMap map() {
@@ -203,6 +209,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       return;
     }
 
+    windows.answered(attempt);
+    budget.succeeded(operation);
     if (operation instanceof WriteOperation<?> write && write.ticket() != null) {
       sessions.known(write.ticket());
       if (write.advance(now())) {
@@ -232,6 +240,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
 
   private void attemptFailed(Attempt attempt, ErrorDetail failure) {
     Operation<?> operation = attempt.operation();
+    windows.failed(attempt, failure);
     hedges.failed(attempt, failure);
     if (attempt == operation.hedge()) {
       operation.setHedge(null);
@@ -271,11 +280,17 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
 
   private void send(Operation<?> operation, ShardMap map) {
     Shard shard = operation.target(map);
+    CallWindow window = windows.of(operation, shard);
+    if (!budget.admits(operation) || !windows.admits(window, operation)) {
+      return;
+    }
     if (operation instanceof WriteOperation<?> write && write.ticket() == null) {
       write.setTicket(sessions.open(shard));
     }
     Attempt attempt =
-        attempt(operation, shard, nodes.choose(map, shard, operation), operation.readMode());
+        attempt(
+            operation, shard, nodes.choose(map, shard, operation), operation.readMode(), window);
+    attempt.enterWindow();
     operation.begin(attempt);
     attempt.stream().send(attempt);
     hedges.began(attempt);
@@ -284,14 +299,16 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   /** Takes none of the application's room: its call has that, and the budget bounds the rest. */
   private void hedge(Attempt slow, NodeInfo node) {
     Operation<?> read = slow.operation();
-    Attempt hedge = attempt(read, slow.shard(), node, read.readMode().atAnyReplica());
+    Attempt hedge =
+        attempt(read, slow.shard(), node, read.readMode().atAnyReplica(), slow.window());
     read.setHedge(hedge);
     hedge.stream().send(hedge);
   }
 
-  private Attempt attempt(Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode) {
+  private Attempt attempt(
+      Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode, CallWindow window) {
     long now = now();
-    long timeout = late.timeoutNanos(operation, now);
+    long timeout = late.timeoutNanos(operation, window, now);
     long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(operation.deadlineNanos() - now, timeout));
     String leader = routes.leaderOf(shard);
     RequestHeader.Builder header =
@@ -309,7 +326,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     StreamCall request = call.build();
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
     NodeStream stream = streams.at(routes.address(node), link);
-    Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, now);
+    Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, window, now);
     attempt.expect(timeout, mode.spreads() || operation.wantedNode() != null ? null : leader);
     return attempt;
   }
@@ -349,6 +366,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       }
     }
     due.forEach(Runnable::run);
+    budget.tick(this::dispatch);
+    windows.tick();
     probes.tick();
     ticking = !active.isEmpty();
     if (ticking) {
@@ -356,10 +375,14 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     }
   }
 
-  /** Repeats a call elsewhere, unless it has ended. A silent node is avoided from now on. */
+  /** Repeats a call, unless it has ended. A silent node is avoided from now on. */
   private void giveUp(Attempt attempt, LateAttempts.Verdict verdict) {
     NodeStream stream = attempt.stream();
-    long millis = TimeUnit.NANOSECONDS.toMillis(attempt.operation().attemptNanos(options));
+    long millis =
+        TimeUnit.NANOSECONDS.toMillis(
+            verdict == LateAttempts.Verdict.TIMED_OUT
+                ? attempt.timeoutNanos()
+                : attempt.operation().attemptNanos(options));
     String why =
         "node "
             + attempt.nodeId()
@@ -369,7 +392,15 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     if (!attempt.hasEnded()) {
       Applied applied = attempt.isSent() ? Applied.MAYBE : Applied.NEVER;
       stream.abandon(attempt);
-      attemptFailed(attempt, KvErrors.detail(Reason.UNAVAILABLE, applied, why));
+      // Other nodes would only forward the calls of a busy leader back to it.
+      boolean busy =
+          verdict == LateAttempts.Verdict.TIMED_OUT
+              && attempt.nodeId().equals(attempt.awaitedLeader());
+      Reason reason = busy ? Reason.DEADLINE_EXCEEDED : Reason.UNAVAILABLE;
+      if (verdict == LateAttempts.Verdict.TIMED_OUT) {
+        attempt.operation().chargeToken();
+      }
+      attemptFailed(attempt, KvErrors.detail(reason, applied, why));
       if (verdict == LateAttempts.Verdict.DEPOSED) {
         // The node that forwarded the call may be the new leader.
         attempt.operation().avoid(null);
@@ -416,6 +447,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     Attempt attempt = operation.attempt();
     if (attempt != null) {
       attempt.stream().abandon(attempt);
+      windows.leave(attempt);
       operation.endAttempt();
     }
     Attempt hedge = operation.hedge();

@@ -26,6 +26,7 @@ final class FenceOperation extends Operation<Boolean> {
     super(deadlineNanos, 0);
     this.write = write;
     ofTheClient();
+    chargeToken();
   }
 
   @Override

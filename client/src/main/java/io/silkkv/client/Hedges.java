@@ -16,6 +16,7 @@ import java.util.function.ObjLongConsumer;
 final class Hedges {
   private final boolean on;
   private final HedgeBudget budget;
+  private final RetryBudget extraLoad;
   private final NodeChoice nodes;
   private final BiConsumer<Attempt, NodeInfo> send;
   private final Map<ReadMode.Kind, SlowReads> gets = new EnumMap<>(ReadMode.Kind.class);
@@ -27,12 +28,14 @@ final class Hedges {
    */
   Hedges(
       int percent,
+      RetryBudget extraLoad,
       NodeChoice nodes,
       LongSupplier nanoTime,
       ObjLongConsumer<Runnable> timer,
       BiConsumer<Attempt, NodeInfo> send) {
     this.on = percent > 0;
     this.budget = new HedgeBudget(percent, nanoTime);
+    this.extraLoad = extraLoad;
     this.nodes = nodes;
     this.send = send;
     for (ReadMode.Kind kind : ReadMode.Kind.values()) {
@@ -73,13 +76,13 @@ final class Hedges {
   }
 
   private void hedge(Attempt slow) {
-    if (!budget.allowsOne() || slow.operation().isObsolete()) {
+    if (!budget.allowsOne() || slow.operation().isObsolete() || !slow.window().hasRoom()) {
       return;
     }
     NodeInfo node =
         nodes.chooseSecond(
             slow.shard(), nodeId -> !nodeId.equals(slow.nodeId()) && !budget.rests(nodeId));
-    if (node != null) {
+    if (node != null && extraLoad.allowsHedge()) {
       budget.spend();
       send.accept(slow, node);
     }

@@ -1,9 +1,16 @@
 package io.silkkv.client;
 
-/** Decides how long an attempt is waited for. Confined to the I/O thread. */
+/**
+ * Decides how long an attempt is waited for. It tells a busy node from a dead one by the latency of
+ * the attempt's {@link CallWindow}: resets, polls and retries would only add to a backlog. Confined
+ * to the I/O thread.
+ */
 final class LateAttempts {
-  /** After this part of its timeout, the client asks whether an attempt's leader still leads. */
+  /** After this part of its timeout, the client doubts that an attempt's leader still leads. */
   private static final int DOUBT_PART = 8;
+
+  /** With the defaults, the longest attempt lasts until the call's deadline. */
+  private static final int EXTENSION = 4;
 
   /** What to do about an attempt that has no reply yet. */
   enum Verdict {
@@ -19,45 +26,51 @@ final class LateAttempts {
   private final ClientOptions options;
   private final NodeStreams streams;
   private final RouteCache routes;
-  private final TimeoutBudget budget;
 
   LateAttempts(ClientOptions options, NodeStreams streams, RouteCache routes) {
     this.options = options;
     this.streams = streams;
     this.routes = routes;
-    this.budget = new TimeoutBudget(options.attemptNanos());
   }
 
   /** The timeout of an attempt that begins now. */
-  long timeoutNanos(Operation<?> operation, long now) {
-    return operation.attemptNanos(options) * (operation.isUrgent() ? 1 : budget.factor(now));
+  long timeoutNanos(Operation<?> operation, CallWindow window, long now) {
+    long usual = operation.attemptNanos(options);
+    return operation.isUrgent()
+        ? usual
+        : Math.max(usual, EXTENSION * Math.min(usual, window.latencyNanos(now)));
   }
 
   /** Call it once per tick for each attempt. */
   Verdict judge(Attempt attempt, long now) {
     Operation<?> operation = attempt.operation();
     long usual = operation.attemptNanos(options);
+    long latency = attempt.window().latencyNanos(now);
     long waited = attempt.waitedNanos(now);
-    boolean inDoubt = waited >= usual / DOUBT_PART;
+    long silence = operation.isUrgent() ? usual : Math.max(usual, 2 * Math.min(usual, latency));
     // Calls with a short deadline never reach the timeout, but their connection does.
     boolean expiresUnheard =
-        now - operation.deadlineNanos() >= 0 && attempt.stream().isSilentSince(now - usual);
-    if ((waited >= usual || expiresUnheard) && !streams.heardSince(attempt.stream(), now - usual)) {
+        now - operation.deadlineNanos() >= 0 && attempt.stream().isSilentSince(now - silence);
+    if ((waited >= silence || expiresUnheard)
+        && !streams.heardSince(attempt.stream(), now - silence)) {
       return Verdict.SILENT;
     }
     // A call that waits here for its turn would have to wait at another node too.
-    if (waited >= usual && attempt.isSent()) {
-      budget.overrun(now);
-      if (waited >= attempt.timeoutNanos()) {
-        return Verdict.TIMED_OUT;
-      }
+    if (waited >= attempt.timeoutNanos()
+        && attempt.isSent()
+        && streams.heardSince(attempt.stream(), now - usual)) {
+      return Verdict.TIMED_OUT;
     }
-    if (inDoubt && attempt.awaitedLeader() != null) {
+    if (waited >= usual / DOUBT_PART && attempt.awaitedLeader() != null) {
       String leader = routes.leaderOf(attempt.shard());
       if (leader != null && !leader.equals(attempt.awaitedLeader())) {
         return Verdict.DEPOSED;
       }
-      routes.refreshIfOlderThan(usual / DOUBT_PART);
+      // At most half a timeout: no election ends sooner.
+      long doubt = Math.max(usual / DOUBT_PART, Math.min(usual / 2, 2 * latency));
+      if (waited >= doubt && !attempt.window().answeredSince(now - doubt)) {
+        routes.refreshIfOlderThan(usual / DOUBT_PART);
+      }
     }
     return Verdict.WAIT;
   }

@@ -43,6 +43,8 @@ abstract sealed class Operation<T>
   private int atOnce;
   private int delayed;
   private boolean maybeApplied;
+  private boolean owesToken;
+  private boolean paidToken;
   private @Nullable ErrorDetail lastFailure;
   private @Nullable Attempt attempt;
   private @Nullable Attempt hedge;
@@ -178,6 +180,29 @@ abstract sealed class Operation<T>
 
   final boolean isUrgent() {
     return urgentAttemptNanos != 0;
+  }
+
+  /** Whether it renews or frees something that the client holds, and so never waits for others. */
+  boolean isHousekeeping() {
+    return own && isUrgent();
+  }
+
+  /** Its next attempt adds to the load, and needs a token of the {@link RetryBudget}. */
+  final void chargeToken() {
+    owesToken = !isHousekeeping();
+  }
+
+  final boolean owesToken() {
+    return owesToken;
+  }
+
+  final void paidToken() {
+    owesToken = false;
+    paidToken = true;
+  }
+
+  final boolean hasPaidToken() {
+    return paidToken;
   }
 
   /** How long one attempt may take. */

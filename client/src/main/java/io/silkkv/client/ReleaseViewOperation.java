@@ -54,6 +54,11 @@ final class ReleaseViewOperation extends Operation<Boolean> {
   }
 
   @Override
+  boolean isHousekeeping() {
+    return true;
+  }
+
+  @Override
   String name() {
     return "release-view";
   }

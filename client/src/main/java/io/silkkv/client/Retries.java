@@ -94,6 +94,10 @@ final class Retries {
           // The node may be cut off from those that know one.
           routes.refresh();
         }
+        if (failure.getReason() == Reason.OVERLOADED
+            || failure.getReason() == Reason.DEADLINE_EXCEEDED) {
+          operation.chargeToken();
+        }
         operation.avoid(null);
         retry(operation, failure);
       }

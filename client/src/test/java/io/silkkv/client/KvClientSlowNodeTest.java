@@ -8,8 +8,8 @@ import io.silkkv.v1.StreamCall;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,26 +99,26 @@ class KvClientSlowNodeTest {
   }
 
   @Test
-  void aBackloggedLeaderKeepsItsCallsAndGetsUntilTheirDeadline() {
+  void aBusyLeaderKeepsItsConnectionAndItsCallsAndGetsUntilTheirDeadline() {
+    List<StreamCall> writes = new CopyOnWriteArrayList<>();
     cluster.script(
-        (node, call) -> node.equals(leader) && call.hasWrite() ? FakeCluster.NO_REPLY : null);
-    List<CompletableFuture<?>> puts =
-        IntStream.range(0, TimeoutBudget.BURST)
-            .<CompletableFuture<?>>mapToObj(i -> putAtLeader(client, "k" + i))
-            .toList();
+        (node, call) -> call.hasWrite() && writes.add(call) ? FakeCluster.NO_REPLY : null);
+    long opened = leader.opened();
+    long calls = leader.calls();
+    CompletableFuture<?> put = putAtLeader(client, "b");
     pass(1000);
     assertThat(client.get("a")).isPresent();
     pass(1000);
-    puts.forEach(CompletableFuture::join);
+    await().pollInterval(Duration.ofMillis(5)).until(() -> writes.size() == 2);
 
-    var held = new CompletableFuture<StreamCall>();
-    cluster.script((node, call) -> held.complete(call) ? FakeCluster.NO_REPLY : null);
-    CompletableFuture<?> patient = putAtLeader(client, "b");
-    assertThat(held.join().getWrite().getHeader().getTimeoutMillis()).isEqualTo(5000);
-    for (int second = 0; second < 5; second++) {
+    for (int second = 0; second < 3; second++) {
       assertThat(client.get("a")).isPresent();
       pass(1000);
     }
-    assertThatThrownBy(patient::join).hasMessageContaining("after 1 attempt");
+
+    assertThatThrownBy(put::join).hasMessageContaining("after 2 attempts");
+    assertThat(writes.get(1).getWrite().getHeader().getTimeoutMillis()).isEqualTo(3000);
+    assertThat(leader.calls() - calls).isEqualTo(cluster.calls() - calls).isEqualTo(6);
+    assertThat(leader.opened()).isEqualTo(opened);
   }
 }

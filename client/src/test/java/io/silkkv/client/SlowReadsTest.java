@@ -39,7 +39,7 @@ class SlowReadsTest {
   private Attempt begin() {
     Operation<?> get = new GetOperation(ByteString.copyFromUtf8("key"), Long.MAX_VALUE);
     NodeStream unconnected = new NodeStream("n1:7400", null, null, () -> now, null, 0, null);
-    Attempt attempt = new Attempt(get, null, "n1", unconnected, null, now);
+    Attempt attempt = new Attempt(get, null, "n1", unconnected, null, null, now);
     get.begin(attempt);
     reads.watch(attempt);
     return attempt;

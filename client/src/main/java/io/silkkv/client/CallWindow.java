@@ -1,0 +1,132 @@
+package io.silkkv.client;
+
+import java.util.concurrent.TimeUnit;
+
+/**
+ * How many calls the client has in one queue of the cluster, and how long they take there.
+ *
+ * <p>There is no limit until calls get slow or are refused. Then it follows Little's law: if a call
+ * that had n calls ahead took twice the wanted latency, n / 2 are enough to keep the node busy.
+ * Further calls wait in the client, where they cost the node nothing and their outcome stays
+ * certain. The wanted latency is long, because nodes are efficient only with large batches. Each
+ * quick reply raises the limit by one, which doubles it per round trip.
+ *
+ * <p>Pure: times come with each call. Confined to the I/O thread.
+ */
+final class CallWindow {
+  static final int LEAST_CALLS = 8;
+
+  /** Nodes take this long in a hiccup, and a short attempt timeout does not make them quicker. */
+  private static final long LEAST_SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** What a refusal leaves of the calls in flight, and the wanted part of a slow call's latency. */
+  private static final double PART = 0.75;
+
+  /** A latency says nothing after this many times that of a slow call. */
+  private static final int MEMORY = 8;
+
+  private final long slowNanos;
+  private final HeldCalls held = new HeldCalls();
+  private int limit = Integer.MAX_VALUE;
+  private int inFlight;
+  private long latencyNanos;
+  private long measuredNanos;
+  private long answeredNanos;
+
+  /** When the newest call was sent that has had a quick reply. */
+  private long quickSentNanos;
+
+  private long refusedNanos;
+
+  /**
+   * An attempt that has ended.
+   *
+   * @param ahead the calls in flight when it began, itself included
+   */
+  record Sample(long sentNanos, long tookNanos, int ahead) {}
+
+  CallWindow(long attemptNanos, long nowNanos) {
+    this.slowNanos = Math.max(LEAST_SLOW_NANOS, attemptNanos / 2);
+    this.measuredNanos = nowNanos;
+    this.answeredNanos = nowNanos - MEMORY * slowNanos;
+    this.quickSentNanos = nowNanos;
+    this.refusedNanos = nowNanos;
+  }
+
+  HeldCalls held() {
+    return held;
+  }
+
+  boolean hasRoom() {
+    return inFlight < limit;
+  }
+
+  /** Returns the calls in flight, with this one. */
+  int enter() {
+    return ++inFlight;
+  }
+
+  void leave() {
+    inFlight--;
+  }
+
+  void answered(Sample call, long nowNanos) {
+    answeredNanos = nowNanos;
+    if (call.tookNanos() >= slowNanos) {
+      timedOut(call, nowNanos);
+      return;
+    }
+    measure(call, nowNanos);
+    if (call.sentNanos() - quickSentNanos > 0) {
+      quickSentNanos = call.sentNanos();
+    }
+    if (limit < enough(call)) {
+      limit++;
+    }
+  }
+
+  void timedOut(Sample call, long nowNanos) {
+    // A call that others have overtaken waited for something of its own, such as a lock.
+    if (call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= slowNanos) {
+      measure(call, nowNanos);
+      limit = Math.max(LEAST_CALLS, enough(call));
+    }
+  }
+
+  /** The node had no time for a call. Those that were sent together count once. */
+  void refused(Sample call, long nowNanos) {
+    if (call.sentNanos() - refusedNanos >= 0) {
+      refusedNanos = nowNanos;
+      limit = Math.max(LEAST_CALLS, (int) (PART * Math.min(limit, inFlight)));
+    }
+  }
+
+  private void measure(Sample call, long nowNanos) {
+    latencyNanos = call.tookNanos();
+    measuredNanos = nowNanos;
+  }
+
+  private int enough(Sample call) {
+    return (int) (call.ahead() * PART * slowNanos / Math.max(1, call.tookNanos()));
+  }
+
+  /** How long a call takes now; 0 when that is unknown. */
+  long latencyNanos(long nowNanos) {
+    return isOutdated(nowNanos) ? 0 : latencyNanos;
+  }
+
+  /** Whether a node has served a call after this moment, and so is merely busy. */
+  boolean answeredSince(long nanos) {
+    return answeredNanos - nanos > 0;
+  }
+
+  /** Whether a new window would serve as well. */
+  boolean isUnused(long nowNanos) {
+    return inFlight == 0 && held.isEmpty() && isOutdated(nowNanos);
+  }
+
+  private boolean isOutdated(long nowNanos) {
+    return nowNanos - measuredNanos > MEMORY * slowNanos
+        && nowNanos - refusedNanos > MEMORY * slowNanos;
+  }
+}

@@ -1,0 +1,117 @@
+package io.silkkv.client;
+
+import io.silkkv.router.Limits;
+import io.silkkv.router.Shard;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A {@link CallWindow} for each queue that a call can meet at a node: per group, for reads and
+ * writes, small and large. So a stalled group holds up no other, and writes no reads. A window
+ * belongs to the group and not to its leader, because a new leader is no faster than the old one.
+ * Confined to the I/O thread.
+ */
+final class CallWindows {
+  private final long attemptNanos;
+  private final Executor loop;
+  private final LongSupplier nanoTime;
+  private final Consumer<Operation<?>> resume;
+
+  /** Only those in recent use. */
+  private final Map<Long, CallWindow> windows = new LinkedHashMap<>();
+
+  /** The call that is being resumed, which does not wait behind the others again. */
+  private @Nullable Operation<?> released;
+
+  private boolean releaseScheduled;
+
+  /**
+   * @param resume routes and sends a call that has waited, or ends it
+   */
+  CallWindows(
+      long attemptNanos, Executor loop, LongSupplier nanoTime, Consumer<Operation<?>> resume) {
+    this.attemptNanos = attemptNanos;
+    this.loop = loop;
+    this.nanoTime = nanoTime;
+    this.resume = resume;
+  }
+
+  CallWindow of(Operation<?> operation, Shard shard) {
+    boolean logged = operation.isWrite() || operation instanceof FenceOperation;
+    boolean large =
+        operation.weight() >= Limits.ALONE_BYTES || operation instanceof ScanPageOperation;
+    long queue = shard.groupNumber() * 4 + (logged ? 2 : 0) + (large ? 1 : 0);
+    CallWindow window = windows.get(queue);
+    if (window == null) {
+      window = new CallWindow(attemptNanos, nanoTime.getAsLong());
+      windows.put(queue, window);
+    }
+    return window;
+  }
+
+  /** Whether the call may be sent. If not, it waits in the window. */
+  boolean admits(CallWindow window, Operation<?> operation) {
+    if ((window.hasRoom() && (window.held().isEmpty() || operation == released))
+        || operation.isHousekeeping()) {
+      return true;
+    }
+    window.held().add(operation);
+    return false;
+  }
+
+  void answered(Attempt attempt) {
+    if (attempt.isInWindow() && !attempt.operation().isHousekeeping()) {
+      long now = nanoTime.getAsLong();
+      attempt.window().answered(attempt.sample(now), now);
+    }
+    leave(attempt);
+  }
+
+  void failed(Attempt attempt, ErrorDetail failure) {
+    if (attempt.isInWindow() && attempt.isSent()) {
+      long now = nanoTime.getAsLong();
+      if (failure.getReason() == Reason.OVERLOADED) {
+        attempt.window().refused(attempt.sample(now), now);
+      } else if (failure.getReason() == Reason.DEADLINE_EXCEEDED) {
+        attempt.window().timedOut(attempt.sample(now), now);
+      }
+    }
+    leave(attempt);
+  }
+
+  /** Frees the place of an attempt, unless that has been done. */
+  void leave(Attempt attempt) {
+    if (attempt.leaveWindow() && !attempt.window().held().isEmpty() && !releaseScheduled) {
+      // Not from here: a caller may be in the middle of a list of replies.
+      releaseScheduled = true;
+      loop.execute(this::release);
+    }
+  }
+
+  /** Forgets what has ended. */
+  void tick() {
+    long now = nanoTime.getAsLong();
+    windows.values().forEach(window -> window.held().dropEnded());
+    windows.values().removeIf(window -> window.isUnused(now));
+  }
+
+  private void release() {
+    releaseScheduled = false;
+    for (CallWindow window : List.copyOf(windows.values())) {
+      window.held().release(window::hasRoom, this::resume);
+    }
+  }
+
+  private void resume(Operation<?> operation) {
+    released = operation;
+    resume.accept(operation);
+    released = null;
+  }
+}

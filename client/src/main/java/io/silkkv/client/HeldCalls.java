@@ -1,0 +1,56 @@
+package io.silkkv.client;
+
+import io.silkkv.router.KvErrors;
+import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
+import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Calls that wait in the client because the cluster is busy. They go on in their order, so a burst
+ * that can be finished in time is. Once one has run out of time, not all can be, and the newest go
+ * first: in their old order, each call would be sent only when its deadline is near.
+ *
+ * <p>Bounded by the client's limit of calls in flight. Confined to the I/O thread.
+ */
+final class HeldCalls {
+  private static final ErrorDetail BUSY =
+      KvErrors.refused(
+          Reason.OVERLOADED,
+          "the cluster is overloaded, so the call waited in the client; send fewer calls, or add"
+              + " capacity");
+
+  private final ArrayDeque<Operation<?>> calls = new ArrayDeque<>();
+  private boolean newestFirst;
+
+  boolean isEmpty() {
+    return calls.isEmpty();
+  }
+
+  void add(Operation<?> operation) {
+    if (operation.lastFailure() == null) {
+      operation.blocked(BUSY);
+    }
+    newestFirst &= !calls.isEmpty();
+    calls.add(operation);
+  }
+
+  /**
+   * Lets calls go on for as long as there is room.
+   *
+   * @param resume sends a call, or ends it
+   */
+  void release(BooleanSupplier hasRoom, Consumer<Operation<?>> resume) {
+    while (!calls.isEmpty() && hasRoom.getAsBoolean()) {
+      Operation<?> next = newestFirst ? calls.removeLast() : calls.removeFirst();
+      resume.accept(next);
+      newestFirst |= next.isObsolete();
+    }
+  }
+
+  /** Forgets the calls that have ended meanwhile. */
+  void dropEnded() {
+    newestFirst |= calls.removeIf(Operation::isObsolete);
+  }
+}

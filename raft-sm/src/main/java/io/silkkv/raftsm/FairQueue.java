@@ -33,6 +33,7 @@ public final class FairQueue<T> {
 
   private long turnsGiven;
   private int size;
+  private long totalCost;
 
   /**
    * @param newLine an empty queue, which orders the items of one sender
@@ -48,6 +49,7 @@ public final class FairQueue<T> {
     Line line = lines.computeIfAbsent(sender, Line::new);
     line.items.add(item);
     line.waitingCost += cost.applyAsLong(item);
+    totalCost += cost.applyAsLong(item);
     size++;
     if (line.items.size() == 1) {
       giveTurn(line);
@@ -68,6 +70,7 @@ public final class FairQueue<T> {
     Line line = turns.remove();
     T item = line.items.remove();
     line.waitingCost -= cost.applyAsLong(item);
+    totalCost -= cost.applyAsLong(item);
     size--;
     clock = line.turnEnd;
     if (line.items.isEmpty()) {
@@ -111,6 +114,11 @@ public final class FairQueue<T> {
   public long costOf(@Nullable Object sender) {
     Line line = lines.get(sender);
     return line == null ? 0 : line.waitingCost;
+  }
+
+  /** The most that is served before an item of this cost, if no further sender comes. */
+  public long costAhead(@Nullable Object sender, long itemCost) {
+    return Math.min(totalCost, lines.size() * (costOf(sender) + itemCost));
   }
 
   private final class Line implements Comparable<Line> {

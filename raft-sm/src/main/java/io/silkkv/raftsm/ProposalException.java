@@ -29,6 +29,7 @@ public final class ProposalException extends RuntimeException {
   private final Reason reason;
   private final boolean maybeApplied;
   private final long retryAfterMillis;
+  private final boolean shed;
   private final @Nullable String leaderPeerId;
 
   private ProposalException(
@@ -37,12 +38,23 @@ public final class ProposalException extends RuntimeException {
       long retryAfterMillis,
       @Nullable String leaderPeerId,
       @Nullable Throwable cause) {
+    this(reason, message, retryAfterMillis, leaderPeerId, cause, false);
+  }
+
+  private ProposalException(
+      Reason reason,
+      String message,
+      long retryAfterMillis,
+      @Nullable String leaderPeerId,
+      @Nullable Throwable cause,
+      boolean shed) {
     // Often thrown and never a bug of the thrower: a stack trace would only cost time.
     super(message, cause, true, false);
     this.reason = reason;
     this.maybeApplied = reason == Reason.UNKNOWN_OUTCOME;
     this.retryAfterMillis = retryAfterMillis;
     this.leaderPeerId = leaderPeerId;
+    this.shed = shed;
   }
 
   public static ProposalException of(Reason reason, String message) {
@@ -55,6 +67,11 @@ public final class ProposalException extends RuntimeException {
 
   public static ProposalException retryAfter(Reason reason, long millis, String message) {
     return new ProposalException(reason, message, millis, null, null);
+  }
+
+  /** The command would wait, or has waited, too long for its caller. */
+  public static ProposalException shed(long retryMillis, String message) {
+    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, true);
   }
 
   /** Another replica leads, or none is known to. */
@@ -77,6 +94,11 @@ public final class ProposalException extends RuntimeException {
   /** Whether the command may have been applied, or may still be. False means it never will. */
   public boolean maybeApplied() {
     return maybeApplied;
+  }
+
+  /** Whether it is {@code OVERLOADED} because of the time that commands wait for the log. */
+  public boolean isShed() {
+    return shed;
   }
 
   /** How long to wait before the next attempt; 0 means no advice. */

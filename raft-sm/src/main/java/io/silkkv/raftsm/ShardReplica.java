@@ -90,6 +90,16 @@ public final class ShardReplica implements Replica, AutoCloseable {
    */
   @Override
   public CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender) {
+    return propose(command, sender, null);
+  }
+
+  @Override
+  public CompletableFuture<CommandResult> proposeFor(Caller caller, Command command) {
+    return propose(command, caller.sender(), caller);
+  }
+
+  private CompletableFuture<CommandResult> propose(
+      Command command, @Nullable Object sender, @Nullable Caller caller) {
     GroupReplica now = group;
     ProposalException refusal = notLeading(now);
     if (refusal == null && command.comparesVersions() && !engine().keepsVersions()) {
@@ -114,7 +124,8 @@ public final class ShardReplica implements Replica, AutoCloseable {
     if (timed == null) {
       return CompletableFuture.failedFuture(catchUp());
     }
-    CompletableFuture<CommandResult> result = now.propose(shardId(), timed, sender);
+    CompletableFuture<CommandResult> result =
+        now.propose(shardId(), timed, caller == null ? sender : caller);
     if (!result.isCompletedExceptionally()) {
       proposedCommands.increment();
     }

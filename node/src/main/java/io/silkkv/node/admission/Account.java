@@ -10,6 +10,7 @@ public final class Account {
   private final Runnable onOverdraft;
   private final AtomicInteger waitingCalls = new AtomicInteger();
   private final AtomicLong wastedBytes = new AtomicLong();
+  private final Object urgentLine = new Object();
 
   @GuardedBy("this")
   private long held;
@@ -38,6 +39,11 @@ public final class Account {
   /** Values that were read for it and dropped for overload, in this turn of its event loop. */
   public AtomicLong wastedBytes() {
     return wastedBytes;
+  }
+
+  /** Stands for the connection's urgent calls where connections take turns. */
+  public Object urgentLine() {
+    return urgentLine;
   }
 
   /** An empty reservation. */

@@ -1,8 +1,10 @@
 package io.silkkv.node.admission;
 
+import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
@@ -43,6 +45,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   private final Account calls;
   private final Account receive;
   private final OutboundFrames outbound;
+  private final SocketWait socketWait = new SocketWait();
   private final AtomicBoolean evicted = new AtomicBoolean();
   private final AtomicBoolean overdraftPending = new AtomicBoolean();
   private @Nullable InboundFrames inbound;
@@ -72,6 +75,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     return receive;
   }
 
+  SocketWait socketWait() {
+    return socketWait;
+  }
+
   @Override
   public void channelActive(ChannelHandlerContext context) {
     Future<?> rounds =
@@ -90,6 +97,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
       inbound = InboundFrames.watch(channel.pipeline().get(Http2ConnectionHandler.class), this);
       channel.pipeline().addLast(outbound);
     }
+    EventLoop loop = channel.eventLoop();
+    long now = loop.ticker().nanoTime();
+    boolean filled = bytes instanceof ByteBuf buffer && !buffer.isWritable();
+    socketWait.read(now, filled, all.lagOf(loop).nanos(now));
     context.fireChannelRead(bytes);
   }
 

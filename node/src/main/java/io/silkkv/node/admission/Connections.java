@@ -6,11 +6,15 @@ import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.channel.ReflectiveChannelFactory;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.silkkv.router.Link;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -36,6 +40,7 @@ public final class Connections {
   private final Semaphore lateBulk;
   private final LongAdder refused = new LongAdder();
   private final LongAdder evicted = new LongAdder();
+  private final Map<EventLoop, LoopLag> lags = new ConcurrentHashMap<>();
 
   public Connections(ClientLimits limits) {
     this.limits = limits;
@@ -102,6 +107,24 @@ public final class Connections {
     }
     var unused = channel.closeFuture().addListener(closed -> places.release());
     return true;
+  }
+
+  /** Only for that loop. Its timer runs from the first call on, and ends with the loop. */
+  LoopLag lagOf(EventLoop loop) {
+    return lags.computeIfAbsent(
+        loop,
+        first -> {
+          LoopLag lag = new LoopLag(loop.ticker().nanoTime());
+          keepTime(loop, lag);
+          return lag;
+        });
+  }
+
+  private static void keepTime(EventLoop loop, LoopLag lag) {
+    long pause = lag.fired(loop.ticker().nanoTime());
+    if (!loop.isShuttingDown()) {
+      var unused = loop.schedule(() -> keepTime(loop, lag), pause, TimeUnit.NANOSECONDS);
+    }
   }
 
   void countRefused() {

@@ -94,6 +94,11 @@ public final class InboundCall {
     return connection.calls();
   }
 
+  /** How long the latest message may have waited in the socket. Only for the event loop. */
+  public long socketNanos() {
+    return connection.socketWait().nanos();
+  }
+
   /** Whether the connection is being closed for want of memory. */
   public boolean isEvicted() {
     return connection.isEvicted();

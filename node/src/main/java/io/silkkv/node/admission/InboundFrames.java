@@ -26,6 +26,9 @@ final class InboundFrames extends Http2FrameListenerDecorator {
   /** Refusals have no flow control; a client that leaves this much of them unread is evicted. */
   private static final long UNREAD_BYTES = 256 << 10;
 
+  /** Tells the pings of {@link SocketWait} from gRPC's own. */
+  private static final long PING = 0x5349_4C4B_5741_4954L;
+
   private final Http2ConnectionHandler http2;
   private final Connection connection;
 
@@ -101,6 +104,10 @@ final class InboundFrames extends Http2FrameListenerDecorator {
   public int onDataRead(
       ChannelHandlerContext context, int id, ByteBuf data, int padding, boolean last)
       throws Http2Exception {
+    if (connection.socketWait().pings()) {
+      var unused = http2.encoder().writePing(context, false, PING, context.newPromise());
+      context.flush();
+    }
     int bytes = data.readableBytes();
     InboundCall call = calls.get(id);
     if (call == null || (bytes == 0 && !last)) {
@@ -118,6 +125,15 @@ final class InboundFrames extends Http2FrameListenerDecorator {
       return super.onDataRead(context, id, copy, padding, last);
     } finally {
       copy.release();
+    }
+  }
+
+  @Override
+  public void onPingAckRead(ChannelHandlerContext context, long data) throws Http2Exception {
+    if (data == PING) {
+      connection.socketWait().pingAnswered();
+    } else {
+      super.onPingAckRead(context, data);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.silkkv.node.request;
 
+import io.silkkv.raftsm.Backlog;
+import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.FairQueue;
 import io.silkkv.raftsm.WaitMeter;
 import io.silkkv.raftsm.Waits;
@@ -74,7 +76,9 @@ final class QueueBoard {
     // A connection that fills a queue must not lock out those that ask for little.
     int room = request.callsOfItsConnection() <= options.queueRequests() / MODEST_PART ? 2 : 1;
     boolean fits = queue.waiting.isEmpty() || (queue.bytes + bytes) / room <= options.queueBytes();
-    if (!fits || queue.waiting.size() / room >= options.queueRequests()) {
+    if (!fits
+        || queue.waiting.size() / room >= options.queueRequests()
+        || sheds(queue, request, queue.waiting.costAhead(request.connection(), 1), sinceNanos)) {
       tally.refused++;
       return -1;
     }
@@ -94,13 +98,37 @@ final class QueueBoard {
     return number;
   }
 
-  /** The worker's next request, which it then has; null when nothing waits for it. */
+  /** Whether the request is to be shed; if so, it is marked. */
+  private static boolean sheds(
+      WorkerQueue queue, QueuedRequest request, long ahead, long nowNanos) {
+    Caller caller = request.caller();
+    if (caller == null || !queue.backlog.isHopeless(caller, ahead, nowNanos)) {
+      return false;
+    }
+    request.retryMillis = queue.backlog.retryMillis(1, nowNanos);
+    return true;
+  }
+
+  /**
+   * The worker's next request, which it then has, to run or to shed; null when nothing waits for
+   * it.
+   */
   @Nullable QueuedRequest take(int worker, long nowNanos) {
     WorkerQueue queue = queues.get(worker);
+    if (queue.working) {
+      queue.backlog.finished(nowNanos - queue.takenNanos);
+    }
     if (queue.waiting.isEmpty()) {
+      queue.working = false;
+      queue.backlog.drained();
       return null;
     }
     QueuedRequest next = queue.waiting.remove();
+    queue.working = !sheds(queue, next, 0, nowNanos);
+    queue.takenNanos = nowNanos;
+    if (queue.working) {
+      queue.backlog.served(1, nowNanos);
+    }
     queue.bytes -= next.bytes();
     queue.running = next;
     Tally tally = tallyOf(next);
@@ -175,7 +203,13 @@ final class QueueBoard {
     private final RequestClass affinity;
     private final FairQueue<QueuedRequest> waiting =
         new FairQueue<>(() -> new PriorityQueue<>(ORDER), request -> 1);
+    private final Backlog backlog = new Backlog();
     private @Nullable QueuedRequest running;
+
+    /** Whether the last request was taken to be run, and when. */
+    private boolean working;
+
+    private long takenNanos;
     private long bytes;
 
     WorkerQueue(RequestClass affinity) {

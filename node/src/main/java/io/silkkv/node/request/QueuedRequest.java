@@ -1,5 +1,6 @@
 package io.silkkv.node.request;
 
+import io.silkkv.raftsm.Caller;
 import org.jspecify.annotations.Nullable;
 
 /** A request that waits for a worker. One thread at a time works on it. */
@@ -26,6 +27,11 @@ public abstract class QueuedRequest {
     return null;
   }
 
+  /** Who waits for it; null if it is served however long it has waited. */
+  protected @Nullable Caller caller() {
+    return null;
+  }
+
   /** How many calls its connection has waiting, this one included. */
   protected int callsOfItsConnection() {
     return Integer.MAX_VALUE;
@@ -40,6 +46,11 @@ public abstract class QueuedRequest {
 
   /** There is no place for it. To be answered OVERLOADED; called by whoever queued it. */
   protected abstract void refused(String why);
+
+  /** Its answer would come too late for its {@link #caller}. It is not run. */
+  protected void shed(long retryMillis) {
+    refused("it would wait too long");
+  }
 
   /** The node stops before its turn has come. */
   protected abstract void stopped();
@@ -64,6 +75,9 @@ public abstract class QueuedRequest {
 
   /** Since when it waits for its present turn. */
   long sinceNanos;
+
+  /** Once it is to be shed, when it may come again; else negative. */
+  long retryMillis = -1;
 
   /** Order of requests that wait since the same moment. */
   long number;

@@ -89,6 +89,8 @@ public final class RequestQueues implements AutoCloseable {
     }
     if (ends) {
       request.stopped();
+    } else if (request.retryMillis >= 0) {
+      request.shed(request.retryMillis);
     } else {
       request.refused(
           "the queue for requests of class "
@@ -143,7 +145,11 @@ public final class RequestQueues implements AutoCloseable {
     for (QueuedRequest next = take(worker); next != null; next = take(worker)) {
       QueuedRequest.Next then = QueuedRequest.Next.DONE;
       try {
-        then = next.run();
+        if (next.retryMillis >= 0) {
+          next.shed(next.retryMillis);
+        } else {
+          then = next.run();
+        }
       } catch (RuntimeException | Error e) {
         // Its caller learns it by its deadline; the worker must live on for the others.
         LOG.error("a request of class {} broke", next.kind, e);

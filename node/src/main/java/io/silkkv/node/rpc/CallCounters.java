@@ -1,6 +1,8 @@
 package io.silkkv.node.rpc;
 
 import io.silkkv.node.request.Foreground;
+import io.silkkv.node.request.Overload;
+import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamReply;
@@ -16,6 +18,7 @@ public final class CallCounters {
   private final LongSupplier nanoTime;
   private final CallWaits waits;
   private final Foreground foreground;
+  private final Overload overload;
   private final LongAdder served = new LongAdder();
   private final Map<Reason, LongAdder> failed = new EnumMap<>(Reason.class);
   private final Map<CallKind, LatencyHistogram> latencies = new EnumMap<>(CallKind.class);
@@ -24,6 +27,7 @@ public final class CallCounters {
     this.foreground = foreground;
     this.waits = waits;
     this.nanoTime = nanoTime;
+    this.overload = new Overload(nanoTime.getAsLong());
     for (CallKind kind : CallKind.values()) {
       latencies.put(kind, new LatencyHistogram());
     }
@@ -56,6 +60,10 @@ public final class CallCounters {
     return waits;
   }
 
+  Overload overload() {
+    return overload;
+  }
+
   void count(PendingCall call, StreamReply.Builder reply) {
     @Nullable Reason reason = reply.hasError() ? reply.getError().getReason() : null;
     if (reason == null || reason == Reason.DEADLINE_EXCEEDED) {
@@ -64,10 +72,12 @@ public final class CallCounters {
       if (latency != null) {
         latency.record(now - call.arrivalNanos());
       }
-      waits.answered(call, reason != null, now);
-      RequestHeader header = call.header();
-      if (!header.getBackground() && BackgroundCalls.isWork(call.call(), header)) {
+      long queued = waits.answered(call, reason != null, now);
+      if (isForeground(call)) {
         foreground.answered(call.isWrite(), now - call.arrivalNanos());
+        if (reason == null) {
+          overload.served(call.socketNanos() + queued);
+        }
       }
     }
     if (reason == null) {
@@ -78,5 +88,14 @@ public final class CallCounters {
     if (count != null) {
       count.increment();
     }
+    Shed shed = call.shedFor();
+    if (shed != null || (reason == Reason.OVERLOADED && call.kind() != CallKind.FORWARDED)) {
+      overload.count(shed == null ? Shed.LIMIT : shed, isForeground(call));
+    }
+  }
+
+  private static boolean isForeground(PendingCall call) {
+    RequestHeader header = call.header();
+    return !header.getBackground() && BackgroundCalls.isWork(call.call(), header);
   }
 }

@@ -38,11 +38,12 @@ public final class CallWaits {
     call.pausedBefore(pauses.totalNanos(nowNanos));
   }
 
-  void answered(PendingCall call, boolean timedOut, long nowNanos) {
+  /** Returns how long the call waited for its turn in queues. */
+  long answered(PendingCall call, boolean timedOut, long nowNanos) {
     long paused = Math.max(0, pauses.totalNanos(nowNanos) - call.pausedBefore());
     boolean slow = slowLog.isSlow(nowNanos - call.arrivalNanos());
     if (!call.hasTimeline() && paused == 0 && !slow) {
-      return;
+      return 0;
     }
     Breakdown waits = call.timeline().end(nowNanos, paused);
     CallKind kind = call.kind();
@@ -55,5 +56,6 @@ public final class CallWaits {
     if (slow && call.header().getShardId() != ShardMap.META_SHARD_ID) {
       slowLog.add(call.call(), kind, timedOut, waits);
     }
+    return waits.nanos(Stage.QUEUE) + waits.nanos(Stage.BATCH);
   }
 }

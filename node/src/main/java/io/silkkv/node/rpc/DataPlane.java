@@ -11,6 +11,7 @@ import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.GcPauses;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.request.Foreground;
+import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.request.RequestQueues;
 import io.silkkv.node.runtime.ControlLoop;
@@ -157,7 +158,8 @@ public final class DataPlane implements AutoCloseable {
             foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
     RequestPath.Branches branches =
         branches(options, locator, work, locks, inner, channels.threads().loops());
-    this.path = new RequestPath(nodeId, maps, nanoTime, counters.waits(), branches, background);
+    this.path =
+        new RequestPath(nodeId, maps, nanoTime, counters.waits(), branches, background, overload());
     this.mapWriter = new MapWriter(meta, maps, loop.lane());
     this.services =
         List.of(
@@ -267,6 +269,7 @@ public final class DataPlane implements AutoCloseable {
           forwarder.tick();
           views.tick();
           background.foreground().tick(nanoTime.getAsLong());
+          overload().tick(nanoTime.getAsLong());
         };
     new PeriodicTask("expiring calls and views", sweep)
         .repeat(timer, () -> inFlight.count() > FEW_CALLS ? SWEEP_MILLIS : QUIET_SWEEP_MILLIS);
@@ -275,6 +278,11 @@ public final class DataPlane implements AutoCloseable {
   /** Whether the shard map came from the meta shard; calls are refused before that. */
   public boolean mapLoaded() {
     return maps.confirmed();
+  }
+
+  /** Whether this node gets more calls than it can serve, and what it has shed. */
+  public Overload overload() {
+    return counters.overload();
   }
 
   /** What became of the calls so far. */

@@ -68,6 +68,19 @@ public final class Failures {
         Reason.DEADLINE_EXCEEDED, "the deadline had passed when the call was looked at");
   }
 
+  /** Nobody gets this answer. */
+  static ErrorDetail abandoned() {
+    return KvErrors.refused(Reason.UNAVAILABLE, "the caller had gone when the call was looked at");
+  }
+
+  /** The node has no time for the call. */
+  static ErrorDetail shed(long retryMillis, String why) {
+    return KvErrors.retryLater(
+        Reason.OVERLOADED,
+        (int) Math.max(KvErrors.OVERLOADED_RETRY_MILLIS, retryMillis),
+        "this node is overloaded: " + why + "; retry later");
+  }
+
   /**
    * @param why which disk, and what can be done
    */

@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.v1.ErrorDetail;
 import java.util.Comparator;
 import java.util.Set;
@@ -55,8 +56,8 @@ final class InFlight {
     // Background calls are refused first. Not their parts: held calls would keep them from ending.
     int parts = call.header().getBackground() && !call.isPart() ? 2 : 1;
     boolean tooMany = calls > maxCalls / parts;
-    boolean finishes = call.finishes() && calls <= 2L * maxCalls && total <= 2 * maxBytes;
-    if (!modest && !finishes && (tooMany || total > maxBytes / parts)) {
+    boolean withinTwice = calls <= 2L * maxCalls && total <= 2 * maxBytes;
+    if (!modest && (tooMany || total > maxBytes / parts) && !(withinTwice && call.isUrgent())) {
       forget(call);
       call.fail(
           Failures.overloaded(
@@ -67,7 +68,7 @@ final class InFlight {
                   + "; send less at a time"));
       return false;
     }
-    if (!call.reserveRequest() && !finishes) {
+    if (!call.reserveRequest() && !(withinTwice && call.finishes())) {
       forget(call);
       call.fail(call.account().pool().overloaded());
       return false;
@@ -90,22 +91,30 @@ final class InFlight {
     waiting.stream()
         .filter(call -> call.deadlineNanos() - nowNanos <= 0)
         .sorted(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos))
-        .forEach(call -> fail(call, Failures.deadlineExceeded(call)));
+        .forEach(call -> tell(call, () -> expire(call)));
+  }
+
+  private static void expire(PendingCall call) {
+    if (call.withdraw()) {
+      call.shed(Shed.EXPIRED, Failures.deadlineAlreadyPassed());
+    } else {
+      call.fail(Failures.deadlineExceeded(call));
+    }
   }
 
   /** Ends all calls; for the node's stop. */
   void failAll(Function<PendingCall, ErrorDetail> error) {
     for (PendingCall call : waiting) {
-      fail(call, error.apply(call));
+      tell(call, () -> call.fail(error.apply(call)));
     }
   }
 
   /** One client that cannot be told must not keep the others from being told. */
-  private static void fail(PendingCall call, ErrorDetail error) {
+  private static void tell(PendingCall call, Runnable failure) {
     try {
-      call.fail(error);
+      failure.run();
     } catch (RuntimeException e) {
-      LOG.warn("A caller could not be told {}", error.getReason(), e);
+      LOG.warn("A caller could not be told that its {} has failed", call.call().getCallCase(), e);
     }
   }
 

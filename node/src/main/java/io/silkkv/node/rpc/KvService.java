@@ -79,7 +79,9 @@ final class KvService extends KvGrpc.KvImplBase {
     Deadline deadline = Context.current().getDeadline();
     // A long scan without a deadline is fine as long as each page comes in time.
     LongSupplier pageDeadline =
-        deadline == null ? () -> clock.deadlineAfter(0) : constant(clock.deadlineOf(deadline));
+        deadline == null
+            ? () -> clock.deadlineAfter(0)
+            : constant(clock.deadlineOf(deadline) - InboundCall.current().socketNanos());
     new ScanStream(
             path,
             new ScanStream.PageTimes(clock.nanoTime(), pageDeadline),
@@ -106,16 +108,19 @@ final class KvService extends KvGrpc.KvImplBase {
 
   private <R> void unary(
       StreamCall call, StreamObserver<R> out, Function<StreamReply, R> response) {
-    // With a handler, what is sent to a client that went away is dropped instead of thrown.
-    ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
     Deadline deadline = Context.current().getDeadline();
     long now = clock.nanoTime().getAsLong();
     UnaryCall.Times times =
         new UnaryCall.Times(
-            now, deadline == null ? clock.deadlineAfter(now, 0) : clock.deadlineOf(deadline));
+            now,
+            deadline == null ? clock.deadlineAfter(now, 0) : clock.deadlineOf(deadline),
+            InboundCall.current().socketNanos());
     CallGuard guard = guard();
     ErrorDetail refusal = guard.refusal(call);
-    path.handleUnless(refusal, new UnaryCall<>(guard.bind(call), times, out, response, replies()));
+    UnaryCall<R> pending = new UnaryCall<>(guard.bind(call), times, out, response, replies());
+    // With a handler, what is sent to a client that went away is dropped instead of thrown.
+    ((ServerCallStreamObserver<R>) out).setOnCancelHandler(pending::cancel);
+    path.handleUnless(refusal, pending);
   }
 
   private CallGuard guard() {

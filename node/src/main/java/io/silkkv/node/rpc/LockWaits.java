@@ -179,7 +179,13 @@ final class LockWaits {
 
   /** Proposes a write now; a prepare only if there is memory for its locks. */
   CompletableFuture<CommandResult> propose(PendingCall call, Replica replica, Command command) {
-    return budget.propose(replica, command, call.account());
+    call.awaitsEntry();
+    CompletableFuture<CommandResult> outcome = budget.propose(replica, command, call);
+    if (outcome.isDone()) {
+      // After a refusal it may be forwarded, and giving up would no longer keep it out of a log.
+      boolean unused = call.claim();
+    }
+    return outcome;
   }
 
   /**

@@ -3,14 +3,18 @@ package io.silkkv.node.rpc;
 import io.silkkv.node.admission.Account;
 import io.silkkv.node.admission.MemoryPool;
 import io.silkkv.node.latency.Timeline;
+import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.command.StepCodec;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Mutation;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.WriteRequest;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
+import java.util.concurrent.atomic.AtomicReferenceFieldUpdater;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,12 +22,24 @@ import org.jspecify.annotations.Nullable;
  * batch get and the pages of a scan all have this shape, so that there is one path for them. The
  * first answer wins; later ones (a result after the deadline passed) are dropped. Thread-safe.
  */
-abstract class PendingCall {
+abstract class PendingCall implements Caller {
   private static final AtomicIntegerFieldUpdater<PendingCall> ANSWERED =
       AtomicIntegerFieldUpdater.newUpdater(PendingCall.class, "answered");
 
   private static final AtomicIntegerFieldUpdater<PendingCall> HOLDERS =
       AtomicIntegerFieldUpdater.newUpdater(PendingCall.class, "holders");
+
+  private static final AtomicReferenceFieldUpdater<PendingCall, Logging> LOGGING =
+      AtomicReferenceFieldUpdater.newUpdater(PendingCall.class, Logging.class, "logging");
+
+  /** The log and the deadline compete for a write that is {@code QUEUED}. */
+  private enum Logging {
+    /** It does not wait for an entry. It may be in one. */
+    OPEN,
+    QUEUED,
+    /** It will never be in an entry. */
+    WITHDRAWN
+  }
 
   /** A node's own calls are few and small, and must not fail because of clients. */
   private static final Account OWN = new Account(new MemoryPool("own", Long.MAX_VALUE), () -> {});
@@ -38,6 +54,15 @@ abstract class PendingCall {
   private final @Nullable PendingCall whole;
 
   private final long deadlineNanos;
+
+  /** How long it waited before its arrival. Its deadline allows for that. */
+  private final long socketNanos;
+
+  /** Leaves {@code QUEUED} only through {@link #LOGGING}. */
+  private volatile Logging logging = Logging.OPEN;
+
+  /** Why it was shed, if it was; set before it is answered. */
+  private volatile @Nullable Shed shed;
 
   /** Written by the one thread that works on the call. */
   private volatile long arrivalNanos;
@@ -77,16 +102,25 @@ abstract class PendingCall {
 
   /** A call that this node makes for itself. */
   PendingCall(StreamCall call, long arrivalNanos, long deadlineNanos) {
-    this(call, OWN, arrivalNanos, deadlineNanos);
+    this(call, OWN, arrivalNanos, deadlineNanos, 0);
   }
 
   /**
    * @param account of the connection that pays for it
    * @param arrivalNanos when it reached this node, on the node's nanosecond clock
-   * @param deadlineNanos when the caller stops waiting
+   * @param deadlineNanos when the caller stops waiting, if it has sent the call just then
+   * @param socketNanos how much earlier it may have sent it
    */
-  PendingCall(StreamCall call, Account account, long arrivalNanos, long deadlineNanos) {
-    this(call, account, null, arrivalNanos, deadlineNanos);
+  PendingCall(
+      StreamCall call, Account account, long arrivalNanos, long deadlineNanos, long socketNanos) {
+    this(
+        call,
+        account,
+        null,
+        arrivalNanos,
+        // That time is an upper bound, so it must not cost a call that others depend on.
+        socketNanos > 0 && isUrgent(call) ? deadlineNanos : deadlineNanos - socketNanos,
+        socketNanos);
   }
 
   /**
@@ -94,7 +128,7 @@ abstract class PendingCall {
    * parts would crowd each other out like the calls of a greedy connection.
    */
   PendingCall(StreamCall part, PendingCall whole) {
-    this(part, whole.account, whole, whole.arrivalNanos, whole.deadlineNanos);
+    this(part, whole.account, whole, whole.arrivalNanos, whole.deadlineNanos, whole.socketNanos);
   }
 
   private PendingCall(
@@ -102,8 +136,10 @@ abstract class PendingCall {
       Account account,
       @Nullable PendingCall whole,
       long arrivalNanos,
-      long deadlineNanos) {
+      long deadlineNanos,
+      long socketNanos) {
     this.call = call;
+    this.socketNanos = socketNanos;
     this.account = account;
     this.whole = whole;
     this.memory = whole == null ? account.open() : whole.memory;
@@ -235,8 +271,93 @@ abstract class PendingCall {
     kind = found;
   }
 
-  final long deadlineNanos() {
+  @Override
+  public final Object sender() {
+    // In a line of their own, they do not wait behind the flood of their connection.
+    return isUrgent() ? account.urgentLine() : account;
+  }
+
+  @Override
+  public final long deadlineNanos() {
     return deadlineNanos;
+  }
+
+  @Override
+  public final long timeoutNanos() {
+    return deadlineNanos - arrivalNanos + socketNanos;
+  }
+
+  final long socketNanos() {
+    return socketNanos;
+  }
+
+  @Override
+  public final boolean isUrgent() {
+    return isUrgent(call);
+  }
+
+  /** Renewals, steps of transactions that hold locks, and what nodes ask or clients free. */
+  private static boolean isUrgent(StreamCall call) {
+    if (call.hasPart()) {
+      return finishes(call) || call.getPart().getHoldsLocks();
+    }
+    return !BackgroundCalls.isWork(call, header(call)) || isRenewal(call.getWrite());
+  }
+
+  /** By its shape, which all releases of the client give it: each touch has its condition. */
+  private static boolean isRenewal(WriteRequest write) {
+    return write.getConditionsCount() > 0
+        && write.getConditionsCount() >= write.getMutationsCount()
+        && write.getMutationsList().stream().allMatch(Mutation::hasTouch);
+  }
+
+  /** Whether its caller has closed the stream or call that the answer would take. */
+  boolean isAbandoned() {
+    return whole != null && whole.isAbandoned();
+  }
+
+  /** Its command is about to wait for a log entry. For the one thread that works on the call. */
+  final void awaitsEntry() {
+    LOGGING.compareAndSet(this, Logging.OPEN, Logging.QUEUED);
+  }
+
+  @Override
+  public final boolean claim() {
+    if (logging == Logging.QUEUED && (isAnswered() || isAbandoned())) {
+      return !withdraw();
+    }
+    LOGGING.compareAndSet(this, Logging.QUEUED, Logging.OPEN);
+    return logging != Logging.WITHDRAWN;
+  }
+
+  /** Keeps a command that waits for an entry out of the log; false if that is not certain. */
+  final boolean withdraw() {
+    LOGGING.compareAndSet(this, Logging.QUEUED, Logging.WITHDRAWN);
+    return logging == Logging.WITHDRAWN;
+  }
+
+  /** Fails the call for lack of time. */
+  final void shed(Shed reason, ErrorDetail error) {
+    for (PendingCall each = this; each != null; each = each.whole) {
+      each.shed = reason;
+    }
+    fail(error);
+  }
+
+  /** Sheds a call that has changed nothing, if nobody waits for it any more. */
+  final boolean shedIfOver(long nowNanos) {
+    if (deadlineNanos - nowNanos <= 0) {
+      shed(Shed.EXPIRED, Failures.deadlineAlreadyPassed());
+    } else if (isAbandoned() && !finishes()) {
+      shed(Shed.CLOSED, Failures.abandoned());
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  final @Nullable Shed shedFor() {
+    return shed;
   }
 
   final RequestHeader header() {
@@ -288,6 +409,10 @@ abstract class PendingCall {
 
   /** Whether it brings a transaction to its end. Calls that wait for that must not crowd it out. */
   final boolean finishes() {
+    return finishes(call);
+  }
+
+  private static boolean finishes(StreamCall call) {
     return call.hasPart()
         && !call.getPart().getStep().isEmpty()
         && StepCodec.finishes(call.getPart().getStep().byteAt(0));

@@ -3,10 +3,12 @@ package io.silkkv.node.rpc;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineClosedException;
 import io.silkkv.node.latency.Stage;
+import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.node.request.QueuedRequest;
 import io.silkkv.node.request.QueuedRequest.Next;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestQueues;
+import io.silkkv.raftsm.Caller;
 import io.silkkv.router.Shard;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -120,11 +122,7 @@ final class ReadWork {
   }
 
   private Next attempt(PendingCall call, long shardId, Supplier<Next> work) {
-    if (call.isAnswered()) {
-      return Next.DONE;
-    }
-    if (call.deadlineNanos() - nanoTime.getAsLong() <= 0) {
-      call.fail(Failures.deadlineAlreadyPassed());
+    if (call.isAnswered() || call.shedIfOver(nanoTime.getAsLong())) {
       return Next.DONE;
     }
     try {
@@ -179,12 +177,17 @@ final class ReadWork {
 
     @Override
     protected Object connection() {
-      return call.account();
+      return call.sender();
+    }
+
+    @Override
+    protected Caller caller() {
+      return call;
     }
 
     @Override
     protected int callsOfItsConnection() {
-      return call.account().waitingCalls().get();
+      return call.isUrgent() ? 1 : call.account().waitingCalls().get();
     }
 
     @Override
@@ -203,6 +206,14 @@ final class ReadWork {
     protected void refused(String why) {
       end();
       call.fail(Failures.overloaded(why));
+    }
+
+    @Override
+    protected void shed(long retryMillis) {
+      end();
+      if (!call.shedIfOver(nanoTime.getAsLong())) {
+        call.shed(Shed.WAITING, Failures.shed(retryMillis, "too many calls wait for its workers"));
+      }
     }
 
     @Override

@@ -1,7 +1,10 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.request.Overload;
+import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.v1.ErrorDetail;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -11,12 +14,18 @@ import org.slf4j.LoggerFactory;
 final class RequestPath {
   private static final Logger LOG = LoggerFactory.getLogger(RequestPath.class);
 
+  /** A call is refused if it has waited in sockets for over this many times what it has left. */
+  private static final int SOCKET_TIMES = 8;
+
+  private static final long BACKGROUND_RETRY_MILLIS = 1_000;
+
   private final String nodeId;
   private final ShardMapHolder maps;
   private final LongSupplier nanoTime;
   private final CallWaits waits;
   private final Branches branches;
   private final BackgroundCalls background;
+  private final Overload overload;
   private volatile boolean shuttingDown;
 
   /** Where the kinds of calls go. */
@@ -28,13 +37,15 @@ final class RequestPath {
       LongSupplier nanoTime,
       CallWaits waits,
       Branches branches,
-      BackgroundCalls background) {
+      BackgroundCalls background,
+      Overload overload) {
     this.nodeId = nodeId;
     this.maps = maps;
     this.nanoTime = nanoTime;
     this.waits = waits;
     this.branches = branches;
     this.background = background;
+    this.overload = overload;
   }
 
   /** Answers the call now or later, exactly once. Does not block. */
@@ -55,11 +66,28 @@ final class RequestPath {
               : Failures.shuttingDown(nodeId));
     } else if (!maps.confirmed()) {
       call.fail(Failures.mapNotLoaded(nodeId));
-    } else if (call.deadlineNanos() - now <= 0) {
-      call.fail(Failures.deadlineAlreadyPassed());
-    } else {
+    } else if (!sheds(call, now)) {
       dispatch(call);
     }
+  }
+
+  /** Whether it has refused the call for lack of time. The queues behind it do the like. */
+  private boolean sheds(PendingCall call, long now) {
+    long waited = call.socketNanos();
+    if (waited > 0 && waited / SOCKET_TIMES > call.deadlineNanos() - now && !call.isUrgent()) {
+      // After a mere pause, the sockets are empty at once.
+      long retryMillis = overload.isOverloaded() ? TimeUnit.NANOSECONDS.toMillis(waited) : 0;
+      call.shed(Shed.WAITING, Failures.shed(retryMillis, "the call waited too long to be read"));
+      return true;
+    }
+    if (overload.isOverloaded()
+        && call.header().getBackground()
+        && !call.isPart()
+        && !call.isUrgent()) {
+      call.shed(Shed.BACKGROUND, Failures.shed(BACKGROUND_RETRY_MILLIS, "background calls wait"));
+      return true;
+    }
+    return call.shedIfOver(now);
   }
 
   /** Handles the call, or fails it with the refusal if there is one. */

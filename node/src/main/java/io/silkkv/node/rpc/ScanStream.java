@@ -182,8 +182,13 @@ final class ScanStream {
     private final ScanRequest request;
 
     Page(ScanRequest request, StreamCall bound) {
-      super(bound, replies.account(), times.now().getAsLong(), times.deadline().getAsLong());
+      super(bound, replies.account(), times.now().getAsLong(), times.deadline().getAsLong(), 0);
       this.request = request;
+    }
+
+    @Override
+    boolean isAbandoned() {
+      return out.isCancelled();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Routing;
@@ -148,7 +149,13 @@ final class ShardLocator {
     switch (refusal.reason()) {
       case NOT_READY, NO_LEADER -> awaitLeader(call, error);
       case CLOSED -> notServed(call, shardId, error);
-      default -> call.fail(error);
+      default -> {
+        if (refusal.isShed()) {
+          call.shed(call.isAbandoned() ? Shed.CLOSED : Shed.WAITING, error);
+        } else {
+          call.fail(error);
+        }
+      }
     }
   }
 

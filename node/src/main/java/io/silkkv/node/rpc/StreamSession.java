@@ -135,7 +135,7 @@ final class StreamSession
     int calls = inFlight.incrementAndGet();
     if (refusal != null) {
       call.fail(refusal);
-    } else if (calls > callsPerStream && !(call.finishes() && calls <= 2L * callsPerStream)) {
+    } else if (calls > callsPerStream && !(call.isUrgent() && calls <= 2L * callsPerStream)) {
       call.fail(
           Failures.overloaded(
               "this stream has " + callsPerStream + " calls in flight, its limit; wait for some"));
@@ -229,7 +229,13 @@ final class StreamSession
           message,
           memory.account(),
           now,
-          clock.deadlineAfter(now, PendingCall.header(message).getTimeoutMillis()));
+          clock.deadlineAfter(now, PendingCall.header(message).getTimeoutMillis()),
+          inbound.socketNanos());
+    }
+
+    @Override
+    boolean isAbandoned() {
+      return ended;
     }
 
     /** Views that another node asked for stay: their scans do not end with its connection. */

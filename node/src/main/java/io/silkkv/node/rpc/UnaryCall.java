@@ -18,12 +18,15 @@ import org.slf4j.LoggerFactory;
 final class UnaryCall<R> extends PendingCall {
   private static final Logger LOG = LoggerFactory.getLogger(UnaryCall.class);
 
-  /** When it came and when its caller stops waiting, on the node's nanosecond clock. */
-  record Times(long arrivalNanos, long deadlineNanos) {}
+  /** As {@link PendingCall} takes them. */
+  record Times(long arrivalNanos, long deadlineNanos, long socketNanos) {}
 
   private final StreamObserver<R> out;
   private final Function<StreamReply, R> response;
   private final ReplyMemory replies;
+
+  /** Set by the event loop. */
+  private volatile boolean cancelled;
 
   UnaryCall(
       StreamCall call,
@@ -31,10 +34,20 @@ final class UnaryCall<R> extends PendingCall {
       StreamObserver<R> out,
       Function<StreamReply, R> response,
       ReplyMemory replies) {
-    super(call, replies.account(), times.arrivalNanos(), times.deadlineNanos());
+    super(
+        call, replies.account(), times.arrivalNanos(), times.deadlineNanos(), times.socketNanos());
     this.out = out;
     this.response = response;
     this.replies = replies;
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  @Override
+  boolean isAbandoned() {
+    return cancelled;
   }
 
   @Override

@@ -2,6 +2,7 @@ package io.silkkv.node.transaction;
 
 import com.google.protobuf.UnsafeByteOperations;
 import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Admits a prepare to the log only while its shard and this node have memory for its intent.
@@ -48,11 +48,10 @@ public final class IntentBudget {
     this.replicas = replicas;
   }
 
-  /** Like {@link Replica#propose}. A prepare that finds no memory fails as an overload. */
-  public CompletableFuture<CommandResult> propose(
-      Replica replica, Command command, @Nullable Object sender) {
+  /** Like {@link Replica#proposeFor}. A prepare that finds no memory fails as an overload. */
+  public CompletableFuture<CommandResult> propose(Replica replica, Command command, Caller caller) {
     if (!(command.step() instanceof Prepare prepare)) {
-      return replica.propose(command, sender);
+      return replica.proposeFor(caller, command);
     }
     IntentMemory shard = replica.intentMemory();
     if (!admits(shard, replica, prepare)) {
@@ -60,7 +59,7 @@ public final class IntentBudget {
     } else if (!admits(shard.node(), replica, prepare)) {
       return refusal("the node that leads shard " + replica.shardId(), shard.node());
     }
-    CompletableFuture<CommandResult> vote = replica.propose(command, sender);
+    CompletableFuture<CommandResult> vote = replica.proposeFor(caller, command);
     long reserved = Intent.heapBytesOf(command, prepare);
     shard.add(reserved);
     var unused = vote.whenComplete((result, failure) -> shard.add(-reserved));

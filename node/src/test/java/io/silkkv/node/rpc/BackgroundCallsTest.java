@@ -99,7 +99,7 @@ class BackgroundCallsTest {
     private void send() {
       long sent = world.now();
       PendingCall pending =
-          new PendingCall(call, account, sent, sent + timeout.toNanos()) {
+          new PendingCall(call, account, sent, sent + timeout.toNanos(), 0) {
             @Override
             void deliver(StreamReply.Builder reply) {
               slowestNanos = Math.max(slowestNanos, world.now() - sent);
@@ -219,7 +219,7 @@ class BackgroundCallsTest {
     for (int i = 0; i < 8_192; i++) {
       assertThat(
               inFlight.admit(
-                  new PendingCall(Requests.getCall(i, "k"), live, 0, 1) {
+                  new PendingCall(Requests.getCall(i, "k"), live, 0, 1, 0) {
                     @Override
                     void deliver(StreamReply.Builder reply) {}
                   }))

@@ -8,17 +8,20 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.WriteBatch;
 import io.silkkv.node.shard.FakeReplicas;
 import io.silkkv.node.shard.FakeShard;
+import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.command.Attempt;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.Span;
 import io.silkkv.raftsm.command.TransactionStep.Abort;
 import io.silkkv.raftsm.command.TransactionStep.Prepare;
+import io.silkkv.raftsm.sim.TestCaller;
 import io.silkkv.raftsm.transaction.Intent;
 import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.PreparedWrite;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +73,7 @@ class IntentBudgetTest {
     assertThat(fill("a", "z")).isEqualTo(4);
     Command abort =
         Command.of(new WriteBatch()).as(new Abort(new Attempt(1, 1, 1), Slice.utf8("a"), null));
-    assertThat(budget.propose(shard("a").on("n1"), abort, null)).isNotDone();
+    assertThat(budget.propose(shard("a").on("n1"), abort, caller())).isNotDone();
 
     log.completeExceptionally(new IllegalStateException("deposed"));
 
@@ -93,7 +96,11 @@ class IntentBudgetTest {
         Command.of(new WriteBatch().put(Slice.utf8(keys[0]), VALUE))
             .as(new Prepare(new Attempt(1, ++attempts, 1), spans, 0, 0, List.of()));
     budget.survey();
-    return budget.propose(shard(keys[0]).on("n1"), command, null);
+    return budget.propose(shard(keys[0]).on("n1"), command, caller());
+  }
+
+  private static Caller caller() {
+    return new TestCaller("client", 0, Duration.ofSeconds(1));
   }
 
   private FakeShard shard(String key) {

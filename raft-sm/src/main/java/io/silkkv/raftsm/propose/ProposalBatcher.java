@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.propose;
 
+import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.ProposalOptions;
@@ -39,12 +40,12 @@ public final class ProposalBatcher implements AutoCloseable {
   private final int commandBytes;
   private final int largeBytes;
   private final LongFunction<@Nullable ProposalException> admission;
+  private final ProposalThreads threads;
   private final ProposalLane small;
   private final ProposalLane large;
 
-  /** Outcomes to come of commands that may be retried; as many as the lanes and the log hold. */
-  private final ConcurrentMap<Record, CompletableFuture<CommandResult>> underWay =
-      new ConcurrentHashMap<>();
+  /** Commands that may be retried; as many as the lanes and the log hold. */
+  private final ConcurrentMap<Record, QueuedCommand> underWay = new ConcurrentHashMap<>();
 
   /** What all attempts of a command have in common. */
   private record Numbered(long shardId, UUID clientId, long sequence) {}
@@ -69,6 +70,7 @@ public final class ProposalBatcher implements AutoCloseable {
     this.commandBytes = options.commandBytes();
     this.largeBytes = options.largeBytes();
     this.admission = admission;
+    this.threads = threads;
     this.small =
         new ProposalLane(
             group, LaneOptions.small(options), new SendWindow(options), sink, clock, threads);
@@ -89,20 +91,54 @@ public final class ProposalBatcher implements AutoCloseable {
    */
   public CompletableFuture<CommandResult> propose(
       long shardId, Command command, @Nullable Object sender) {
+    return sender instanceof Caller caller
+        ? propose(shardId, command, caller.sender(), caller)
+        : propose(shardId, command, sender, null);
+  }
+
+  /**
+   * The same, but the command is refused or dropped if its outcome would come too late.
+   *
+   * @param caller null if the command is to be logged however long that takes
+   */
+  public CompletableFuture<CommandResult> propose(
+      long shardId, Command command, @Nullable Object sender, @Nullable Caller caller) {
     Record identity = identity(shardId, command);
-    if (identity == null) {
-      return enqueue(shardId, command, sender);
+    QueuedCommand earlier = identity == null ? null : underWay.get(identity);
+    if (earlier != null && earlier.share(caller)) {
+      claim(caller);
+      return earlier.future;
     }
-    CompletableFuture<CommandResult> earlier = underWay.get(identity);
-    if (earlier != null) {
-      return earlier;
+    byte[] encoded = EntryCodec.encode(command);
+    ProposalException refusal = refusal(shardId, command, encoded.length);
+    if (refusal != null) {
+      return CompletableFuture.failedFuture(refusal);
     }
-    CompletableFuture<CommandResult> outcome = enqueue(shardId, command, sender);
-    if (!outcome.isDone()) {
-      underWay.put(identity, outcome);
-      var unused = outcome.whenComplete((result, failure) -> underWay.remove(identity, outcome));
+    if (command.finishes()) {
+      // It frees locks, whoever still waits for it.
+      claim(caller);
     }
-    return outcome;
+    var queued =
+        new QueuedCommand(
+            new ShardCommand(shardId, command),
+            encoded,
+            sender,
+            command.finishes() ? null : caller,
+            threads.now());
+    (encoded.length < largeBytes ? small : large).propose(queued);
+    if (identity != null && !queued.future.isDone()) {
+      underWay.put(identity, queued);
+      var unused =
+          queued.future.whenComplete((result, failure) -> underWay.remove(identity, queued));
+    }
+    return queued.future;
+  }
+
+  /** For a caller whose giving up does not keep the command out of the log. */
+  static void claim(@Nullable Caller caller) {
+    if (caller != null) {
+      boolean unused = caller.claim();
+    }
   }
 
   /** Null when it is never repeated. The attempts of a transaction share a session number only. */
@@ -115,26 +151,19 @@ public final class ProposalBatcher implements AutoCloseable {
     return session == null ? null : new Numbered(shardId, session.clientId(), session.sequence());
   }
 
-  private CompletableFuture<CommandResult> enqueue(
-      long shardId, Command command, @Nullable Object sender) {
-    byte[] encoded = EntryCodec.encode(command);
-    if (encoded.length > commandBytes) {
-      return CompletableFuture.failedFuture(
-          ProposalException.of(
-              Reason.TOO_LARGE,
-              "a command of "
-                  + encoded.length
-                  + " bytes is larger than the limit of "
-                  + commandBytes
-                  + "; split it"));
+  private @Nullable ProposalException refusal(long shardId, Command command, int bytes) {
+    if (bytes > commandBytes) {
+      return ProposalException.of(
+          Reason.TOO_LARGE,
+          "a command of "
+              + bytes
+              + " bytes is larger than the limit of "
+              + commandBytes
+              + "; split it");
     }
     ProposalException refusal = admission.apply(shardId);
     boolean urgent = command.finishes() || command.isStamp();
-    if (refusal != null && !(urgent && refusal.reason() == Reason.OVERLOADED)) {
-      return CompletableFuture.failedFuture(refusal);
-    }
-    ProposalLane lane = encoded.length < largeBytes ? small : large;
-    return lane.propose(new ShardCommand(shardId, command), encoded, sender);
+    return refusal != null && urgent && refusal.reason() == Reason.OVERLOADED ? null : refusal;
   }
 
   public Counts counts() {

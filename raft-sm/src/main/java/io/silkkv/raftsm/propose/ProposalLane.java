@@ -1,13 +1,14 @@
 package io.silkkv.raftsm.propose;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.Backlog;
+import io.silkkv.raftsm.Caller;
 import io.silkkv.raftsm.FairQueue;
 import io.silkkv.raftsm.LaneFigures;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ProposalException.Reason;
 import io.silkkv.raftsm.TimedOutcome;
 import io.silkkv.raftsm.WaitMeter;
-import io.silkkv.raftsm.command.CommandResult;
 import io.silkkv.raftsm.command.EntryCodec;
 import io.silkkv.raftsm.command.LogEntry;
 import io.silkkv.raftsm.command.ShardCommand;
@@ -16,7 +17,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -46,13 +46,15 @@ import org.slf4j.LoggerFactory;
  * ends a caller's transaction and begins the next.
  *
  * <p>When more waits than an entry takes, senders get equal shares of its bytes ({@link
- * FairQueue}).
+ * FairQueue}). A command whose caller would not get the outcome in time is refused, or dropped
+ * before it enters an entry ({@link Backlog}).
  *
  * <p>Entries are closed and handed over by one task at a time, not by the callers: until that task
  * runs, other callers join the batch. It runs on a shared executor. Under a light load that wakeup
  * would gather nobody, so it runs on the caller's event loop, after what that has read.
  *
- * <p>Thread-safe. The lock is a leaf: nothing is called while it is held, but the clock.
+ * <p>Thread-safe. The lock is a leaf: nothing is called while it is held, but the clock and the
+ * {@link Caller}s.
  */
 final class ProposalLane implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProposalLane.class);
@@ -83,11 +85,14 @@ final class ProposalLane implements AutoCloseable {
   private final Object lock = new Object();
 
   @GuardedBy("lock")
-  private final FairQueue<Waiting> queue =
+  private final FairQueue<QueuedCommand> queue =
       new FairQueue<>(ArrayDeque::new, waiting -> waiting.encoded.length);
 
   @GuardedBy("lock")
-  private final Deque<Waiting> finishing = new ArrayDeque<>();
+  private final Deque<QueuedCommand> finishing = new ArrayDeque<>();
+
+  @GuardedBy("lock")
+  private final Backlog backlog = new Backlog();
 
   @GuardedBy("lock")
   private long queuedBytes;
@@ -139,22 +144,8 @@ final class ProposalLane implements AutoCloseable {
   @GuardedBy("lock")
   private final WaitMeter waits;
 
-  /** A command whose caller waits. */
-  private static final class Waiting {
-    private final ShardCommand command;
-    private final byte[] encoded;
-    private final long sinceNanos;
-    private final TimedOutcome future = new TimedOutcome();
-
-    Waiting(ShardCommand command, byte[] encoded, long sinceNanos) {
-      this.command = command;
-      this.encoded = encoded;
-      this.sinceNanos = sinceNanos;
-    }
-  }
-
   /** The commands of one entry. */
-  private record Batch(List<Waiting> commands, long bytes, long sentNanos) {}
+  private record Batch(List<QueuedCommand> commands, long bytes, long sentNanos) {}
 
   ProposalLane(
       long group,
@@ -173,51 +164,23 @@ final class ProposalLane implements AutoCloseable {
     this.waits = new WaitMeter(threads.now());
   }
 
-  /** Completes when the command is applied on this replica, or with a {@link ProposalException}. */
-  CompletableFuture<CommandResult> propose(
-      ShardCommand command, byte[] encoded, @Nullable Object sender) {
-    Waiting caller = new Waiting(command, encoded, threads.now());
-    boolean wake;
-    boolean onLoop;
+  /** Takes a command, or fails its future with a {@link ProposalException}. */
+  void propose(QueuedCommand command) {
+    ProposalException refusal;
+    boolean wake = false;
+    boolean onLoop = false;
     boolean arm = false;
-
     synchronized (lock) {
-      if (closed) {
-        return refused(
-            ProposalException.of(Reason.CLOSED, "group " + group + " is closed on this node"));
+      refusal = refusal(command);
+      if (refusal == null) {
+        arm = enqueue(command);
+        wake = !draining && mayLeave();
+        draining |= wake;
+        onLoop = isLight() && queuedBytes <= MOST_LOOP_BYTES;
       }
-      boolean finishes = command.command().finishes();
-      if (!hasRoom(encoded.length, 1)
-          && !((finishes || isModest(sender)) && hasRoom(encoded.length, 2))) {
-        refusedCommands++;
-        return refused(
-            ProposalException.retryAfter(
-                Reason.OVERLOADED,
-                options.retryMillis(),
-                "group "
-                    + group
-                    + " has "
-                    + queue.size()
-                    + " commands of "
-                    + queuedBytes
-                    + " bytes waiting; retry later"));
-      }
-      if (finishes) {
-        if (options.returnWaitMicros() > 0
-            && queue.isEmpty()
-            && finishing.isEmpty()
-            && wait.beginForAny()) {
-          arm = waitFrom(caller.sinceNanos, options.returnWaitMicros());
-        }
-        finishing.add(caller);
-
-      } else {
-        queue.add(sender, caller);
-      }
-      queuedBytes += encoded.length;
-      wake = !draining && mayLeave();
-      draining |= wake;
-      onLoop = isLight() && queuedBytes <= MOST_LOOP_BYTES;
+    }
+    if (refusal != null) {
+      command.future.completeExceptionally(refusal);
     }
     if (wake) {
       Executor loop = onLoop ? threads.callersLoop().get() : null;
@@ -226,8 +189,56 @@ final class ProposalLane implements AutoCloseable {
     if (arm) {
       arm(timerMicros);
     }
+  }
 
-    return caller.future;
+  @GuardedBy("lock")
+  private @Nullable ProposalException refusal(QueuedCommand command) {
+    if (closed) {
+      return ProposalException.of(Reason.CLOSED, "group " + group + " is closed on this node");
+    }
+    int bytes = command.encoded.length;
+    Object sender = command.sender;
+    Caller caller = command.caller();
+    boolean full =
+        !hasRoom(bytes, 1) && !((command.finishes() || isModest(sender)) && hasRoom(bytes, 2));
+    if (full
+        || (caller != null
+            && backlog.isHopeless(caller, queue.costAhead(sender, bytes), command.sinceNanos))) {
+      return shed(command, command.sinceNanos);
+    }
+    return null;
+  }
+
+  @GuardedBy("lock")
+  private ProposalException shed(QueuedCommand command, long now) {
+    refusedCommands++;
+    return ProposalException.shed(
+        Math.max(options.retryMillis(), backlog.retryMillis(command.encoded.length, now)),
+        "group "
+            + group
+            + " is overloaded, with "
+            + queue.size()
+            + " commands of "
+            + queuedBytes
+            + " bytes waiting; retry later");
+  }
+
+  /**
+   * @return whether the timer is to be armed
+   */
+  @GuardedBy("lock")
+  private boolean enqueue(QueuedCommand command) {
+    queuedBytes += command.encoded.length;
+    if (!command.finishes()) {
+      queue.add(command.sender, command);
+      return false;
+    }
+    boolean alone = queue.isEmpty() && finishing.isEmpty();
+    finishing.add(command);
+    return options.returnWaitMicros() > 0
+        && alone
+        && wait.beginForAny()
+        && waitFrom(command.sinceNanos, options.returnWaitMicros());
   }
 
   @GuardedBy("lock")
@@ -265,7 +276,7 @@ final class ProposalLane implements AutoCloseable {
   /** Refuses what waits and what comes; entries in flight end through the log. */
   @Override
   public void close() {
-    List<Waiting> dropped;
+    List<QueuedCommand> dropped;
     synchronized (lock) {
       closed = true;
       dropped = new ArrayList<>(queue.drain());
@@ -276,8 +287,10 @@ final class ProposalLane implements AutoCloseable {
     ProposalException why =
         ProposalException.of(
             Reason.CLOSED, "group " + group + " was closed before the command left");
-    for (Waiting caller : dropped) {
-      caller.future.completeExceptionally(why);
+    for (QueuedCommand command : dropped) {
+      // Its caller may go on to another log, and must not take itself for waiting here.
+      ProposalBatcher.claim(command.caller());
+      command.future.completeExceptionally(why);
     }
   }
 
@@ -310,11 +323,11 @@ final class ProposalLane implements AutoCloseable {
   }
 
   private Proposal close(Batch taken) {
-    List<Waiting> batch = taken.commands();
+    List<QueuedCommand> batch = taken.commands();
     List<byte[]> encoded = new ArrayList<>(batch.size());
     List<ShardCommand> commands = new ArrayList<>(batch.size());
     List<TimedOutcome> callers = new ArrayList<>(batch.size());
-    for (Waiting waiting : batch) {
+    for (QueuedCommand waiting : batch) {
       encoded.add(waiting.encoded);
       commands.add(waiting.command);
       callers.add(waiting.future);
@@ -335,48 +348,75 @@ final class ProposalLane implements AutoCloseable {
       return;
     }
     slotFree(batch);
-    for (Waiting waiting : batch.commands()) {
+    for (QueuedCommand waiting : batch.commands()) {
       waiting.future.completeExceptionally(why);
     }
   }
 
   /** The commands of the next entry; null when none may leave now, which ends the task. */
   private @Nullable Batch take() {
+    List<Runnable> refusals = new ArrayList<>(0);
+    Batch batch = null;
     long now = threads.now();
     synchronized (lock) {
-      if (!mayLeave()) {
-        draining = false;
-        return null;
+      if (mayLeave()) {
+        batch = fill(now, refusals);
       }
-      List<Waiting> batch = new ArrayList<>();
-      long bytes = 0;
-      do {
-        Waiting next = finishing.isEmpty() ? queue.remove() : finishing.remove();
+      draining = batch != null;
+    }
+    refusals.forEach(Runnable::run);
+    return batch;
+  }
+
+  /**
+   * Null when all that waited is dropped.
+   *
+   * @param refusals gets what tells the callers of dropped commands
+   */
+  @GuardedBy("lock")
+  private @Nullable Batch fill(long now, List<Runnable> refusals) {
+    List<QueuedCommand> batch = new ArrayList<>();
+    long bytes = 0;
+    while (nextFits(batch.isEmpty() ? Long.MAX_VALUE : options.entryBytes() - bytes)) {
+      QueuedCommand next = finishing.isEmpty() ? queue.remove() : finishing.remove();
+      queuedBytes -= next.encoded.length;
+      if (next.claim(backlog, now)) {
         batch.add(next);
         bytes += next.encoded.length;
         waits.add(now - next.sinceNanos, now);
-      } while (nextFits(options.entryBytes() - bytes));
-      queuedBytes -= bytes;
-      wait.end();
-      inFlight++;
-      commandsInFlight += callers(batch);
-      proposedCommands += batch.size();
-      proposedEntries++;
-      window.sent(bytes);
-      return new Batch(batch, bytes, now);
+      } else {
+        ProposalException why = shed(next, now);
+        refusals.add(() -> next.future.completeExceptionally(why));
+      }
     }
+    if (queue.isEmpty()) {
+      backlog.drained();
+    } else {
+      backlog.served(bytes, now);
+    }
+    if (batch.isEmpty()) {
+      return null;
+    }
+    wait.end();
+    inFlight++;
+    commandsInFlight += callers(batch);
+    proposedCommands += batch.size();
+    proposedEntries++;
+    window.sent(bytes);
+    return new Batch(batch, bytes, now);
   }
 
   @GuardedBy("lock")
   private boolean nextFits(long room) {
-    Waiting next = finishing.isEmpty() && !queue.isEmpty() ? queue.element() : finishing.peek();
+    QueuedCommand next =
+        finishing.isEmpty() && !queue.isEmpty() ? queue.element() : finishing.peek();
     return next != null && next.encoded.length <= room;
   }
 
-  private static int callers(List<Waiting> batch) {
+  private static int callers(List<QueuedCommand> batch) {
     int callers = 0;
-    for (Waiting waiting : batch) {
-      callers += waiting.command.command().finishes() ? 0 : 1;
+    for (QueuedCommand waiting : batch) {
+      callers += waiting.finishes() ? 0 : 1;
     }
     return callers;
   }
@@ -414,6 +454,7 @@ final class ProposalLane implements AutoCloseable {
       lightEntries = few && answered <= FEW ? Math.min(LIGHT_ENTRIES, lightEntries + 1) : 0;
       inFlight--;
       window.ended(batch.bytes(), now - batch.sentNanos(), roundTripNanos);
+      backlog.finished(now - batch.sentNanos());
       commandsInFlight -= answered;
       if (options.returnWaitMicros() > 0
           && !isLight()
@@ -498,9 +539,5 @@ final class ProposalLane implements AutoCloseable {
     boolean wake = !draining && mayLeave();
     draining |= wake;
     return wake;
-  }
-
-  private static <T> CompletableFuture<T> refused(ProposalException why) {
-    return CompletableFuture.failedFuture(why);
   }
 }

@@ -4,6 +4,8 @@ import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.LogPosition;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
+import io.silkkv.raftsm.Caller;
+import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.command.Command;
 import io.silkkv.raftsm.command.CommandResult;
@@ -60,12 +62,19 @@ public interface Replica {
 
   /**
    * Puts a command into the group's log and completes with its result once it is applied; fails
-   * with {@link io.silkkv.raftsm.ProposalException}.
+   * with {@link ProposalException}.
    *
    * @param sender such as a client's connection. When commands queue up, senders share the log
    *     evenly
    */
   CompletableFuture<CommandResult> propose(Command command, @Nullable Object sender);
+
+  /** The same, but the command may be shed if its outcome would come too late for the caller. */
+  default CompletableFuture<CommandResult> proposeFor(Caller caller, Command command) {
+    return caller.claim()
+        ? propose(command, caller.sender())
+        : CompletableFuture.failedFuture(ProposalException.shed(0, "the caller has given up"));
+  }
 
   /** The same for a command of the node itself. */
   default CompletableFuture<CommandResult> propose(Command command) {

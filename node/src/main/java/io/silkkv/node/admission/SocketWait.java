@@ -1,0 +1,63 @@
+package io.silkkv.node.admission;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+
+/**
+ * How long the bytes that are read from a connection may have waited in its socket. No client says
+ * when it has sent a call, so this is an upper bound. The bytes came after the socket was last
+ * empty. While it never is, the node sends HTTP/2 pings: what follows the answer to a ping was sent
+ * after that ping.
+ *
+ * <p>Pure: times come with each call, in nanoseconds. Confined to the connection's event loop.
+ */
+final class SocketWait {
+  /** With one per period, the bound is close for waits of up to 6 s. */
+  private static final int MOST_PINGS = 64;
+
+  /** When the pings without an answer were sent, the oldest first. */
+  private final Queue<Long> pings = new ArrayDeque<>(0);
+
+  private boolean backlog;
+  private long readNanos;
+  private long sentAfterNanos;
+  private long pingedNanos;
+
+  /**
+   * Bytes have been read.
+   *
+   * @param more whether they filled the buffer, so that the socket may have more
+   * @param lagNanos see {@link LoopLag}
+   */
+  void read(long now, boolean more, long lagNanos) {
+    // If there had been more, the loop would have read it in its next turn.
+    if (!backlog || now - readNanos > lagNanos + 2 * LoopLag.PERIOD_NANOS) {
+      sentAfterNanos = now - lagNanos;
+      pingedNanos = sentAfterNanos;
+    }
+    backlog = more;
+    readNanos = now;
+  }
+
+  /** Whether to send a ping now. */
+  boolean pings() {
+    if (!backlog || readNanos - pingedNanos < LoopLag.PERIOD_NANOS || pings.size() == MOST_PINGS) {
+      return false;
+    }
+    pingedNanos = readNanos;
+    pings.add(readNanos);
+    return true;
+  }
+
+  void pingAnswered() {
+    Long sent = pings.poll();
+    if (sent != null && sent - sentAfterNanos > 0) {
+      sentAfterNanos = sent;
+    }
+  }
+
+  /** Of the bytes that were read last, until they were. */
+  long nanos() {
+    return readNanos - sentAfterNanos;
+  }
+}

@@ -1,0 +1,29 @@
+package io.silkkv.raftsm;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who waits for a command or a read. No method blocks or takes a lock, so queues may call them
+ * under theirs. Thread-safe.
+ */
+public interface Caller {
+  /** Such as a client's connection. When calls queue up, senders share the node evenly. */
+  @Nullable Object sender();
+
+  /** When it stops waiting, on the node's nanosecond clock. */
+  long deadlineNanos();
+
+  /** How long it waits in all. */
+  long timeoutNanos();
+
+  /** Whether others depend on it, so that it is served for as long as it waits. */
+  boolean isUrgent();
+
+  /**
+   * Its command is about to enter the log. Until then, the caller can give up and know that nothing
+   * was applied.
+   *
+   * @return false if it has given up; the command must then be dropped
+   */
+  boolean claim();
+}

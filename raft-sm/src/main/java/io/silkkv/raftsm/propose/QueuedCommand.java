@@ -1,0 +1,75 @@
+package io.silkkv.raftsm.propose;
+
+import io.silkkv.raftsm.Backlog;
+import io.silkkv.raftsm.Caller;
+import io.silkkv.raftsm.TimedOutcome;
+import io.silkkv.raftsm.command.ShardCommand;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** A command in a {@link ProposalLane}, and who waits for it. Thread-safe. */
+final class QueuedCommand {
+  final ShardCommand command;
+  final byte[] encoded;
+  final @Nullable Object sender;
+  final long sinceNanos;
+  final TimedOutcome future = new TimedOutcome();
+
+  /** Null for a command that is logged in any case. */
+  private final @Nullable Caller first;
+
+  /** Of the attempts that share the command, the one that waits longest; null once dropped. */
+  private final AtomicReference<@Nullable Caller> last;
+
+  QueuedCommand(
+      ShardCommand command,
+      byte[] encoded,
+      @Nullable Object sender,
+      @Nullable Caller caller,
+      long sinceNanos) {
+    this.command = command;
+    this.encoded = encoded;
+    this.sender = sender;
+    this.first = caller;
+    this.last = new AtomicReference<>(caller);
+    this.sinceNanos = sinceNanos;
+  }
+
+  boolean finishes() {
+    return command.command().finishes();
+  }
+
+  @Nullable Caller caller() {
+    return first;
+  }
+
+  /**
+   * Lets a retry wait for this command. From then on, neither attempt can give up with a certain
+   * outcome, since the command may be logged for the other.
+   *
+   * @return false if this command will never be logged
+   */
+  boolean share(@Nullable Caller retry) {
+    if (first == null) {
+      return true;
+    }
+    return first.claim()
+        && last.updateAndGet(
+                known ->
+                    known != null
+                            && retry != null
+                            && retry.deadlineNanos() - known.deadlineNanos() > 0
+                        ? retry
+                        : known)
+            != null;
+  }
+
+  /** Whether it is to enter an entry now. If not, it never will. */
+  boolean claim(Backlog backlog, long nowNanos) {
+    return first == null
+        || (last.updateAndGet(
+                    known -> known == null || backlog.isHopeless(known, 0, nowNanos) ? null : known)
+                != null
+            && first.claim());
+  }
+}

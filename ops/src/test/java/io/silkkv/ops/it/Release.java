@@ -10,17 +10,29 @@ import java.util.List;
 
 /** The commits that the promises of API and data hold for, built from git's history. */
 enum Release {
-  FIRST("e2a20c6"),
-  SECOND("a75fbf78"),
-  THIRD("6977bedb");
+  FIRST("e2a20c6", "0.1.0"),
+  SECOND("a75fbf78", "0.1.0"),
+  THIRD("6977bedb", "0.1.0"),
+  FOURTH("a91b9849", "0.2.0");
 
   private static final String WITH_SDK = "-Dno-release -Psdk --projects=ops,client/sdk --also-make";
   private static final Path JAVA_HOME = Path.of(System.getProperty("java.home"));
 
   private final String commit;
+  private final String version;
 
-  Release(String commit) {
+  Release(String commit, String version) {
     this.commit = commit;
+    this.version = version;
+  }
+
+  static Release latest() {
+    return values()[values().length - 1];
+  }
+
+  /** The directory of its lists for {@code ApiPromiseTest} and the tests of metrics. */
+  Path api() throws IOException, InterruptedException {
+    return tree().resolve("ops/api");
   }
 
   /** Unpacks what a killed cluster of this release has left; see {@link SampleData#main}. */
@@ -37,7 +49,7 @@ enum Release {
   ProcessBuilder application(Class<?> main, String... arguments)
       throws IOException, InterruptedException {
     Path lib = tree().resolve("ops/target/dist/lib");
-    Path sdk = tree().resolve("client/sdk/target/silkkv-sdk-0.1.0.jar");
+    Path sdk = tree().resolve("client/sdk/target/silkkv-sdk-" + version + ".jar");
     String client = this == FIRST ? lib + "/*" : sdk + File.pathSeparator + logging(lib);
     ProcessBuilder program =
         new ProcessBuilder(

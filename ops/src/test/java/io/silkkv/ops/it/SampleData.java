@@ -42,15 +42,21 @@ final class SampleData {
       }
     } else {
       try (TestCluster cluster = SampleFeatures.start(dir, STORED_CLUSTER, build)) {
-        if (release == Release.THIRD) {
+        if (release == Release.SECOND) {
+          new SampleFeatures(cluster).write(build);
+        } else if (release == Release.THIRD) {
           new SampleLevelSix(cluster).write(build);
         } else {
-          new SampleFeatures(cluster).write(build);
+          SampleLevelSeven sample = new SampleLevelSeven(cluster);
+          sample.write(build);
+          sample.killWhileASplitIsPrepared();
         }
       }
     }
     if (release == Release.THIRD) {
-      SampleIntents.write(dir, build);
+      SampleIntents.LEVEL_SIX.write(dir, build);
+    } else if (release == Release.FOURTH) {
+      SampleIntents.LEVEL_SEVEN.write(dir, build);
     }
   }
 

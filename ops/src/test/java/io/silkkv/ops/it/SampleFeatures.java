@@ -131,7 +131,10 @@ final class SampleFeatures {
   /** The further check runs once for each node, while that leads all shards. */
   void assertWhole(Runnable further) throws IOException {
     SampleData.assertWhole(cluster);
-    assertThat(map().shards()).hasSize(4);
+    assertThat(map().shards())
+        .map(shard -> shard.start().toStringUtf8())
+        .startsWith("", "c", "m")
+        .endsWith("sample/200");
     assertThat(map().pinned(shardOf("c"))).as("after its handover").isTrue();
     Map<String, String> expected = new TreeMap<>(BACKED_UP);
     expected.putAll(Map.of("age/logged", "new", "count/visits", "42"));

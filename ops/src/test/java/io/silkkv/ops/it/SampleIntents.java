@@ -25,34 +25,56 @@ import io.silkkv.v1.WriteRequest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A cluster that was killed with open intents, in shard states and in logs. Its two shards have one
  * replica each, and each votes while the other is down, so no node can finish a transaction. Stored
  * directories were written with it, so what it writes must not change.
  */
-final class SampleIntents {
+enum SampleIntents {
+  LEVEL_SIX(Feature.TRANSACTIONS, Prepare.Mode.CAPPED),
+  /** Its intents name the values that they touch, and some transactions have a deciding vote. */
+  LEVEL_SEVEN(Feature.DECIDING_VOTES, Prepare.Mode.BUDGETED);
+
   private static final String DIRECTORY = "intents";
   private static final ClusterWish CLUSTER = ClusterWish.exactly(3, 23_400, 2);
   private static final String[] SETTINGS = {"cluster.groups=2", "placement.automatic=false"};
   private static final List<String> SHARDS = List.of("0/", "z/");
   private static final String LARGE = "touched".repeat(10_000);
-  private static final String CHANGES =
+  private static final String INCREMENT =
       """
       mutations { increment { key: "KEY/count" delta: 5 } }
+      """;
+  private static final String CHANGES =
+      """
       mutations { put { key: "KEY/put" value: "new" } }
       mutations { touch { key: "KEY/touch" ttl_millis: 3000000000000 } }
       """;
 
-  /** The half ones lack the vote of the second shard, and so must abort. */
+  /**
+   * The half ones lack the vote of the second shard, and so must abort. The decided ones are
+   * committed in the second shard alone.
+   */
   private enum Transaction {
     FLUSHED,
     FLUSHED_HALF,
+    FLUSHED_DECIDED,
     LOGGED,
-    LOGGED_HALF;
+    LOGGED_HALF,
+    LOGGED_DECIDED;
 
     boolean commits() {
-      return this == FLUSHED || this == LOGGED;
+      return this != FLUSHED_HALF && this != LOGGED_HALF;
+    }
+
+    boolean isDecided() {
+      return this == FLUSHED_DECIDED || this == LOGGED_DECIDED;
+    }
+
+    /** A part that decides has all increments. */
+    boolean counts(int part) {
+      return part == 1 || !isDecided();
     }
 
     Span span(String shard) {
@@ -60,14 +82,26 @@ final class SampleIntents {
     }
   }
 
-  private SampleIntents() {}
+  private final Feature feature;
+  private final Prepare.Mode mode;
 
-  static void write(Path root, Launcher build) throws Exception {
+  SampleIntents(Feature feature, Prepare.Mode mode) {
+    this.feature = feature;
+    this.mode = mode;
+  }
+
+  private List<Transaction> transactions() {
+    return Stream.of(Transaction.values())
+        .filter(each -> this == LEVEL_SEVEN || !each.isDecided())
+        .toList();
+  }
+
+  void write(Path root, Launcher build) throws Exception {
     try (TestCluster cluster =
         TestCluster.start(root.resolve(DIRECTORY), CLUSTER, build, List.of(SETTINGS))) {
       TestCluster.within(TestCluster.START_LIMIT)
-          .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
-      for (Transaction transaction : Transaction.values()) {
+          .until(() -> cluster.admin().map().shards().allows(feature));
+      for (Transaction transaction : transactions()) {
         SHARDS.forEach(shard -> cluster.client().put(shard + transaction + "/touch", LARGE));
       }
       removeReplicas(cluster, TestCluster.DATA_SHARD, "n2", "n3");
@@ -88,42 +122,54 @@ final class SampleIntents {
     }
   }
 
-  private static void vote(TestCluster cluster, String node, int part) throws Exception {
+  private void vote(TestCluster cluster, String node, int part) throws Exception {
     String address = cluster.local().spec().address(node);
     BlockingClientCall<StreamRequest, StreamResponse> stream =
         KvGrpc.newBlockingV2Stub(cluster.admin().channel(address)).withWaitForReady().stream();
-    for (Transaction transaction : Transaction.values()) {
+    int lockedKeys = 0;
+    for (Transaction transaction : transactions()) {
       if (transaction == Transaction.LOGGED) {
         cluster.admin().flush(address);
       }
       if (part == 0 || transaction.commits()) {
-        StreamCall.Builder call = StreamCall.newBuilder().setPart(prepare(transaction, part));
+        PartRequest request = prepare(transaction, part);
+        StreamCall.Builder call = StreamCall.newBuilder().setPart(request);
         stream.write(StreamRequest.newBuilder().addCalls(call).build());
         StreamReply reply = stream.read().getReplies(0);
         assertThat(reply.hasPart()).as("%s", reply).isTrue();
+        lockedKeys += decides(transaction, part) ? 0 : request.getWrite().getMutationsCount();
       }
     }
-    assertThat(cluster.metrics(node))
-        .contains("silkkv_transactions_locked_keys " + (part == 0 ? 12 : 6));
+    assertThat(cluster.metrics(node)).contains("silkkv_transactions_locked_keys " + lockedKeys);
   }
 
-  private static PartRequest prepare(Transaction transaction, int part) throws Exception {
+  private static boolean decides(Transaction transaction, int part) {
+    return part == 1 && transaction.isDecided();
+  }
+
+  private PartRequest prepare(Transaction transaction, int part) throws Exception {
     List<Span> spans = SHARDS.stream().map(transaction::span).toList();
     Attempt attempt = new Attempt(transaction.name().hashCode(), 1, 0);
-    Prepare step = new Prepare(attempt, spans, part, 1L << part, List.of());
+    boolean decides = decides(transaction, part);
+    boolean counts = transaction.counts(part);
+    long counters = counts ? 1L << (decides ? 0 : part) : 0;
+    Prepare step =
+        new Prepare(
+            attempt, spans, part, counters, List.of(), decides ? Prepare.Mode.DECIDING : mode);
+    String changes = counts ? INCREMENT + CHANGES : CHANGES;
     return PartRequest.newBuilder()
         .setStep(ByteString.copyFrom(StepCodec.encode(step)))
         .setWrite(
             TextFormat.parse(
-                CHANGES.replace("KEY", SHARDS.get(part) + transaction), WriteRequest.class))
+                changes.replace("KEY", SHARDS.get(part) + transaction), WriteRequest.class))
         .build();
   }
 
   /** Starts the stored cluster, which must commit or abort each transaction in both shards. */
-  static void assertDecided(Path root) throws Exception {
+  void assertDecided(Path root) throws Exception {
     try (TestCluster cluster = TestCluster.inThisJvm(root.resolve(DIRECTORY), CLUSTER, SETTINGS)) {
       KvClient client = cluster.client();
-      for (Transaction transaction : Transaction.values()) {
+      for (Transaction transaction : transactions()) {
         boolean commits = transaction.commits();
         for (String shard : SHARDS) {
           String key = shard + transaction;
@@ -133,7 +179,8 @@ final class SampleIntents {
           assertThat(client.get(key + "/put").map(KvEntry::valueText))
               .as(key)
               .isEqualTo(commits ? Optional.of("new") : Optional.empty());
-          assertThat(client.increment(key + "/count", 1)).as(key).isEqualTo(commits ? 6 : 1);
+          boolean counted = commits && transaction.counts(SHARDS.indexOf(shard));
+          assertThat(client.increment(key + "/count", 1)).as(key).isEqualTo(counted ? 6 : 1);
         }
       }
     }

@@ -45,7 +45,8 @@ final class SampleLevelSix {
         .until(() -> cluster.admin().map().shards().allows(Feature.TRANSACTIONS));
     features.run(build, "role", "add", "reports");
     features.run(build, "role", "limit", "reports", "--calls=517", "--bytes=10MB", "--background");
-    writeThroughTheGateway(build);
+    assertThat(askGatewayOf(build, "HSET user name Ada born 1815", "SET page home"))
+        .startsWith(":2", "+OK");
     LARGE.forEach(key -> client.put(key, large(key)));
     client.put("a/garbage", large("garbage"));
     cluster.local().spec().endpoints().forEach(cluster.admin()::flush);
@@ -60,14 +61,14 @@ final class SampleLevelSix {
             .putKeepingTtl("z/kept", "new"));
   }
 
-  private void writeThroughTheGateway(Launcher build) throws Exception {
+  /** The lines that the gateway of a build answers. */
+  List<String> askGatewayOf(Launcher build, String... commands) throws IOException {
     int port = TestPorts.inARow(1);
     Process gateway =
         build.command(Invocation.words("resp", "--listen", port, "--deadline=60", cluster)).start();
     try {
       TestCluster.within(TestCluster.START_LIMIT).until(() -> ask(port, "PING").contains("+PONG"));
-      assertThat(ask(port, "HSET user name Ada born 1815", "SET page home"))
-          .startsWith(":2", "+OK");
+      return ask(port, commands);
     } finally {
       gateway.destroyForcibly();
     }
@@ -75,8 +76,14 @@ final class SampleLevelSix {
 
   /** Every replica has all of it. */
   void assertWhole() throws IOException {
+    assertWhole(() -> {});
+  }
+
+  /** The further check runs once for each node, while that leads all shards. */
+  void assertWhole(Runnable further) throws IOException {
     features.assertWhole(
         () -> {
+          further.run();
           assertLargeValues(cluster);
           List<KvEntry> committed =
               cluster.client().snapshotGet("a/large", "d/count", "z/kept").stream()
@@ -92,8 +99,9 @@ final class SampleLevelSix {
     assertHashAndLimits(cluster);
   }
 
-  void assertRestoresInto(TestCluster empty) throws IOException {
-    features.assertRestoresInto(empty, LARGE.size() + GATEWAY_KEYS);
+  /** The backup fills an empty cluster, also with the keys that came before {@link #write}. */
+  void assertRestoresInto(TestCluster empty, int earlierKeys) throws IOException {
+    features.assertRestoresInto(empty, earlierKeys + LARGE.size() + GATEWAY_KEYS);
     assertLargeValues(empty);
     assertHashAndLimits(empty);
   }
@@ -107,18 +115,22 @@ final class SampleLevelSix {
 
   private static void assertHashAndLimits(TestCluster cluster) throws IOException {
     silkkv("role", "list", cluster).ends(0, "517");
+    assertThat(askGateway(cluster, "HMGET user name born", "GET page"))
+        .startsWith("*2", "$3", "Ada", "$4", "1815", "$4", "home");
+  }
+
+  /** The lines that the gateway of this build answers. */
+  static List<String> askGateway(TestCluster cluster, String... commands) throws IOException {
     List<String> endpoints = cluster.local().spec().endpoints();
     try (RespServer gateway =
         RespServer.builder(
                 () -> KvClient.builder().endpoints(endpoints).deadline(TestCluster.START_LIMIT))
             .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .start()) {
-      assertThat(ask(gateway.address().getPort(), "HMGET user name born", "GET page"))
-          .startsWith("*2", "$3", "Ada", "$4", "1815", "$4", "home");
+      return ask(gateway.address().getPort(), commands);
     }
   }
 
-  /** The lines that a gateway answers. */
   private static List<String> ask(int port, String... commands) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
       socket

@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Data directories that releases wrote with {@link SampleData#main} open whole. */
 class StoredDataIT {
@@ -52,15 +54,32 @@ class StoredDataIT {
       SampleLevelSix sample = new SampleLevelSix(cluster);
       assertReplayed(cluster);
       sample.assertWhole();
-      sample.assertRestoresInto(empty);
+      sample.assertRestoresInto(empty, 0);
       assertVersionsGoOn(cluster);
     }
   }
 
   @Test
-  void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay() throws Exception {
-    Release.THIRD.unpackCluster(dir);
-    SampleIntents.assertDecided(dir);
+  void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores() throws Exception {
+    Release.FOURTH.unpackCluster(dir);
+    assertThat(SampleLevelSeven.earlyChildren(dir)).hasSize(2);
+    ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
+    try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
+        TestCluster empty = TestCluster.inThisJvm(dir.resolve("restored"), single)) {
+      SampleLevelSeven sample = new SampleLevelSeven(cluster);
+      assertReplayed(cluster);
+      sample.assertSplitEndsAndAllIsWhole();
+      sample.assertRestoresInto(empty);
+      assertVersionsGoOn(cluster);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"THIRD, LEVEL_SIX", "FOURTH, LEVEL_SEVEN"})
+  void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay(Release release, SampleIntents intents)
+      throws Exception {
+    release.unpackCluster(dir);
+    intents.assertDecided(dir);
   }
 
   @Test

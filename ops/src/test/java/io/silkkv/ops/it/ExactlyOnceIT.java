@@ -124,6 +124,13 @@ class ExactlyOnceIT {
 
   @Test
   void anEntryLargerThanTheLimitNeverReachesTheLog() {
+    // An election or an entry of the node's own may spoil one attempt, but this write would spoil
+    // all.
+    TestCluster.within(TestCluster.START_LIMIT).untilAsserted(this::assertRefusedWithoutAnEntry);
+    assertThat(cluster.client().get("huge")).isEmpty();
+  }
+
+  private void assertRefusedWithoutAnEntry() {
     String leader = cluster.leader(DATA_SHARD);
     ReplicaStatus before = cluster.replica(leader, DATA_SHARD);
     WriteRequest huge =
@@ -146,7 +153,6 @@ class ExactlyOnceIT {
     ReplicaStatus after = cluster.replica(leader, DATA_SHARD);
     assertThat(after.getCommittedIndex()).isEqualTo(before.getCommittedIndex());
     assertThat(after.getTerm()).isEqualTo(before.getTerm());
-    assertThat(cluster.client().get("huge")).isEmpty();
   }
 
   @Test

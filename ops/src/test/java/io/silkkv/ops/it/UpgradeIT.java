@@ -24,19 +24,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Nodes and clients of each {@link Release} beside those of this build. */
+/**
+ * Nodes and clients of each {@link Release} beside those of this build. Each release has tests of
+ * its own, because Maven cannot select one parameter.
+ */
 @Tag("long")
 class UpgradeIT {
   private static final Duration DEADLINE = Duration.ofMinutes(1);
   private static final Duration SETTLE_LIMIT = Duration.ofMinutes(2);
 
   @TempDir private Path dir;
+
+  private interface Check {
+    void run() throws IOException;
+  }
 
   @Test
   void aClusterIsUpgradedNodeByNodeUnderLoadAndOldClientsGoOn() throws Exception {
@@ -79,9 +85,7 @@ class UpgradeIT {
   void aClusterWithAllFeaturesIsUpgradedNodeByNodeAndItsSdkGoesOn() throws Exception {
     Release release = Release.SECOND;
     Launcher current = TestCluster.launcher();
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
-    try (TestCluster cluster =
-        SampleFeatures.start(dir.resolve("cluster"), wish, install(release.launcher()))) {
+    try (TestCluster cluster = oldClusterForSamples(release)) {
       SampleFeatures features = new SampleFeatures(cluster);
       features.write(release.launcher());
       Map<String, String> acknowledged;
@@ -113,52 +117,87 @@ class UpgradeIT {
   }
 
   @Test
-  void transactionsAndALockOfTheReleasedSdkGoOnThroughAnUpgrade() throws Exception {
-    Release release = Release.THIRD;
-    Launcher current = TestCluster.launcher();
-    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
-    try (TestCluster cluster =
-        SampleFeatures.start(dir.resolve("cluster"), wish, install(release.launcher()))) {
+  void transactionsAndALockGoOnThroughAnUpgradeFromLevelSix() throws Exception {
+    try (TestCluster cluster = oldClusterForSamples(Release.THIRD)) {
       SampleLevelSix sample = new SampleLevelSix(cluster);
-      sample.write(release.launcher());
-      List<String> endpoints = cluster.local().spec().endpoints();
-      Map<String, String> acknowledged;
-      try (ReleaseLoad load =
-          new ReleaseLoad(release, TransactionLoad.class, endpoints, dir.resolve("load.log"))) {
-        load.assertGoesOn();
-        install(current);
-        for (String node : cluster.local().spec().nodeIds()) {
-          assertThat(map(cluster).featureLevel()).as("beside an old node").isEqualTo(6);
-          stop(cluster, node);
-          cluster.restart(node);
-          leadAndServeAShortLivedClient(cluster, node);
-          load.assertGoesOn();
-          sample.assertWhole();
-        }
-        TestCluster.within(SETTLE_LIMIT)
-            .until(() -> map(cluster).featureLevel() == Feature.SUPPORTED_LEVEL);
-        load.assertGoesOn();
-        acknowledged = load.stop();
-      }
-      String token = Files.readString(new SampleFeatures(cluster).watchToken()).strip();
-      assertThat(
-              Programs.output(
-                  release.application(SdkApplication.class, String.join(",", endpoints), token)))
-          .isEqualTo(SdkApplication.PRINTS);
-      assertOldClientWorks(release, cluster);
-
-      cluster.killAll();
-      cluster.restartAll();
-      for (String node : cluster.local().spec().nodeIds()) {
-        assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
-      }
+      sample.write(Release.THIRD.launcher());
+      upgradeUnderTransactions(Release.THIRD, 6, cluster, sample::assertWhole);
     }
   }
 
   @Test
-  void splitsAndMergesGoOnThroughAnUpgradeAndFailNoCall() throws Exception {
+  void transactionsAndALockGoOnThroughAnUpgradeFromTheLatestRelease() throws Exception {
+    try (TestCluster cluster = oldClusterForSamples(Release.latest())) {
+      SampleLevelSeven sample = new SampleLevelSeven(cluster);
+      sample.write(Release.latest().launcher());
+      upgradeUnderTransactions(Release.latest(), 7, cluster, sample::assertWhole);
+    }
+  }
+
+  /** Other tests hold the product to these lists, which proves nothing if a line can be removed. */
+  @Test
+  void theApiListsKeepEveryLineOfTheLatestRelease() throws Exception {
+    try (Stream<Path> released = Files.list(Release.latest().api())) {
+      assertThat(released)
+          .isNotEmpty()
+          .allSatisfy(
+              list ->
+                  assertThat(Files.readAllLines(Checkout.file("ops/api/" + list.getFileName())))
+                      .as("ops/api/%s", list.getFileName())
+                      .containsAll(Files.readAllLines(list)));
+    }
+  }
+
+  /** The load comes from the release's SDK. */
+  private void upgradeUnderTransactions(
+      Release release, int level, TestCluster cluster, Check assertWhole) throws Exception {
     Launcher current = TestCluster.launcher();
-    try (TestCluster cluster = oldCluster(Release.THIRD, 1, List.of());
+    List<String> endpoints = cluster.local().spec().endpoints();
+    Map<String, String> acknowledged;
+    try (ReleaseLoad load =
+        new ReleaseLoad(release, TransactionLoad.class, endpoints, dir.resolve("load.log"))) {
+      load.assertGoesOn();
+      install(current);
+      for (String node : cluster.local().spec().nodeIds()) {
+        assertThat(map(cluster).featureLevel()).as("beside an old node").isEqualTo(level);
+        stop(cluster, node);
+        cluster.restart(node);
+        leadAndServeAShortLivedClient(cluster, node);
+        load.assertGoesOn();
+        assertWhole.run();
+      }
+      TestCluster.within(SETTLE_LIMIT)
+          .until(() -> map(cluster).featureLevel() == Feature.SUPPORTED_LEVEL);
+      load.assertGoesOn();
+      acknowledged = load.stop();
+    }
+    String token = Files.readString(new SampleFeatures(cluster).watchToken()).strip();
+    assertThat(
+            Programs.output(
+                release.application(SdkApplication.class, String.join(",", endpoints), token)))
+        .isEqualTo(SdkApplication.PRINTS);
+    assertOldClientWorks(release, cluster);
+
+    cluster.killAll();
+    cluster.restartAll();
+    for (String node : cluster.local().spec().nodeIds()) {
+      assertThat(contentAt(cluster, node)).containsAllEntriesOf(acknowledged);
+    }
+  }
+
+  @Test
+  void splitsAndMergesGoOnThroughAnUpgradeFromTheThirdRelease() throws Exception {
+    assertSplitsAndMergesFailNoCall(Release.THIRD);
+  }
+
+  @Test
+  void splitsAndMergesGoOnThroughAnUpgradeFromTheFourthRelease() throws Exception {
+    assertSplitsAndMergesFailNoCall(Release.FOURTH);
+  }
+
+  private void assertSplitsAndMergesFailNoCall(Release release) throws Exception {
+    Launcher current = TestCluster.launcher();
+    try (TestCluster cluster = oldCluster(release, 1, List.of());
         SteadyLoad load = new SteadyLoad(cluster.local().spec().endpoints(), DEADLINE)) {
       TestCluster.within(SETTLE_LIMIT).until(() -> map(cluster).allows(Feature.TRANSACTIONS));
       install(current);
@@ -181,9 +220,27 @@ class UpgradeIT {
     }
   }
 
-  @ParameterizedTest
-  @EnumSource
-  void checkpointsPassBetweenAnOldAndANewNode(Release release) throws Exception {
+  @Test
+  void checkpointsPassToAndFromTheFirstRelease() throws Exception {
+    assertCheckpointsPassBothWays(Release.FIRST);
+  }
+
+  @Test
+  void checkpointsPassToAndFromTheSecondRelease() throws Exception {
+    assertCheckpointsPassBothWays(Release.SECOND);
+  }
+
+  @Test
+  void checkpointsPassToAndFromTheThirdRelease() throws Exception {
+    assertCheckpointsPassBothWays(Release.THIRD);
+  }
+
+  @Test
+  void checkpointsPassToAndFromTheFourthRelease() throws Exception {
+    assertCheckpointsPassBothWays(Release.FOURTH);
+  }
+
+  private void assertCheckpointsPassBothWays(Release release) throws Exception {
     Launcher current = TestCluster.launcher();
     List<String> settings = List.of("raft.keep-log-entries=1");
     try (TestCluster cluster = oldCluster(release, 1, settings)) {
@@ -204,6 +261,11 @@ class UpgradeIT {
       throws Exception {
     ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), shards);
     return TestCluster.start(dir.resolve("cluster"), wish, install(release.launcher()), settings);
+  }
+
+  private TestCluster oldClusterForSamples(Release release) throws Exception {
+    ClusterWish wish = ClusterWish.exactly(3, TestPorts.inARow(30), 1);
+    return SampleFeatures.start(dir.resolve("cluster"), wish, install(release.launcher()));
   }
 
   private ReleaseLoad load(Release release, TestCluster cluster) throws Exception {

@@ -143,7 +143,11 @@ class BenchClusterIT {
             "--seconds=1");
     JsonObject row = report.getAsJsonArray("results").get(0).getAsJsonObject();
     assertThat(row.get("system").getAsString()).isEqualTo("silkkv-same");
-    assertThat(row.get("capacity_per_s").getAsDouble()).isNotNegative();
+    // A slow machine may confirm no rate. The row shows the last run, which decides that.
+    boolean lastRunHeld =
+        row.get("worst_p99_us").getAsDouble() <= 100_000
+            && row.get("errors").getAsLong() + row.get("unanswered").getAsLong() == 0;
+    assertThat(row.get("capacity_per_s").getAsDouble() > 0).as("%s", row).isEqualTo(lastRunHeld);
     assertThat(row.get("worst_p99_us").getAsDouble()).isPositive();
     assertThat(row.get("cpu_per_call_us").getAsDouble()).isPositive();
   }

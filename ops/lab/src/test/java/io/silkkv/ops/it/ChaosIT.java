@@ -94,39 +94,47 @@ class ChaosIT {
   }
 
   @Test
-  void fiveProcessesKeepEveryPromiseUnderDelaysDamageAndChange(@TempDir Path dir) throws Exception {
+  void fiveProcessesKeepEveryPromiseUnderDelaysAndDamage(@TempDir Path dir) throws Exception {
+    runOnFiveProcesses(
+        dir,
+        "damage",
+        "delay",
+        "loss",
+        "thin-links",
+        "resets",
+        "late-answers",
+        "corrupt-table",
+        "corrupt-log",
+        "lost-files",
+        "old-files",
+        "greedy-client");
+  }
+
+  @Test
+  void fiveProcessesKeepEveryPromiseWhileShardsChange(@TempDir Path dir) throws Exception {
+    runOnFiveProcesses(
+        dir,
+        "change",
+        "transfers",
+        "replicas",
+        "splits",
+        "merges",
+        "handovers",
+        "moves",
+        "kill-in-split",
+        "kill-in-merge",
+        "kill-in-handover",
+        "kill-in-move");
+  }
+
+  private void runOnFiveProcesses(Path dir, String name, String... nemeses) throws Exception {
     try (ProcessCluster cluster =
         ProcessCluster.open(
             dir.resolve("cluster"),
             ClusterWish.exactly(5, TestPorts.inARow(50), 32),
             new ProcessCluster.Options(SETTINGS, 0, TestCluster.launcher(), seed),
             System::nanoTime)) {
-      run(
-          cluster,
-          List.of(
-              "delay",
-              "loss",
-              "thin-links",
-              "resets",
-              "late-answers",
-              "corrupt-table",
-              "corrupt-log",
-              "lost-files",
-              "old-files",
-              "greedy-client",
-              "transfers",
-              "replicas",
-              "splits",
-              "merges",
-              "handovers",
-              "moves",
-              "kill-in-split",
-              "kill-in-merge",
-              "kill-in-handover",
-              "kill-in-move"),
-          8,
-          seed,
-          Path.of("target/chaos-processes.html"));
+      run(cluster, List.of(nemeses), 8, seed, Path.of("target/chaos-processes-" + name + ".html"));
     }
   }
 }

@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real worker, started by the launcher. */
+@Tag("thorough")
 class WorkerIT {
   private interface Engine {
     long load(Path file) throws IOException, InterruptedException;

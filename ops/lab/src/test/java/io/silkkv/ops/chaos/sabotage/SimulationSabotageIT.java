@@ -15,12 +15,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The simulation proves itself: it finds each known bug above Raft. Seeds are tried from 0 until
- * one shows it, in a JVM of its own, under the one kind of fault that it needs.
+ * one shows it, in a JVM of its own, under the one kind of fault that it needs. Each bug has a test
+ * of its own, because Maven cannot select one parameter.
  */
 @Tag("long")
 class SimulationSabotageIT {
@@ -41,80 +41,228 @@ class SimulationSabotageIT {
     assertThat(simulate(simulation, other, seed, "3", minutes(simulation))).isEqualTo(first);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "disks-come-back, RETURNING_DISKS, no rest after healing|lost write",
-    "abdicates-with-lease, STALLED_DISK,  two owners|stale read",
-    "clock-drift, KILL,  early expiry",
-    "leader-in-repair, DAMAGE,  leader in repair"
-  })
-  void findsAFaultWhoseFixIsTakenOut(String fault, String strikes, String finding)
-      throws Exception {
-    assertThat(search(ClusterSimulation.class, RegressionAgent.class, fault, strikes))
-        .containsPattern(finding);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "SESSIONS_LOST, KILL,  not exactly once|gap in a watch",
-    "SESSIONS_LOST_IN_A_SPLIT, KILL,  not exactly once|gap in a watch",
-    "FLUSHED_AHEAD, KILL,  lost write|not exactly once|replicas differ|gap in a watch|early expiry",
-    "NEEDED_LOG_PURGED, POWER_CUT_OF_ALL,  no rest after healing",
-    "CUT_WITHOUT_HOLD, BACKUP,  writes passed a hold",
-    "LIFETIMES_HALVED, KILL,  early expiry",
-    "CHANGES_DROPPED, KILL,  gap in a watch",
-    "TOMBSTONES_DROPPED, KILL,  lost write|replicas differ|no rest after healing",
-    "BLOB_FILES_DROPPED, KILL,  NoSuchFile|missing|damaged"
-  })
-  void findsASabotage(Bug bug, String strikes, String finding) throws Exception {
-    assertThat(search(ClusterSimulation.class, SabotageAgent.class, bug.name(), strikes))
-        .containsPattern(finding);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "shared-locks-ignored, KILL,  dependency cycle|a snapshot has",
-    "reads-pass-locks, KILL,  dependency cycle|a snapshot has|stale read",
-    "abort-by-timeout, BACKUP,  dependency cycle|has half a transfer|transfers in|lost write",
-    "votes-lost-in-a-split, KILL,  dependency cycle|has half a transfer|transfers in|lost write",
-    "backup-without-votes, KILL,  a backup has"
-  })
-  void findsASabotageOfTransactions(String bug, String strikes, String finding) throws Exception {
-    assertThat(search(TransactionSimulation.class, TransactionAgent.class, bug, strikes))
-        .containsPattern(finding);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "writes-overtake, out of order|misses write",
-    "range-deletes-overtaken, misses write",
-    "scan-ends-early, a scan misses write"
-  })
-  void findsASabotageThroughTheClient(String bug, String finding) throws Exception {
-    assertThat(search(ClientSimulation.class, ClientAgent.class, bug, "KILL"))
-        .containsPattern(finding);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "full-disk-is-fatal, FULL_DISK_IN_A_WRITE,  stops itself",
-    "wiped-node-keeps-its-id, LOST_DISK,  two disks are the peer",
-    "missing-table-ignored, KILL,  lost write: .~ingested|replicas differ"
-  })
-  void findsASabotageOfStorage(String bug, String strikes, String finding) throws Exception {
-    assertThat(search(ClusterSimulation.class, StorageAgent.class, bug, strikes))
-        .containsPattern(finding);
+  @Test
+  void disksComeBack() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                RegressionAgent.class,
+                "disks-come-back",
+                "RETURNING_DISKS"))
+        .containsPattern("no rest after healing|lost write");
   }
 
   @Test
-  void findsABackupWithWritesFromAfterItsCut() throws Exception {
+  void abdicatesWithLease() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                RegressionAgent.class,
+                "abdicates-with-lease",
+                "STALLED_DISK"))
+        .containsPattern("two owners|stale read");
+  }
+
+  @Test
+  void clockDrift() throws Exception {
+    assertThat(search(ClusterSimulation.class, RegressionAgent.class, "clock-drift", "KILL"))
+        .containsPattern("early expiry");
+  }
+
+  @Test
+  void leaderInRepair() throws Exception {
+    assertThat(search(ClusterSimulation.class, RegressionAgent.class, "leader-in-repair", "DAMAGE"))
+        .containsPattern("leader in repair");
+  }
+
+  @Test
+  void sessionsLost() throws Exception {
+    assertThat(
+            search(ClusterSimulation.class, SabotageAgent.class, Bug.SESSIONS_LOST.name(), "KILL"))
+        .containsPattern("not exactly once|gap in a watch");
+  }
+
+  @Test
+  void sessionsLostInASplit() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                SabotageAgent.class,
+                Bug.SESSIONS_LOST_IN_A_SPLIT.name(),
+                "KILL"))
+        .containsPattern("not exactly once|gap in a watch");
+  }
+
+  @Test
+  void flushedAhead() throws Exception {
+    assertThat(
+            search(ClusterSimulation.class, SabotageAgent.class, Bug.FLUSHED_AHEAD.name(), "KILL"))
+        .containsPattern("lost write|not exactly once|replicas differ|gap in a watch|early expiry");
+  }
+
+  @Test
+  void neededLogPurged() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                SabotageAgent.class,
+                Bug.NEEDED_LOG_PURGED.name(),
+                "POWER_CUT_OF_ALL"))
+        .containsPattern("no rest after healing");
+  }
+
+  @Test
+  void cutWithoutHold() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                SabotageAgent.class,
+                Bug.CUT_WITHOUT_HOLD.name(),
+                "BACKUP"))
+        .containsPattern("writes passed a hold");
+  }
+
+  @Test
+  void lifetimesHalved() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class, SabotageAgent.class, Bug.LIFETIMES_HALVED.name(), "KILL"))
+        .containsPattern("early expiry");
+  }
+
+  @Test
+  void changesDropped() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class, SabotageAgent.class, Bug.CHANGES_DROPPED.name(), "KILL"))
+        .containsPattern("gap in a watch");
+  }
+
+  @Test
+  void tombstonesDropped() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                SabotageAgent.class,
+                Bug.TOMBSTONES_DROPPED.name(),
+                "KILL"))
+        .containsPattern("lost write|replicas differ|no rest after healing");
+  }
+
+  @Test
+  void blobFilesDropped() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                SabotageAgent.class,
+                Bug.BLOB_FILES_DROPPED.name(),
+                "KILL"))
+        .containsPattern("NoSuchFile|missing|damaged");
+  }
+
+  @Test
+  void sharedLocksIgnored() throws Exception {
+    assertThat(
+            search(
+                TransactionSimulation.class,
+                TransactionAgent.class,
+                "shared-locks-ignored",
+                "KILL"))
+        .containsPattern("dependency cycle|a snapshot has");
+  }
+
+  @Test
+  void readsPassLocks() throws Exception {
+    assertThat(
+            search(TransactionSimulation.class, TransactionAgent.class, "reads-pass-locks", "KILL"))
+        .containsPattern("dependency cycle|a snapshot has|stale read");
+  }
+
+  @Test
+  void abortByTimeout() throws Exception {
+    assertThat(
+            search(
+                TransactionSimulation.class, TransactionAgent.class, "abort-by-timeout", "BACKUP"))
+        .containsPattern("dependency cycle|has half a transfer|transfers in|lost write");
+  }
+
+  @Test
+  void votesLostInASplit() throws Exception {
+    assertThat(
+            search(
+                TransactionSimulation.class,
+                TransactionAgent.class,
+                "votes-lost-in-a-split",
+                "KILL"))
+        .containsPattern("dependency cycle|has half a transfer|transfers in|lost write");
+  }
+
+  @Test
+  void backupWithoutVotes() throws Exception {
+    assertThat(
+            search(
+                TransactionSimulation.class,
+                TransactionAgent.class,
+                "backup-without-votes",
+                "KILL"))
+        .containsPattern("a backup has");
+  }
+
+  @Test
+  void writesOvertake() throws Exception {
+    assertThat(search(ClientSimulation.class, ClientAgent.class, "writes-overtake", "KILL"))
+        .containsPattern("out of order|misses write");
+  }
+
+  @Test
+  void rangeDeletesOvertaken() throws Exception {
+    assertThat(search(ClientSimulation.class, ClientAgent.class, "range-deletes-overtaken", "KILL"))
+        .containsPattern("misses write");
+  }
+
+  @Test
+  void scanEndsEarly() throws Exception {
+    assertThat(search(ClientSimulation.class, ClientAgent.class, "scan-ends-early", "KILL"))
+        .containsPattern("a scan misses write");
+  }
+
+  @Test
+  void fullDiskIsFatal() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                StorageAgent.class,
+                "full-disk-is-fatal",
+                "FULL_DISK_IN_A_WRITE"))
+        .containsPattern("stops itself");
+  }
+
+  @Test
+  void wipedNodeKeepsItsId() throws Exception {
+    assertThat(
+            search(
+                ClusterSimulation.class,
+                StorageAgent.class,
+                "wiped-node-keeps-its-id",
+                "LOST_DISK"))
+        .containsPattern("two disks are the peer");
+  }
+
+  @Test
+  void missingTableIgnored() throws Exception {
+    assertThat(search(ClusterSimulation.class, StorageAgent.class, "missing-table-ignored", "KILL"))
+        .containsPattern("lost write: .~ingested|replicas differ");
+  }
+
+  @Test
+  void backupPastItsCut() throws Exception {
     assertThat(
             search(TransactionSimulation.class, StorageAgent.class, "backup-past-its-cut", "KILL"))
-        .contains("a backup has");
+        .containsPattern("a backup has");
   }
 
   @Test
-  void findsAParentThatFlushesPastASplitBeforeItsChild() throws Exception {
+  void parentFlushesEarly() throws Exception {
     assertThat(search(ReshapeSimulation.class, RegressionAgent.class, "parent-flushes-early", ""))
         .containsPattern("no end of a split .* no log on this node goes on");
   }

@@ -5,9 +5,12 @@ import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the sizes, rates and durations of settings and flags. Case and spaces around a number do
@@ -45,6 +48,12 @@ public final class Quantities {
           "d", Duration.ofDays(1),
           "w", Duration.ofDays(7));
 
+  private static final Pattern MAYBE_MONTHS = Pattern.compile("M(?![a-zA-Z])");
+  private static final int MAX_WARNINGS = 64;
+
+  /** The durations that were warned of, since a setting is read several times. Thread-safe. */
+  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+
   private Quantities() {}
 
   /** A size, rounded to whole bytes. */
@@ -73,7 +82,8 @@ public final class Quantities {
   }
 
   /**
-   * A duration. It is never rounded, because 0 often means "never".
+   * A duration. It is never rounded, because 0 often means "never". A capital M, which other
+   * programs read as months, is logged as a warning.
    *
    * @param unit of the result, and of a number that has none
    */
@@ -93,7 +103,19 @@ public final class Quantities {
       nanos = nanos.add(new BigDecimal(part.group(1)).multiply(new BigDecimal(given.toNanos())));
       part.region(part.end(), normalized.length());
     } while (part.regionStart() < normalized.length());
-    return whole(text, nanos, unit.toNanos(1), units);
+    long duration = whole(text, nanos, unit.toNanos(1), units);
+    warnOfMonths(text);
+    return duration;
+  }
+
+  private static void warnOfMonths(String text) {
+    if (MAYBE_MONTHS.matcher(text).find() && WARNED.size() < MAX_WARNINGS && WARNED.add(text)) {
+      // Looked up only now, because starting the log delays a short command.
+      LoggerFactory.getLogger(Quantities.class)
+          .warn(
+              "The M in the duration '{}' means minutes, not months; write m for minutes, or d for days",
+              text.strip());
+    }
   }
 
   private static long whole(String text, BigDecimal amount, long divisor, String units) {

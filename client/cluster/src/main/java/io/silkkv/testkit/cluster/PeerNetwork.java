@@ -2,6 +2,7 @@ package io.silkkv.testkit.cluster;
 
 import com.github.dockerjava.api.exception.DockerException;
 import com.github.dockerjava.api.model.Network.Ipam;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.function.Function;
 import org.testcontainers.containers.Network;
@@ -19,23 +20,28 @@ record PeerNetwork(Network network, int subnet) {
     return inFirstFreeSubnet(PeerNetwork::internalNetwork);
   }
 
-  /** Other clusters may hold some subnets, and so may the leftovers of killed tests. */
+  /**
+   * Other clusters may hold some subnets, and so may the leftovers of killed tests. Each container
+   * engine words that refusal differently, so any refusal leads to the next subnet.
+   */
   static PeerNetwork inFirstFreeSubnet(Function<String, Network> create) {
+    DockerException last = null;
     for (int subnet = FIRST_SUBNET; subnet <= LAST_SUBNET; subnet++) {
       try {
         return new PeerNetwork(create.apply(address(subnet, 0) + "/24"), subnet);
       } catch (DockerException e) {
-        if (!String.valueOf(e.getMessage()).contains("overlaps")) {
-          throw e;
-        }
+        last = e;
       }
     }
     throw new IllegalStateException(
-        "other networks use all addresses from "
+        "the container engine refused every subnet from "
             + address(FIRST_SUBNET, 0)
             + " to "
             + address(LAST_SUBNET, 255)
-            + "; remove one, such as a network silkkv-peers-* that a killed test has left");
+            + ". If other networks use them, remove one, such as a network silkkv-peers-* that a"
+            + " killed test has left. The last refusal: "
+            + Objects.requireNonNull(last).getMessage(),
+        last);
   }
 
   /** The engine publishes no port through an internal network. */

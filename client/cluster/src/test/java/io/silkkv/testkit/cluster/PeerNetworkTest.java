@@ -7,13 +7,22 @@ import com.github.dockerjava.api.exception.DockerException;
 import java.util.HashSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.testcontainers.containers.Network;
 
 class PeerNetworkTest {
   private final Set<String> taken = new HashSet<>();
+  private String whenTaken = "taken";
 
-  @Test
-  void eachClusterGetsAddressesOfItsOwn() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "Pool overlaps with other one on this address space",
+        "subnet is already used on the host or by another config"
+      })
+  void eachClusterGetsAddressesOfItsOwn(String enginesWords) {
+    whenTaken = enginesWords;
     assertThat(PeerNetwork.inFirstFreeSubnet(this::create).ip(0)).isEqualTo("172.29.238.11");
     assertThat(PeerNetwork.inFirstFreeSubnet(this::create).ip(2)).isEqualTo("172.29.239.13");
   }
@@ -28,7 +37,7 @@ class PeerNetworkTest {
   }
 
   @Test
-  void anotherRefusalIsPassedOn() {
+  void theLastRefusalIsReported() {
     DockerException refusal = new DockerException("permission denied", 403);
     assertThatThrownBy(
             () ->
@@ -36,12 +45,14 @@ class PeerNetworkTest {
                     range -> {
                       throw refusal;
                     }))
+        .hasMessageContaining("permission denied")
+        .cause()
         .isSameAs(refusal);
   }
 
   private Network create(String range) {
     if (!taken.add(range)) {
-      throw new DockerException("Pool overlaps with other one on this address space", 403);
+      throw new DockerException(whenTaken, 403);
     }
     return Network.newNetwork();
   }

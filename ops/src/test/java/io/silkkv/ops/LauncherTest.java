@@ -388,6 +388,16 @@ class LauncherTest {
           .contains("-XX:InitiatingHeapOccupancyPercent=45");
     }
 
+    @ParameterizedTest
+    @CsvSource({"26, InitiatingHeapOccupancyPercent, G1IHOP", "27, G1IHOP, InitiatingHeap"})
+    void theMarkingThresholdHasTheNameThatTheJdkKnows(String version, String name, String other)
+        throws Exception {
+      String jdk = fakeJdk("jdk" + version, version).toString();
+      assertThat(node("_SILKKV_CHILD", "1", "SILKKV_JAVA_HOME", jdk))
+          .contains("-XX:" + name + "=45")
+          .noneMatch(flag -> flag.contains(other));
+    }
+
     @Test
     void aNodeOfUpStaysSmallWhenItIsStartedByHand() throws Exception {
       String config = write("my cluster/n1/node.yaml", "").toString();

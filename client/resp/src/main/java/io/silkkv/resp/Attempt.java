@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +42,9 @@ final class Attempt {
 
   /** Whether the last read saw its keys at different moments. */
   private boolean readApart;
+
+  /** When the last draft was made. */
+  private long draftedNanos;
 
   /**
    * @param keys those of all jobs
@@ -128,6 +132,7 @@ final class Attempt {
 
   private Draft draft(Map<String, Optional<KvEntry>> read) {
     Surroundings around = context.around();
+    draftedNanos = around.nanos();
     return new Draft(read, around.clock().millis(), around.settings().databases().first());
   }
 
@@ -151,6 +156,7 @@ final class Attempt {
   }
 
   private CompletableFuture<Optional<List<Reply>>> write(Draft draft, List<Reply> replies) {
+    draft.checkNotRefused();
     List<String> changed = draft.changedKeys();
     if (changed.isEmpty()) {
       // No commit will confirm that the jobs saw one moment, and only reads may pass each other.
@@ -159,7 +165,7 @@ final class Attempt {
           : CompletableFuture.completedFuture(Optional.of(replies));
     }
     conditional = draft.hasRead();
-    return send(draft.batch())
+    return send(draft.batch(TimeUnit.NANOSECONDS.toMillis(context.around().nanos() - draftedNanos)))
         .thenApply(
             result -> {
               if (!result.applied()) {

@@ -55,6 +55,10 @@ final class Draft {
     long millisLeft;
     boolean newValue;
     boolean newLifetime;
+
+    /** Whether the new lifetime ends at a given time, however late it is written. */
+    boolean fixedEnd;
+
     Seen seen = Seen.NOTHING;
 
     /**
@@ -73,6 +77,10 @@ final class Draft {
           found == null ? FOR_EVER : found.timeLeft().map(Duration::toMillis).orElse(FOR_EVER);
     }
 
+    Duration lifetime(long ageMillis) {
+      return Duration.ofMillis(fixedEnd ? Math.max(1, millisLeft - ageMillis) : millisLeft);
+    }
+
     boolean isChanged() {
       return newValue || newLifetime;
     }
@@ -84,6 +92,7 @@ final class Draft {
   private Database database;
   private long changedBytes;
   private boolean watched;
+  private @Nullable Refusal refusal;
 
   /**
    * @param read the keys that were read; all others seem absent
@@ -159,14 +168,19 @@ final class Draft {
     setValue(look(key, Seen.VERSION), value);
   }
 
-  /** Ends the life of a present key at a time of the wall clock, which may have passed. */
-  void expireAt(String key, long time) {
+  /**
+   * Ends the life of a present key at a time of the wall clock, which may have passed.
+   *
+   * @param form in which the client gave the time
+   */
+  void expireAt(String key, long time, Expiry form) {
     if (time <= now) {
       delete(key);
     } else {
       Slot slot = look(key, Seen.PRESENCE);
       slot.millisLeft = time - now;
       slot.newLifetime = true;
+      slot.fixedEnd = !form.isRelative();
     }
   }
 
@@ -199,6 +213,18 @@ final class Draft {
       return Math.addExact(number, delta);
     } catch (ArithmeticException overflow) {
       throw new Refusal("ERR increment or decrement would overflow");
+    }
+  }
+
+  /** The draft holds half of a transaction, and must not be written. */
+  void refuse(Refusal why) {
+    refusal = why;
+  }
+
+  /** Ask only when no key is left to read: what was read may avoid the refusal. */
+  void checkNotRefused() {
+    if (refusal != null) {
+      throw refusal;
     }
   }
 
@@ -235,8 +261,12 @@ final class Draft {
     return keys;
   }
 
-  /** All changes, on the condition that what was seen still holds. No key may be left to read. */
-  KvBatch batch() {
+  /**
+   * All changes, on the condition that what was seen still holds. No key may be left to read.
+   *
+   * @param ageMillis the time since {@link #now}, which scripts have taken
+   */
+  KvBatch batch(long ageMillis) {
     KvBatch batch = KvBatch.create();
     slots.forEach(
         (key, slot) -> {
@@ -244,12 +274,12 @@ final class Draft {
           if (slot.counter) {
             batch.increment(stored, slot.sum);
             if (slot.newLifetime) {
-              batch.touch(stored, Duration.ofMillis(slot.millisLeft));
+              batch.touch(stored, slot.lifetime(ageMillis));
             }
           } else {
             condition(batch, stored, slot);
             if (slot.isChanged()) {
-              change(batch, stored, slot);
+              change(batch, stored, slot, ageMillis);
             }
           }
         });
@@ -286,15 +316,15 @@ final class Draft {
     }
   }
 
-  private static void change(KvBatch batch, byte[] key, Slot slot) {
+  private static void change(KvBatch batch, byte[] key, Slot slot, long ageMillis) {
     if (!slot.newValue) {
-      batch.touch(key, Duration.ofMillis(slot.millisLeft));
+      batch.touch(key, slot.lifetime(ageMillis));
     } else if (slot.value == null) {
       batch.delete(key);
     } else if (slot.millisLeft == FOR_EVER) {
       batch.put(key, slot.value.encode());
     } else if (slot.newLifetime) {
-      batch.put(key, slot.value.encode(), Duration.ofMillis(slot.millisLeft));
+      batch.put(key, slot.value.encode(), slot.lifetime(ageMillis));
     } else {
       batch.putKeepingTtl(key, slot.value.encode());
     }
@@ -303,6 +333,7 @@ final class Draft {
   private Slot replace(String key, @Nullable Value value) {
     Slot slot = slot(database.stored(key));
     slot.counter = false;
+    slot.fixedEnd = false;
     setValue(slot, value);
     slot.newLifetime = true;
     return slot;

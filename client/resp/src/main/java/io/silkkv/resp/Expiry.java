@@ -28,16 +28,20 @@ enum Expiry {
     };
   }
 
+  boolean isRelative() {
+    return relative;
+  }
+
   /** The time of the wall clock that an argument means. It may have passed. */
   long time(Args args, int index, long now) {
     long time;
     try {
       time = Math.addExact(Math.multiplyExact(args.integer(index), unitMillis), relative ? now : 0);
     } catch (ArithmeticException overflow) {
-      throw invalid(args, "");
+      throw new Refusal(invalid(args));
     }
     if (time > now + Limits.MAX_TTL_MILLIS) {
-      throw invalid(args, ": a key lives for ever or at most 100 years");
+      throw Refusal.ownLimit(invalid(args) + ": a key lives for ever or at most 100 years");
     }
     return time;
   }
@@ -45,7 +49,7 @@ enum Expiry {
   /** Like {@link #time}, of an argument that must be positive. */
   long positiveTime(Args args, int index, long now) {
     if (args.integer(index) <= 0) {
-      throw invalid(args, "");
+      throw new Refusal(invalid(args));
     }
     return time(args, index, now);
   }
@@ -55,7 +59,7 @@ enum Expiry {
     return (millisLeft + (relative ? 0 : now) + unitMillis / 2) / unitMillis;
   }
 
-  private static Refusal invalid(Args args, String why) {
-    return new Refusal("ERR invalid expire time in '" + args.name() + "' command" + why);
+  private static String invalid(Args args) {
+    return "ERR invalid expire time in '" + args.name() + "' command";
   }
 }

@@ -20,7 +20,7 @@ final class Glob {
 
   Glob(String pattern) {
     if (pattern.length() > MAX_BYTES) {
-      throw new Refusal("ERR a pattern may have at most " + MAX_BYTES + " bytes");
+      throw Refusal.ownLimit("ERR a pattern may have at most " + MAX_BYTES + " bytes");
     }
     int at = 0;
     while (at < pattern.length()) {

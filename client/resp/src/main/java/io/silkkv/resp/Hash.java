@@ -66,7 +66,7 @@ final class Hash implements Value {
           bytes(change.getKey(), change.getValue()) - bytes(change.getKey(), get(change.getKey()));
     }
     if (grown > MAX_BYTES) {
-      throw new Refusal(
+      throw Refusal.ownLimit(
           "ERR the hash would have "
               + grown
               + " bytes, the limit is "

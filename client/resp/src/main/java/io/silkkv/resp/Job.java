@@ -62,10 +62,6 @@ final class Job {
   }
 
   Reply run(Draft draft) {
-    return run(body, draft);
-  }
-
-  static Reply run(Function<Draft, Reply> body, Draft draft) {
     try {
       return body.apply(draft);
     } catch (Refusal refusal) {

@@ -82,7 +82,11 @@ final class KeyCommands {
     }
     boolean moves = !from.equals(to) && (replaces || !keys.exists(to));
     if (moves) {
-      keys.put(to, value, keys.millisLeft(from));
+      long left = keys.millisLeft(from);
+      keys.put(to, value, Draft.FOR_EVER);
+      if (left != Draft.FOR_EVER) {
+        keys.expireAt(to, keys.now() + left, Expiry.PXAT);
+      }
       keys.delete(from);
     }
     return replaces ? Reply.OK : Reply.of(moves);
@@ -97,7 +101,7 @@ final class KeyCommands {
             && conditions.stream()
                 .allMatch(condition -> holds(condition, keys.millisLeft(key), time, keys.now()));
     if (applies) {
-      keys.expireAt(key, time);
+      keys.expireAt(key, time, form);
     }
     return Reply.of(applies);
   }

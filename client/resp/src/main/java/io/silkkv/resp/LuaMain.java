@@ -20,7 +20,18 @@ final class LuaMain {
   static final int OUT_OF_MEMORY = 75;
 
   private static final List<String> MODULES =
-      List.of("bit", "cjson", "main", "memory", "pipe", "redis", "sandbox", "varargs");
+      List.of(
+          "bit",
+          "cjson",
+          "main",
+          "memory",
+          "missing",
+          "pipe",
+          "random",
+          "readonly",
+          "redis",
+          "sandbox",
+          "varargs");
 
   private LuaMain() {}
 

@@ -20,7 +20,8 @@ import java.util.List;
  *          | "H" value                        a string; the gateway sends its SHA-1
  *          | "R" value                        a result; the gateway sends the next request
  *          | "S" value                        a syntax error; the same
- * value   := ("$" | "+" | "-" | ":" | "," | "_") count "\n" byte{count}     the types of RESP3
+ *          | "A" value                        why the script must write nothing; the same
+ * value   := ("$" | "=" | "+" | "-" | ":" | "," | "(" | "_") count "\n" byte{count}     as in RESP3
  *          | ("*" | "%" | "~") count "\n" value{count}
  * </pre>
  *
@@ -30,6 +31,9 @@ final class LuaPipe {
   static final char COMMAND = 'C';
   static final char HASH = 'H';
   static final char SYNTAX_ERROR = 'S';
+  static final char ABORTED = 'A';
+
+  private static final int FORMAT_BYTES = "txt:".length();
 
   record Message(char tag, Reply value) {}
 
@@ -57,7 +61,7 @@ final class LuaPipe {
   }
 
   /**
-   * @param resp3 whether the client's protocol has doubles
+   * @param resp3 whether the client's protocol has doubles and big numbers
    */
   Message receive(boolean resp3) throws IOException {
     received = 0;
@@ -82,11 +86,15 @@ final class LuaPipe {
       }
       return new Reply.Aggregate(type, elements);
     }
-    byte[] text = new byte[count];
-    in.readFully(text);
-    if (type == '$' || (type == ',' && !resp3)) {
-      return Reply.bulk(Bytes.text(text));
-    }
-    return type == '_' ? Reply.NIL : new Reply.Line(type, Bytes.text(text));
+    byte[] bytes = new byte[count];
+    in.readFully(bytes);
+    String text = Bytes.text(bytes);
+    return switch (type) {
+      case '$' -> Reply.bulk(text);
+      case '=' -> new Reply.Bulk(text.substring(FORMAT_BYTES), text.substring(0, FORMAT_BYTES));
+      case ',', '(' -> resp3 ? new Reply.Line(type, text) : Reply.bulk(text);
+      case '_' -> Reply.NIL;
+      default -> new Reply.Line(type, text);
+    };
   }
 }

@@ -15,17 +15,41 @@ final class Refusal extends RuntimeException {
   private static final long serialVersionUID = 1;
   private static final Logger LOG = LoggerFactory.getLogger(Refusal.class);
 
-  /** Whether the command would work with fewer keys. */
-  private final boolean tooLarge;
+  private enum Kind {
+    OTHER,
+    /** The command would work with fewer keys. */
+    TOO_LARGE,
+    /** See {@link #ownLimit}. */
+    OWN_LIMIT
+  }
+
+  private final Kind kind;
 
   /** The text begins with the error's code. */
   Refusal(String text) {
-    this(text, false);
+    this(text, Kind.OTHER);
   }
 
-  private Refusal(String text, boolean tooLarge) {
+  private Refusal(String text, Kind kind) {
     super(text, null, false, false);
-    this.tooLarge = tooLarge;
+    this.kind = kind;
+  }
+
+  /**
+   * Refuses a command that Redis would run. Scripts and transactions do not expect that, so the one
+   * around the command must write nothing.
+   */
+  static Refusal ownLimit(String text) {
+    return new Refusal(text, Kind.OWN_LIMIT);
+  }
+
+  boolean isOwnLimit() {
+    return kind == Kind.OWN_LIMIT;
+  }
+
+  /** The text without the code {@code ERR}. */
+  String reason() {
+    return String.valueOf(getMessage()).replaceFirst("^ERR ", "");
   }
 
   static Refusal syntax() {
@@ -57,7 +81,7 @@ final class Refusal extends RuntimeException {
         "ERR a command or transaction may have at most "
             + Limits.TRANSACTION_KEYS
             + " keys: split it",
-        true);
+        Kind.TOO_LARGE);
   }
 
   static Refusal tooMuchToRead(long limit) {
@@ -65,7 +89,7 @@ final class Refusal extends RuntimeException {
         "ERR the values of the command's keys exceed "
             + limit
             + " bytes: name fewer keys at a time",
-        true);
+        Kind.TOO_LARGE);
   }
 
   static Refusal tooMuchToWrite() {
@@ -81,7 +105,7 @@ final class Refusal extends RuntimeException {
 
   /** Whether a failure is due to the number or the total size of the keys. */
   static boolean isTooLarge(Throwable failure) {
-    return (cause(failure) instanceof Refusal refusal && refusal.tooLarge)
+    return (cause(failure) instanceof Refusal refusal && refusal.kind == Kind.TOO_LARGE)
         || has(failure, ErrorReason.BATCH_TOO_LARGE);
   }
 

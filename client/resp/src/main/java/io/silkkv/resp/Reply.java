@@ -35,12 +35,12 @@ sealed interface Reply {
   }
 
   static Reply bulk(@Nullable String text) {
-    return text == null ? NIL : new Bulk(text, false);
+    return text == null ? NIL : new Bulk(text, "");
   }
 
   /** Prose, which tools print as it is. */
   static Reply verbatim(String text) {
-    return new Bulk(text, true);
+    return new Bulk(text, "txt:");
   }
 
   static Reply array(List<Reply> elements) {
@@ -79,7 +79,7 @@ sealed interface Reply {
     out.writeBytes(Bytes.of(text)).writeByte('\r').writeByte('\n');
   }
 
-  /** A status, an error or an integer. */
+  /** A status, an error or a number. */
   record Line(char type, String text) implements Reply {
     @Override
     public boolean isError() {
@@ -115,8 +115,12 @@ sealed interface Reply {
     }
   }
 
-  /** Any bytes. */
-  record Bulk(String text, boolean prose) implements Reply {
+  /**
+   * Any bytes.
+   *
+   * @param format such as {@code txt:} makes it a verbatim string in RESP3; else empty
+   */
+  record Bulk(String text, String format) implements Reply {
     @Override
     public boolean isError() {
       return false;
@@ -129,8 +133,9 @@ sealed interface Reply {
 
     @Override
     public void write(ByteBuf out, boolean resp3) {
-      String body = prose && resp3 ? "txt:" + text : text;
-      line(out, prose && resp3 ? '=' : '$', Integer.toString(body.length()));
+      boolean verbatim = resp3 && !format.isEmpty();
+      String body = verbatim ? format + text : text;
+      line(out, verbatim ? '=' : '$', Integer.toString(body.length()));
       rest(out, body);
     }
   }

@@ -2,11 +2,11 @@ package io.silkkv.resp;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,9 +19,12 @@ final class ScriptCall {
   /** These use no state of the event loop. */
   private static final Set<String> WITHOUT_KEYS = Set.of("time", "ping", "echo");
 
-  /** Errors of a script that may well work on Redis. */
-  private static final Pattern UNSUPPORTED =
-      Pattern.compile("nonexistent global|not allowed from script|RESP2 only|named parameters");
+  /** Clients can send these to the gateway, but only in Redis can a script call them. */
+  private static final Set<String> ONLY_IN_REDIS =
+      Set.of("select", "scan", "keys", "dbsize", "flushdb", "flushall", "info", "command");
+
+  /** Ends the error of {@code varargs.lua}. */
+  private static final String TOO_MANY_PARAMETERS = " named parameters";
 
   private final Session session;
   private final boolean resp3;
@@ -69,26 +72,39 @@ final class ScriptCall {
     try {
       LuaPipe.Message result =
           worker.run(script, keys, arguments, resp3, args -> answer(draft, args));
-      if (aborted != null) {
+      if (result.tag() == LuaPipe.ABORTED) {
+        throw ScriptAborted.missing(((Reply.Bulk) result.value()).text());
+      } else if (aborted != null) {
         throw aborted;
       } else if (result.tag() == LuaPipe.SYNTAX_ERROR) {
         scripts.cache().remove(script);
-      }
-      if (result.value() instanceof Reply.Line line
-          && line.isError()
-          && UNSUPPORTED.matcher(line.text()).find()) {
-        scripts.warnOnce(script, line.text());
+        checkOwnLimit(script, ((Reply.Line) result.value()).text());
       }
       return result.value();
     } catch (ScriptAborted halfway) {
-      aborted = halfway;
-      scripts.warnOnce(script, String.valueOf(halfway.getMessage()));
-      throw halfway;
+      ScriptAborted first = Objects.requireNonNullElse(aborted, halfway);
+      aborted = first;
+      scripts.warnOnce(script, String.valueOf(first.getMessage()));
+      throw first;
+    }
+  }
+
+  private void checkOwnLimit(Script script, String syntaxError) {
+    if (syntaxError.endsWith(TOO_MANY_PARAMETERS)) {
+      session.around().scripts().warnOnce(script, syntaxError);
+      throw Refusal.ownLimit(syntaxError);
     }
   }
 
   private Reply answer(Draft draft, Args args) {
-    Reply reply = Job.run(same -> execute(draft, args), draft);
+    Reply reply;
+    try {
+      reply = execute(draft, args);
+    } catch (Refusal refusal) {
+      String offence = "met a limit of the gateway in '" + shownName(args) + "'";
+      return Refusal.replyTo(
+          refusal.isOwnLimit() ? abort(new ScriptAborted(offence, refusal.reason())) : refusal);
+    }
     if (reply.size() > Reply.MAX_BYTES) {
       throw new ScriptAborted("read over " + (Reply.MAX_BYTES >> 20) + " MiB with one command");
     } else if (draft.changedBytes() > Reply.MAX_BYTES) {
@@ -109,13 +125,21 @@ final class ScriptCall {
     } else if (command.action() instanceof Command.Local local
         && WITHOUT_KEYS.contains(command.name())) {
       return local.body().apply(session, args);
+    } else if (ONLY_IN_REDIS.contains(args.name())) {
+      throw abort(
+          ScriptAborted.missing(
+              "called '" + shownName(args) + "', which is not allowed from script on the gateway"));
     }
     throw new Refusal("ERR This Redis command is not allowed from script");
   }
 
   private Refusal unsupported(Args args) {
     session.around().metrics().unsupported(args);
-    return new Refusal("ERR Unknown Redis command called from script");
+    return abort(ScriptAborted.unknownCommand(shownName(args)));
+  }
+
+  private static String shownName(Args args) {
+    return Commands.fullName(args.name(), args).replace('|', ' ');
   }
 
   private void checkAccess(Command.OnKeys data, Args args) {
@@ -124,11 +148,19 @@ final class ScriptCall {
     }
     for (String key : data.keys().of(args)) {
       if (!declared.contains(key)) {
-        // Redis would run all of this script, so no part may commit. The process can stay.
         String shown = args.shown(args.words().indexOf(key));
-        aborted = new ScriptAborted("used the undeclared key '" + shown + "'", "pass it in KEYS");
-        throw new Refusal("ERR undeclared key");
+        throw abort(
+            new ScriptAborted("used the undeclared key '" + shown + "'", "pass it in KEYS"));
       }
     }
+  }
+
+  /**
+   * Redis would run all of this script, so no part may commit. The script gets an ordinary error
+   * and runs to its end, because stopping it would cost its process.
+   */
+  private Refusal abort(ScriptAborted why) {
+    aborted = Objects.requireNonNullElse(aborted, why);
+    return new Refusal(String.valueOf(why.getMessage()));
   }
 }

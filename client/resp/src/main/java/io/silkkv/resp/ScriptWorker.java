@@ -104,7 +104,7 @@ final class ScriptWorker implements AutoCloseable {
             failure.toString());
       }
     }
-    throw new Refusal("ERR scripts are unavailable: Lua did not start, see the gateway's log");
+    throw Refusal.ownLimit("ERR scripts are unavailable: Lua did not start, see the gateway's log");
   }
 
   private void adopt(LuaProcess launched) {

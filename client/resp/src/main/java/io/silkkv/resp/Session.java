@@ -104,7 +104,7 @@ final class Session {
     }
     try {
       if (command.name().equals("select")) {
-        database = selectedBy(args);
+        database = select(args);
       } else if (command.name().equals("info") && Info.countsKeys(args)) {
         return keyspace().census().refresh().thenCompose(counted -> run(command.action(), args));
       }
@@ -112,6 +112,14 @@ final class Session {
     } catch (RuntimeException failure) {
       return CompletableFuture.failedFuture(failure);
     }
+  }
+
+  private @Nullable Database select(Args args) {
+    Database selected = selectedBy(args);
+    if (selected != null) {
+      around.emptyDatabases().selected(selected, keyspace().client());
+    }
+    return selected;
   }
 
   private @Nullable Database selectedBy(Args select) {
@@ -151,7 +159,7 @@ final class Session {
             : command,
         args);
     if (command.name().equals("select")) {
-      open.select(selectedBy(args));
+      open.select(select(args));
     }
     return QUEUED;
   }

@@ -76,6 +76,11 @@ final class StringCommands {
           ? OptionalLong.empty()
           : OptionalLong.of(form.positiveTime(args, timeIndex, now));
     }
+
+    /** Only if there is a {@link #time}. */
+    Expiry form() {
+      return Objects.requireNonNull(Expiry.named(lifetime));
+    }
   }
 
   private static final Set<String> SET_FLAGS = Set.of("nx", "xx", "get", "keepttl");
@@ -95,7 +100,7 @@ final class StringCommands {
       keys.update(key, value);
     } else {
       keys.put(key, value, Draft.FOR_EVER);
-      time.ifPresent(end -> keys.expireAt(key, end));
+      time.ifPresent(end -> keys.expireAt(key, end, options.form()));
     }
     return reply;
   }
@@ -125,7 +130,7 @@ final class StringCommands {
     var options = new Options(args, 2, Set.of("persist"));
     String value = keys.string(key);
     if (value != null) {
-      options.time(args, keys.now()).ifPresent(end -> keys.expireAt(key, end));
+      options.time(args, keys.now()).ifPresent(end -> keys.expireAt(key, end, options.form()));
       if (options.lifetime.equals("persist")) {
         keys.persist(key);
       }

@@ -105,9 +105,21 @@ final class Transaction {
             && size <= Reply.MAX_BYTES
             && draft.changedBytes() <= Draft.MAX_CHANGED_BYTES;
         i++) {
-      replies.add(Job.run(bodies.get(i), draft));
+      replies.add(run(bodies.get(i), draft));
       size += replies.get(i).size();
     }
     return Reply.array(replies);
+  }
+
+  private static Reply run(Function<Draft, Reply> body, Draft draft) {
+    try {
+      return body.apply(draft);
+    } catch (Refusal refusal) {
+      if (refusal.isOwnLimit()) {
+        draft.refuse(
+            new Refusal("EXECABORT Transaction discarded because of: " + refusal.reason()));
+      }
+      return Refusal.replyTo(refusal);
+    }
   }
 }

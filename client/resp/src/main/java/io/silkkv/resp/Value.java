@@ -46,19 +46,22 @@ sealed interface Value permits Value.Text, Hash {
   }
 
   static Refusal unreadable() {
-    return new Refusal(
+    return Refusal.ownLimit(
         "ERR the key's value has a format that this gateway does not know: upgrade it, or delete the key");
   }
 
   /** A string. */
   record Text(String text) implements Value {
+    private static final long REDIS_MAX_BYTES = 512 << 20;
+
     public Text {
       checkLength(text.length() + (text.startsWith(HEADER) ? HEADER.length() + 1L : 0));
     }
 
     static void checkLength(long bytes) {
       if (bytes > MAX_BYTES) {
-        throw new Refusal("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
+        String text = "ERR string exceeds maximum allowed size (proto-max-bulk-len)";
+        throw bytes < REDIS_MAX_BYTES ? Refusal.ownLimit(text) : new Refusal(text);
       }
     }
 

@@ -2,12 +2,13 @@
 local floor = math.floor
 local WORD, SIGN = 2 ^ 32, 2 ^ 31
 
--- A double of this size has no fraction, so adding it rounds to the nearest integer.
+-- A double of this size has no fraction, so adding it rounds to the nearest integer. Redis takes the
+-- low bits of the sum's mantissa, also from 2^51 on, where they are no longer those of the number.
 local ROUNDING = 2 ^ 52 + 2 ^ 51
 
 local function unsigned(value)
   local number = tonumber(value) or error("bad argument to a bit operation (number expected, got " .. type(value) .. ")", 0)
-  number = (number % WORD + ROUNDING - ROUNDING) % WORD
+  number = math.frexp(math.abs(number + ROUNDING)) * 2 ^ 53 % WORD
   return number == number and number or 0
 end
 
@@ -66,8 +67,8 @@ function bit.bswap(value)
   return signed(result)
 end
 
-function bit.tohex(value, digits)
-  digits = bit.tobit(digits or 8)
+function bit.tohex(value, ...)
+  local digits = select("#", ...) == 0 and 8 or bit.tobit(...)
   return string.format(digits < 0 and "%08X" or "%08x", unsigned(value)):sub(9 - math.min(math.abs(digits), 8))
 end
 

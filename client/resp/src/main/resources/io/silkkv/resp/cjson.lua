@@ -1,9 +1,12 @@
 -- The library "cjson" of scripts, with the default settings of Redis.
+local missing, pairs = require("missing"), require("readonly").functions.pairs
 local char, find, format, match, sub = string.char, string.find, string.format, string.match, string.sub
 local floor, concat = math.floor, table.concat
 
 local MAX_DEPTH = 1000
-local null = newproxy()
+local null = newproxy(true)
+getmetatable(null).__tostring = function() return "userdata: (nil)" end
+getmetatable(null).__metatable = false
 
 local UNESCAPED = { ['"'] = '"', ["\\"] = "\\", ["/"] = "/", b = "\b", f = "\f", n = "\n", r = "\r", t = "\t" }
 local ESCAPED = { ["\127"] = "\\u007f" }
@@ -21,7 +24,7 @@ end
 -- Zero for a table that becomes an object.
 local function arrayLength(value)
   local last, count = 0, 0
-  for key in next, value do
+  for key in pairs(value) do
     if type(key) ~= "number" or key < 1 or key % 1 ~= 0 then
       return 0
     end
@@ -55,11 +58,12 @@ local function encode(value, depth)
   if #parts > 0 then
     return "[" .. concat(parts, ",") .. "]"
   end
-  for key, element in next, value do
+  for key, element in pairs(value) do
     if type(key) ~= "string" and type(key) ~= "number" then
       refuse(key, "table key must be a number or string")
     end
-    parts[#parts + 1] = encode(tostring(key)) .. ":" .. encode(element, depth + 1)
+    local name = type(key) == "number" and encode(key) or key
+    parts[#parts + 1] = encode(name) .. ":" .. encode(element, depth + 1)
   end
   return "{" .. concat(parts, ",") .. "}"
 end
@@ -104,10 +108,13 @@ end
 local function decodeString(text, at)
   local parts = {}
   while true do
-    local stop = find(text, '["\\]', at) or expected("string end", #text + 1)
+    local stop = find(text, '["\\%z]', at) or #text + 1
+    local mark = sub(text, stop, stop)
     parts[#parts + 1] = sub(text, at, stop - 1)
-    if sub(text, stop, stop) == '"' then
+    if mark == '"' then
       return concat(parts), stop + 1
+    elseif mark ~= "\\" then
+      expected("string end", stop)
     end
     parts[#parts + 1], at = decodeEscape(text, stop)
   end
@@ -150,20 +157,31 @@ function decode(text, at, depth)
   end
   at = after - #mark
   local word = match(text, "^[%w.+-]*", at)
-  local value = tonumber(word) or LITERALS[word]
+  -- Like Redis, it takes all that C reads as a number, such as 0x1F, +1 and inf, but for a leading point.
+  local value = mark ~= "." and tonumber(word) or LITERALS[word]
   if value == nil then
     expected("value", at)
   end
   return value, at + #word
 end
 
-local cjson = { null = null }
+local cjson = { null = null, _NAME = "cjson", _VERSION = "2.1.0" }
+missing.add(cjson, "cjson", [[new decode_invalid_numbers decode_max_depth encode_invalid_numbers
+  encode_keep_buffer encode_max_depth encode_number_precision encode_sparse_array]])
 
-function cjson.encode(value)
-  return encode(value, 1)
+local function onlyArgument(name, ...)
+  if select("#", ...) ~= 1 then
+    error("bad argument #1 to '" .. name .. "' (expected 1 argument)", 3)
+  end
+  return (...)
 end
 
-function cjson.decode(text)
+function cjson.encode(...)
+  return encode(onlyArgument("encode", ...), 1)
+end
+
+function cjson.decode(...)
+  local text = onlyArgument("decode", ...)
   if type(text) ~= "string" and type(text) ~= "number" then
     error("bad argument #1 to 'decode' (string expected, got " .. type(text) .. ")", 2)
   end

@@ -1,6 +1,6 @@
 -- Runs the gateway's scripts one after another, until standard input ends.
 os.setlocale("C")
-local checkVarargs = require("varargs") -- Before the sandbox removes string.dump.
+local checkVarargs = require("varargs") -- Before the sandbox replaces string.dump.
 local pipe, memory, newGlobals = require("pipe"), require("memory"), require("sandbox")
 
 local CHUNK = "@user_script"
@@ -66,6 +66,6 @@ assert(memory.checked(pcall(function()
   pipe.send("R", true)
   while true do
     memory.reset()
-    pipe.send(serve(unpack(pipe.receive())))
+    pipe.sendResult(serve(unpack(pipe.receive())))
   end
 end)))

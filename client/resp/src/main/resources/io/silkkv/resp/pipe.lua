@@ -1,5 +1,6 @@
 -- Converts between Lua values and the messages on standard input and output, by Redis' rules.
 -- LuaPipe.java is the other end, and has the grammar.
+local missing = require("missing")
 local input, output = io.stdin, io.stdout
 local byte, sub, gsub, format, concat = string.byte, string.sub, string.gsub, string.format, table.concat
 local type, rawget, tonumber = type, rawget, tonumber
@@ -38,6 +39,14 @@ local function field(value, name, wanted)
   return type(found) == wanted and found
 end
 
+-- The format has exactly three bytes.
+local function verbatim(value)
+  local described = field(value, "verbatim_string", "table")
+  local kind = described and field(described, "format", "string")
+  local text = kind and field(described, "string", "string")
+  return text and sub(kind:match("^%Z*") .. "   ", 1, 3) .. ":" .. text
+end
+
 local add
 
 local function addAggregate(parts, value, depth)
@@ -73,13 +82,17 @@ function add(parts, value, depth)
   elseif kind ~= "table" then
     addText(parts, "_", "")
   elseif depth == MAX_DEPTH then
-    addText(parts, "-", "ERR reached lua stack limit")
+    missing.note("returned tables that are nested over " .. MAX_DEPTH .. " deep")
   elseif field(value, "err", "string") then
     addText(parts, "-", oneLine(value.err))
   elseif field(value, "ok", "string") then
     addText(parts, "+", oneLine(value.ok))
   elseif field(value, "double", "number") then
     addText(parts, ",", format("%.17g", value.double))
+  elseif field(value, "big_number", "string") then
+    addText(parts, "(", (gsub(value.big_number, "[\r\n]", " ")))
+  elseif verbatim(value) then
+    addText(parts, "=", verbatim(value))
   else
     addAggregate(parts, value, depth + 1)
   end
@@ -87,16 +100,31 @@ end
 
 local pipe, exchanging = {}, false
 
-function pipe.send(tag, value)
+local function encode(tag, value)
+  local parts = { tag }
+  add(parts, value, 0)
+  return parts
+end
+
+local function write(parts)
   -- A script can catch a stack overflow before an answer is read. All later ones would be off by one.
   if exchanging then
     os.exit(1)
   end
-  local parts = { tag }
-  add(parts, value, 0)
   exchanging = true
   output:write(concat(parts))
   output:flush()
+end
+
+function pipe.send(tag, value)
+  write(encode(tag, value))
+end
+
+-- Ends a script. The conversion of its result may be the first to miss something.
+function pipe.sendResult(tag, value)
+  local parts = encode(tag, value)
+  local offence = missing.take()
+  write(offence and encode("A", offence) or parts)
 end
 
 function pipe.receive()

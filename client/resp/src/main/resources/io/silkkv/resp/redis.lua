@@ -1,5 +1,5 @@
 -- The library "redis" of scripts.
-local pipe = require("pipe")
+local missing, pipe = require("missing"), require("pipe")
 local type, select, format = type, select, string.format
 
 local redis = {
@@ -44,32 +44,67 @@ function redis.sha1hex(...)
   return pipe.receive()
 end
 
-function redis.status_reply(text)
-  return type(text) == "string" and { ok = text } or { err = "ERR wrong number or type of arguments" }
+local function onlyString(...)
+  return select("#", ...) == 1 and type((...)) == "string" and (...)
 end
 
-function redis.error_reply(text)
-  if type(text) ~= "string" then
+function redis.status_reply(...)
+  local text = onlyString(...)
+  return text and { ok = text } or { err = "ERR wrong number or type of arguments" }
+end
+
+function redis.error_reply(...)
+  local text = onlyString(...)
+  if not text then
     return { err = "ERR wrong number or type of arguments" }
   end
-  text = text:gsub("^%-", "")
-  return { err = text:find(" ", 1, true) and text or "ERR " .. text }
+  text = text:match("^%-?(%Z*)")
+  local code, message = text:match("^([^ ]*) (.*)")
+  return { err = (code or "ERR") .. " " .. (message or text):gsub("^[\r\n]+", ""):gsub("[\r\n]+$", "") }
 end
 
 function redis.setresp(version)
-  if tonumber(version) ~= 2 then
-    error({ err = "ERR scripts get their replies in RESP2 only: remove redis.setresp" })
+  if tonumber(version) == 3 then
+    missing.raise("redis.setresp(3)")
+  elseif tonumber(version) ~= 2 then
+    error({ err = "ERR RESP version must be 2 or 3." })
   end
 end
+
+missing.add(redis, "redis", "acl_check_cmd")
 
 -- The cluster replicates a script's writes, and always all of them.
 function redis.replicate_commands()
   return true
 end
 
-function redis.set_repl() end
+local function isBetween(value, least, most)
+  local number = tonumber(value)
+  return number and number > least - 1 and number < most + 1
+end
+
+function redis.set_repl(flags)
+  if not isBetween(flags, redis.REPL_NONE, redis.REPL_ALL) then
+    error({ err = "ERR Invalid replication flags. Use REPL_AOF, REPL_REPLICA, REPL_ALL or REPL_NONE." })
+  end
+end
 
 -- A script may run several times for one call, and must not fill the gateway's log.
-function redis.log() end
+function redis.log(level, ...)
+  if select("#", ...) == 0 then
+    error({ err = "ERR redis.log() requires two arguments or more." })
+  elseif not tonumber(level) then
+    error({ err = "ERR First argument must be a number (log level)." })
+  elseif not isBetween(level, redis.LOG_DEBUG, redis.LOG_WARNING) then
+    error({ err = "ERR Invalid debug level." })
+  end
+end
+
+-- What Redis does outside its debugger.
+function redis.breakpoint()
+  return false
+end
+
+function redis.debug() end
 
 return redis

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real Lua processes. Their time passes only when a test says so. */
@@ -35,15 +36,23 @@ class ScriptWorkerTest {
     assertThat(dir).isEmptyDirectory();
   }
 
-  private static Reply run(String source, Runnable atEachCommand) {
+  private static LuaPipe.Message run(String source, boolean resp3, Runnable atEachCommand) {
     Function<Args, Reply> echo =
         args -> {
           atEachCommand.run();
           return Reply.bulks(args.words());
         };
-    return worker
-        .run(Script.of(source), List.of("key"), List.of("\0\377\r\n", ""), false, echo)
-        .value();
+    return worker.run(Script.of(source), List.of("key"), List.of("\0\377\r\n", ""), resp3, echo);
+  }
+
+  private static Reply run(String source, Runnable atEachCommand) {
+    return run(source, false, atEachCommand).value();
+  }
+
+  private static void assertAborts(String source, String named) {
+    LuaPipe.Message result = run(source, false, () -> {});
+    assertThat(result.tag()).as(source).isEqualTo(LuaPipe.ABORTED);
+    assertThat(result.value()).asString().contains(named);
   }
 
   private static Reply run(String source) {
@@ -60,15 +69,70 @@ class ScriptWorkerTest {
   @Test
   void aScriptReachesNeitherJavaNorFilesNorALoader() {
     String names =
-        "java io os debug package require module load loadstring loadfile dofile getfenv setfenv newproxy print";
+        "java io os debug package require module loadfile dofile getfenv setfenv newproxy print";
     for (String name : names.split(" ", -1)) {
       assertThat(run("return " + name)).asString().contains("nonexistent global variable '" + name);
     }
-    assertThat(
-            run(
-                "return string.dump or ('').dump or getmetatable('') or getmetatable(_G) or getmetatable(redis)"))
-        .isEqualTo(Reply.NIL);
+    assertThat(run("return getmetatable(redis) or getmetatable(cjson.null)")).isEqualTo(Reply.NIL);
     assertThat(run("\033LuaQ")).asString().contains("Error compiling script", "unexpected symbol");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          cmsgpack.pack(1)                    | cmsgpack
+          rawget(_G, 'struct')                | struct
+          loadstring('return 1')              | loadstring
+          load(type)                          | load
+          ('').dump(type)                     | string.dump
+          cjson.encode_number_precision(3)    | cjson.encode_number_precision
+          redis.acl_check_cmd('get', 'k')     | redis.acl_check_cmd
+          redis.setresp(3)                    | redis.setresp(3)
+          getmetatable('')                    | metatable
+          getmetatable(_G)                    | metatable
+          for name in pairs(_G) do end        | _G
+          """)
+  void whatOnlyRedisHasAbortsAScriptAlsoUnderPcall(String code, String named) {
+    assertAborts("pcall(function() " + code + " end) return 1", named);
+    assertThat(run("return 1")).isEqualTo(Reply.of(1));
+  }
+
+  @Test
+  void bigNumbersAndVerbatimStringsAreConverted() {
+    String both =
+        "return {{big_number = '12\\n3'}, {verbatim_string = {format = 'md', string = 'text'}}}";
+    Reply verbatim = new Reply.Bulk("text", "md :");
+    assertThat(run(both, true, () -> {}).value())
+        .isEqualTo(Reply.array(new Reply.Line('(', "12 3"), verbatim));
+    assertThat(run(both)).isEqualTo(Reply.array(Reply.bulk("12 3"), verbatim));
+  }
+
+  /** The right values are those of Redis 7.0.15. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          math.randomseed(42) return math.random(1000000)                | 744526
+          local n = 0 for _ in pairs(math) do n = n + 1 end return n     | 31
+          local n = 0 for _ in next, redis do n = n + 1 end return n     | 23
+          return rawget(math, 'floor')(2.5)                              | 2
+          return bit.tobit(2^60 + 1024)                                  | 4
+          return pcall(table.insert, math, 1) and 1 or 0                 | 0
+          return pcall(cjson.encode, math) and 1 or 0                    | 0
+          return cjson.decode('+.5') * 2                                 | 1
+          return pcall(cjson.decode, '.5') and 1 or 0                    | 0
+          return pcall(cjson.decode, '"a\\0"') and 1 or 0                | 0
+          return pcall(cjson.encode, {[1 / 0] = 1}) and 1 or 0           | 0
+          return pcall(cjson.encode, 1, 2) and 1 or 0                    | 0
+          return pcall(rawset, _G, 'x', 1) and 1 or 0                    | 0
+          """)
+  void librariesAnswerAsInRedis(String source, long right) {
+    assertThat(run(source)).isEqualTo(Reply.of(right));
   }
 
   @Test
@@ -92,9 +156,9 @@ class ScriptWorkerTest {
   void aScriptLeavesNothingForTheNext() {
     String meddler =
         """
-        local found = rawget(_G, 'x') or redis.x or string.x or cjson.x or KEYS.x or math[1]
-        for _, t in ipairs{_G, redis, string, cjson, KEYS} do rawset(t, 'x', 1) end
-        table.insert(math, 1)
+        local found = #_G > 0 or redis[1] or string[1] or cjson[1] or math[1] or KEYS[2]
+        for _, t in ipairs{_G, redis, string, cjson, math, KEYS} do pcall(table.insert, t, 1) end
+        pcall(rawset, (select(2, pairs(math))), 1, 1)
         return found
         """;
     assertThat(List.of(run(meddler), run(meddler))).containsOnly(Reply.NIL);
@@ -151,7 +215,7 @@ class ScriptWorkerTest {
     assertThat(run("local function f() return 1 + f() end f()"))
         .asString()
         .contains("stack overflow");
-    assertThat(run("local t = {} t[1] = t return t")).asString().contains("stack limit");
+    assertAborts("local t = {} t[1] = t return t", "nested over 100 deep");
     assertThat(run("return {unpack({}, 0, 2^31 - 1)}")).asString().contains("too many results");
     assertThatThrownBy(
             () -> run("local s, t = ('x'):rep(1e6), {} for i = 1, 40 do t[i] = s end return t"))

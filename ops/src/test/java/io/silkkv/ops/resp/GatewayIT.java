@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -52,6 +56,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** What a comparison with Redis cannot show: order, folding, limits, tokens and TLS. */
 @Tag("thorough")
@@ -396,6 +401,32 @@ class GatewayIT {
       own.send("set k v\r\ndbsize\r\nflushall\r\ndbsize\r\n");
       assertThat(own.read(4)).containsExactly("+OK", ":1", "+OK", ":0");
       assertThat(client.get("redis/kept").map(KvEntry::valueText)).hasValue("1");
+    }
+  }
+
+  @Test
+  void theFirstSelectOfAnEmptyDatabaseIsWarnedOfIfDatabaseZeroHasKeys() throws Exception {
+    Logger logger = (Logger) LoggerFactory.getLogger("io.silkkv.resp.EmptyDatabases");
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+    try (KvClient client = node.client().build();
+        RespServer gateway = node.gateway().prefix("old/").start();
+        Wire wire = connect(gateway)) {
+      client.put("old/session", "ada");
+      client.put("old\377/01/k".getBytes(StandardCharsets.ISO_8859_1), new byte[1]);
+      wire.send("select 0\r\nselect 1\r\nselect 2\r\nselect 2\r\ndbsize\r\nselect 3\r\n");
+      assertThat(wire.read(6)).containsOnly("+OK", ":0");
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(
+              () ->
+                  assertThat(log.list)
+                      .extracting(event -> event.getArgumentArray()[0])
+                      .containsExactlyInAnyOrder(2, 3));
+    } finally {
+      logger.detachAppender(log);
     }
   }
 

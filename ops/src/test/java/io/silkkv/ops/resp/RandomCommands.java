@@ -102,7 +102,8 @@ final class RandomCommands {
 
   private List<String> script(List<String> command) {
     List<String> keys = command.stream().filter(word -> word.contains(suffix)).toList();
-    return keys.isEmpty() || random.nextInt(8) == 0
+    // An unknown command aborts a script, which deliberately differs from Redis.
+    return keys.isEmpty() || command.get(0).equalsIgnoreCase("nosuch") || random.nextInt(8) == 0
         ? RandomScripts.pure(random)
         : RandomScripts.around(command, keys, random);
   }

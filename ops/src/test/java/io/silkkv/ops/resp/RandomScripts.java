@@ -28,7 +28,7 @@ final class RandomScripts {
       return {string.format('%d %.3f %q', a, b / 3, s), s:upper(), s:rep(b), #redis.call('time')}
       return {bit.band(a, b), bit.bor(a, b, 64), bit.bxor(a, b), bit.bnot(a), bit.tobit(a / 2)}
       return {bit.lshift(a, b), bit.rshift(a, b), bit.arshift(a, b), bit.rol(a, b), bit.ror(a, b)}
-      return {bit.bswap(a), bit.tohex(a), bit.tohex(a, b)}
+      return {bit.bswap(a), bit.tohex(a), bit.tohex(a, b), bit.tobit(a * 16777619)}
       return cjson.encode{a, a / 7, s, {}, {[s] = cjson.null}, {[b % 9] = false}}
       return cjson.decode(cjson.encode{a, s, {true, false, {}}, cjson.null, {ok = 'fine'}})
       return cjson.decode(' { "k" : [ 1e3 , "\\\\ud83d\\\\ude00" ] } ').k
@@ -39,7 +39,12 @@ final class RandomScripts {
       return {{double = a / 4}, {map = {[s] = b}}, {set = {[s] = true}}, {ok = s}, {err = 'NO'}}
       return {redis.error_reply('one'), redis.error_reply('-TWO words'), redis.status_reply('A b')}
       return {redis.pcall(), redis.pcall('get'), redis.pcall('echo', {}), redis.pcall('multi')}
-      return redis.call('nosuch')
+      return {{big_number = s}, {verbatim_string = {format = s, string = s}}, {big_number = a}}
+      math.randomseed(a) return {math.random(1e6), math.random(b, 99), tostring(math.random())}
+      local n = 0 for _, t in ipairs{math, redis, cjson, string} do for _ in pairs(t) do n = n + 1 end end return n
+      return {type(rawget(math, 'floor')), type(rawget(_G, s)), (pcall(rawset, _G, s, 1))}
+      return {(pcall(cjson.decode, ('-+.5e1'):sub(b % 6))), (pcall(cjson.decode, '"' .. s .. '"'))}
+      return {redis.error_reply(s).err, (pcall(redis.log, b, s)), (pcall(redis.set_repl, b))}
       local f = coroutine.wrap(function(x) return coroutine.yield(x) + 1 end) return {f(a), f(b)}
       return missing
       return s + {}

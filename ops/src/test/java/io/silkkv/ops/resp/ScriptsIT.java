@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@link RedisComparisonIT} cannot show of scripts: two gateways, and the limits. */
 class ScriptsIT {
@@ -132,6 +134,66 @@ class ScriptsIT {
     one.call("eval", "redis.call('set', KEYS[1], 1) return ('x'):rep(1e9)", "1", "inside");
     assertThat(one.call("exec")).asString().startsWith("-ERR the script used over 64 MiB");
     assertThat(one.call("exists", "before", "inside")).isEqualTo(":0");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          redis.call('RPUSH', KEYS[1], 'order')                | 'rpush'
+          redis.pcall('publish', 'channel', 'news')            | 'publish'
+          pcall(redis.call, 'config', 'set', 'a', 'b')         | 'config set'
+          redis.pcall('scan', 0)                               | 'scan'
+          redis.pcall('setrange', KEYS[1], 3e6, 'x')           | 'setrange'
+          redis.pcall('expire', KEYS[1], 1e10)                 | 'expire'
+          pcall(function() return cmsgpack.pack(1) end)        | cmsgpack
+          redis.pcall('sadd', KEYS[1], 1) return struct.size() | 'sadd'
+          """)
+  void aScriptThatNeedsMoreThanTheGatewayHasWritesNothing(String call, String named)
+      throws IOException {
+    var incr = List.of("incr", "stock");
+    var script = List.of("eval", "redis.call('decrby', KEYS[1], 9) " + call, "1", "stock");
+    one.call("del", "stock");
+
+    List<Object> replies = one.pipeline(List.of(incr, script, incr));
+    assertThat(replies.get(1)).asString().startsWith("-ERR").contains(named, "nothing was written");
+    assertThat(replies).startsWith(":1").endsWith(":2");
+
+    replies = one.pipeline(List.of(List.of("multi"), incr, script, List.of("exec")));
+    assertThat(replies.get(3)).asString().startsWith("-ERR").contains(named);
+    assertThat(one.call("get", "stock")).isEqualTo("$2");
+  }
+
+  @Test
+  void aTransactionThatMeetsALimitOfTheGatewayWritesNothing() throws IOException {
+    String mebibyte = "x".repeat(1 << 20);
+    var transaction =
+        List.of(
+            List.of("multi"),
+            List.of("setnx", "limited", mebibyte),
+            List.of("append", "limited", mebibyte + "x"),
+            List.of("exec"));
+    assertThat(one.pipeline(transaction).get(3)).asString().startsWith("-EXECABORT");
+    assertThat(one.call("exists", "limited")).isEqualTo(":0");
+
+    one.call("set", "limited", "");
+    assertThat(one.pipeline(transaction).get(3)).isEqualTo(List.of("*", ":0", ":1048577"));
+  }
+
+  @Test
+  void aSlowScriptDoesNotPostponeTheEndOfAKey() throws IOException {
+    String script =
+        """
+        local function now() local t = redis.call('time') return t[1] * 1000 + math.floor(t[2] / 1000) end
+        local began = now()
+        redis.call('set', KEYS[1], 1, 'pxat', began + 60000)
+        while now() < began + 300 do end
+        """;
+    assertThat(one.call("eval", script, "1", "dated")).isEqualTo("nil");
+    assertThat(Long.parseLong(one.call("pttl", "dated").toString().substring(1)))
+        .isBetween(1L, 59_710L);
   }
 
   @Test

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Frees the heap that range tombstones take, by moving them down to where they are dropped. It also
- * keeps the tombstones of one table few: reading or writing a table takes a buffer for all of them,
- * and a purge frees nothing until its job ends. Pure functions of a version.
+ * keeps the tombstones of one table few: writing a table takes a buffer for all of them, and a
+ * purge frees nothing until its job ends. Pure functions of a version.
  */
 final class RangePurge {
   /** The heap of range tombstones at which an output ends, unless it is a job's only one. */

@@ -1,6 +1,7 @@
 package io.silkkv.engine.range;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ByteSource;
 import io.silkkv.engine.base.Varint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -341,21 +342,24 @@ public final class RangeDeletions {
   }
 
   /**
-   * @throws IllegalArgumentException when the bytes are not what {@link #encode} writes
+   * Reads so many bytes.
+   *
+   * @throws IllegalArgumentException when they are not what {@link #encode} writes
    */
-  public static RangeDeletions decode(ByteBuffer bytes) {
+  public static RangeDeletions decode(ByteSource bytes, int length) {
     List<Fragment> fragments = new ArrayList<>();
     Slice last = null;
-    while (bytes.hasRemaining()) {
+    int behind = bytes.remaining() - length;
+    while (bytes.remaining() > behind) {
       Slice start = readKey(bytes);
       Slice end = readKey(bytes);
-      int count = Varint.readInt(bytes);
+      int count = Varint.readInt(bytes.next(Varint.MAX_BYTES));
       if (count < 1 || count > bytes.remaining()) {
         throw new IllegalArgumentException("a range was deleted " + count + " times");
       }
       long[] sequences = new long[count];
       for (int i = 0; i < count; i++) {
-        sequences[i] = Varint.read(bytes);
+        sequences[i] = Varint.read(bytes.next(Varint.MAX_BYTES));
         if (i > 0 && sequences[i] >= sequences[i - 1]) {
           throw new IllegalArgumentException("sequences of a range are out of order");
         }
@@ -366,16 +370,19 @@ public final class RangeDeletions {
       fragments.add(Fragment.of(start, end, sequences[0]).deletedAt(sequences));
       last = end;
     }
+    if (bytes.remaining() < behind) {
+      throw new IllegalArgumentException("the last range is cut off");
+    }
     return of(fragments);
   }
 
-  private static Slice readKey(ByteBuffer bytes) {
-    int length = Varint.readInt(bytes);
+  private static Slice readKey(ByteSource bytes) {
+    int length = Varint.readInt(bytes.next(Varint.MAX_BYTES));
     if (length > bytes.remaining()) {
       throw new IllegalArgumentException("a key is cut off");
     }
     byte[] key = new byte[length];
-    bytes.get(key);
+    bytes.next(length).get(key);
     return Slice.wrap(key);
   }
 }

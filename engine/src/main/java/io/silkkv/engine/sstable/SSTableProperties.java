@@ -3,6 +3,7 @@ package io.silkkv.engine.sstable;
 import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.PrefixRule;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ByteSource;
 import io.silkkv.engine.base.Varint;
 import io.silkkv.engine.range.RangeDeletions;
 import java.nio.ByteBuffer;
@@ -103,26 +104,28 @@ public record SSTableProperties(
    * @param fileBytes size of the file, which the block cannot know
    * @throws IllegalArgumentException saying what is wrong
    */
-  static SSTableProperties decode(Slice block, long fileBytes) {
+  static SSTableProperties decode(ByteSource block, long fileBytes) {
     @Nullable Slice[] texts = new @Nullable Slice[LARGEST + 1];
     long[] numbers = new long[NUMBERS];
     Arrays.fill(numbers, -1);
     RangeDeletions ranges = RangeDeletions.NONE;
-    ByteBuffer bytes = block.toByteBuffer();
-    while (bytes.hasRemaining()) {
-      long tag = Varint.read(bytes);
-      int length = Varint.readInt(bytes);
-      if (length > bytes.remaining()) {
+    while (block.remaining() > 0) {
+      long tag = Varint.read(block.next(Varint.MAX_BYTES));
+      int length = Varint.readInt(block.next(Varint.MAX_BYTES));
+      if (length > block.remaining()) {
         throw new IllegalArgumentException("property " + tag + " is cut off");
       }
+      if (tag == RANGES) {
+        ranges = RangeDeletions.decode(block, length);
+        continue;
+      }
+      ByteBuffer bytes = block.next(length);
       ByteBuffer value = bytes.slice(bytes.position(), length);
       bytes.position(bytes.position() + length);
       if (tag >= KEY_ORDER && tag <= LARGEST) {
         texts[(int) tag] = Slice.copyOf(value);
       } else if (tag >= FIRST_NUMBER && tag < FIRST_NUMBER + NUMBERS) {
         numbers[(int) tag - FIRST_NUMBER] = Varint.read(value);
-      } else if (tag == RANGES) {
-        ranges = RangeDeletions.decode(value);
       }
     }
     String order = require(texts[KEY_ORDER], KEY_ORDER).toUtf8();

@@ -6,6 +6,7 @@ import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.api.CorruptionException;
 import io.silkkv.engine.api.EngineException;
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ByteSource;
 import io.silkkv.engine.cache.Block;
 import io.silkkv.engine.cache.BlockCache;
 import io.silkkv.engine.cache.BlockCache.Kind;
@@ -327,7 +328,11 @@ public final class SSTableReader implements AutoCloseable {
     }
     // These parts are in memory, but the next start or split reads them again.
     Footer stored = readFooter(file, IoClass.SCRUB);
-    file.readBlock(stored.propertiesHandle(), IoClass.SCRUB);
+    if (stored.propertiesHandle().length() <= LargeBlock.PIECE_BYTES) {
+      file.readBlock(stored.propertiesHandle(), IoClass.SCRUB);
+    } else {
+      new LargeBlock(file, stored.propertiesHandle(), IoClass.SCRUB).finish();
+    }
     file.readBlock(stored.topHandle(), IoClass.SCRUB);
     if (stored.hasDictionary()) {
       file.readBlock(stored.dictionaryHandle(), IoClass.SCRUB);
@@ -493,9 +498,15 @@ public final class SSTableReader implements AutoCloseable {
   }
 
   private static SSTableProperties readProperties(BlockFile file, BlockHandle handle, IoClass why) {
-    Slice block = file.readBlock(handle, why);
     try {
-      return SSTableProperties.decode(block, file.size());
+      if (handle.length() <= LargeBlock.PIECE_BYTES) {
+        ByteSource block = ByteSource.of(file.readBlock(handle, why).toByteBuffer());
+        return SSTableProperties.decode(block, file.size());
+      }
+      LargeBlock block = new LargeBlock(file, handle, why);
+      SSTableProperties properties = SSTableProperties.decode(block, file.size());
+      block.finish();
+      return properties;
     } catch (IllegalArgumentException e) {
       throw file.corrupt(handle.offset(), "in the properties: " + e.getMessage());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.engine.api.Slice;
+import io.silkkv.engine.base.ByteSource;
 import io.silkkv.engine.testkit.Seeded;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -33,6 +34,10 @@ class RangeDeletionsTest {
     ranges.encode(bytes);
     assertThat(bytes.remaining()).isZero();
     return bytes.array();
+  }
+
+  private static RangeDeletions decode(byte[] bytes) {
+    return RangeDeletions.decode(ByteSource.of(ByteBuffer.wrap(bytes)), bytes.length);
   }
 
   private static long newest(List<RangeDeletion> all, Slice key, long limit) {
@@ -81,7 +86,7 @@ class RangeDeletionsTest {
       }
       assertSame(one, all);
       assertSame(RangeDeletions.merged(parts), all);
-      assertSame(RangeDeletions.decode(ByteBuffer.wrap(encode(one))), all);
+      assertSame(decode(encode(one)), all);
       assertThat(one.largestSequence()).isEqualTo(count);
       assertThat(one.smallestSequence()).isEqualTo(1);
     }
@@ -101,7 +106,7 @@ class RangeDeletionsTest {
         batched = batched.with(RangeDeletions.ofBatch(all.subList(from, all.size())));
         ends.add(all.size());
       }
-      assertThat(RangeDeletions.decode(ByteBuffer.wrap(encode(batched)))).isEqualTo(batched);
+      assertThat(decode(encode(batched))).isEqualTo(batched);
       for (int end : ends) {
         for (int number = 0; number < KEYS; number++) {
           assertThat(batched.newestOf(key(number), end)).isEqualTo(newest(all, key(number), end));
@@ -173,8 +178,7 @@ class RangeDeletionsTest {
       long last = deletedAt.contains(0L) ? 0 : Collections.max(deletedAt);
       assertThat(union.allDeletedAt(keys.get(from), keys.get(to), limit)).isEqualTo(last);
       for (RangeDeletions list : lists) {
-        assertThat(list.heapBytes())
-            .isEqualTo(RangeDeletions.decode(ByteBuffer.wrap(encode(list))).heapBytes());
+        assertThat(list.heapBytes()).isEqualTo(decode(encode(list)).heapBytes());
       }
     }
   }
@@ -236,7 +240,7 @@ class RangeDeletionsTest {
       byte[] damaged = bytes.clone();
       damaged[seeded.random().nextInt(bytes.length)] = (byte) seeded.random().nextInt();
       try {
-        RangeDeletions.decode(ByteBuffer.wrap(damaged));
+        decode(damaged);
       } catch (IllegalArgumentException e) {
         refused++;
       }

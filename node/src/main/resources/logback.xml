@@ -1,5 +1,6 @@
 <configuration>
-  <!-- Standard output belongs to the ready line; everything else goes to standard error. -->
+  <!-- Standard output belongs to the ready line; everything else goes to standard error.
+       No thread waits for that: see StandardStreams. -->
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
     <encoder>
@@ -9,6 +10,8 @@
   <!-- Raft's own log is for its developers; what an operator needs, SilkKV logs itself. -->
   <logger name="org.apache.ratis" level="WARN"/>
   <logger name="org.apache.ratis.thirdparty" level="ERROR"/>
+  <!-- Its warning is the only sign that an event loop has ended; see LoggedErrors. -->
+  <logger name="org.apache.ratis.thirdparty.io.netty.util.concurrent.SingleThreadEventExecutor" level="WARN"/>
   <logger name="io.grpc" level="WARN"/>
   <!-- It warns with a stack trace for each call whose client leaves before it has read the reply. -->
   <logger name="io.grpc.netty.shaded.io.grpc.netty.NettyServerHandler" level="ERROR"/>

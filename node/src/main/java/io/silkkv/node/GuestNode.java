@@ -1,11 +1,14 @@
 package io.silkkv.node;
 
+import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.silkkv.node.boot.StartException;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.ConfigException;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.fault.UncaughtErrors;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Feature;
 import io.silkkv.router.SuppressForbidden;
@@ -13,8 +16,11 @@ import java.net.BindException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -32,6 +38,7 @@ public final class GuestNode implements AutoCloseable {
 
   private final KvNode node;
   private final FaultHandler faults;
+  private final UncaughtErrors uncaught;
   private final CountDownLatch failed = new CountDownLatch(1);
 
   /** Guarded by this. */
@@ -40,7 +47,8 @@ public final class GuestNode implements AutoCloseable {
   private GuestNode(NodeConfig config, LongSupplier nanoTime, CompletableFuture<String> fault) {
     CompletableFuture<Void> fatal = new CompletableFuture<>();
     faults = new FaultHandler(exitCode -> fatal.complete(null));
-    node = KvNode.start(config, faults, nanoTime);
+    uncaught = new UncaughtErrors(faults);
+    node = startIn(uncaught.group("silkkv-node"), config, nanoTime);
     var unused =
         fatal.thenRun(
             () -> {
@@ -49,6 +57,19 @@ public final class GuestNode implements AutoCloseable {
               // The thread that met the fault is one of those that closing waits for.
               Threads.thread("silkkv-stop", this::close).start();
             });
+  }
+
+  /** The node's threads inherit the group. The JVM's own handler stays with its owner. */
+  private KvNode startIn(ThreadGroup group, NodeConfig config, LongSupplier nanoTime) {
+    FutureTask<KvNode> start = new FutureTask<>(() -> KvNode.start(config, faults, nanoTime));
+    Threads.thread(group, "silkkv-start", start).start();
+    try {
+      // A node that is left half started could not be closed.
+      return Objects.requireNonNull(Uninterruptibles.getUninterruptibly(start));
+    } catch (ExecutionException e) {
+      Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
+      throw new IllegalStateException(e);
+    }
   }
 
   /**
@@ -101,6 +122,7 @@ public final class GuestNode implements AutoCloseable {
   public synchronized void close() {
     if (!closed) {
       closed = true;
+      uncaught.expectStop();
       node.close();
     }
   }

@@ -11,6 +11,7 @@ import io.silkkv.node.boot.Listening;
 import io.silkkv.node.boot.LocalMachine;
 import io.silkkv.node.boot.NodeVolumes;
 import io.silkkv.node.boot.Options;
+import io.silkkv.node.boot.OwnNames;
 import io.silkkv.node.boot.SeedDiscovery;
 import io.silkkv.node.boot.StartException;
 import io.silkkv.node.boot.StartSteps;
@@ -18,6 +19,7 @@ import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.output.StandardStreams;
 import io.silkkv.node.rpc.GrpcEndpoint;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.tls.TlsWatch;
@@ -50,18 +52,26 @@ public final class KvNode implements AutoCloseable {
    * @throws StartException when it cannot start, with what to do about it
    */
   public static KvNode start(NodeConfig config, FaultHandler faults, LongSupplier nanoTime) {
-    return start(config, faults, nanoTime, 0);
+    return start(config, faults, nanoTime, 0, () -> {});
   }
 
-  /** For a node that has its process to itself, and so may warm up first. */
+  /**
+   * For a node that has its process to itself, and so may warm up first.
+   *
+   * @param warmedUp runs after that, before the node opens its replicas
+   */
   static KvNode start(
-      NodeConfig config, FaultHandler faults, LongSupplier nanoTime, int warmUpMillis) {
+      NodeConfig config,
+      FaultHandler faults,
+      LongSupplier nanoTime,
+      int warmUpMillis,
+      Runnable warmedUp) {
     Closers closers = new Closers();
     boolean started = false;
     try {
-      KvNode node =
-          new KvNode(
-              SeedDiscovery.complete(config, nanoTime), faults, nanoTime, warmUpMillis, closers);
+      OwnNames.await(config.listen(), nanoTime);
+      NodeConfig complete = SeedDiscovery.complete(config, nanoTime);
+      KvNode node = new KvNode(complete, faults, nanoTime, warmUpMillis, warmedUp, closers);
       started = true;
       return node;
     } catch (IOException | RuntimeException e) {
@@ -78,19 +88,21 @@ public final class KvNode implements AutoCloseable {
       FaultHandler faults,
       LongSupplier nanoTime,
       int warmUpMillis,
+      Runnable warmedUp,
       Closers closers)
       throws IOException {
     this.config = config;
     this.closers = closers;
     Host.log(config);
     machine = new LocalMachine(config, nanoTime, closers);
-    EarlySteps early = new EarlySteps(warmUpMillis);
+    EarlySteps early = new EarlySteps(warmUpMillis, warmedUp);
     core = new NodeCore(config, machine, faults, closers, early);
     NodeMetrics metrics = closers.add("metrics", new NodeMetrics(core.replicas()));
     metrics.counter(
         "silkkv.tables.reopens",
         "SST and blob files opened again because the limit of open files is too low for all",
         machine::reopenedFiles);
+    StandardStreams.bindTo(metrics.registry(), "silkkv.log.dropped.lines");
     machine.tls().onRefusal(core.access()::refused);
     TlsWatch.start(machine.tls(), config.get(Setting.TLS_RELOAD_MILLIS), core.loop())
         .bindTo(metrics.registry());
@@ -108,10 +120,12 @@ public final class KvNode implements AutoCloseable {
   /** Confined to the thread that starts the node. */
   private final class EarlySteps implements StartSteps {
     private final int warmUpMillis;
+    private final Runnable warmedUp;
     private @Nullable AdminHttp http;
 
-    EarlySteps(int warmUpMillis) {
+    EarlySteps(int warmUpMillis, Runnable warmedUp) {
       this.warmUpMillis = warmUpMillis;
+      this.warmedUp = warmedUp;
     }
 
     /** Liveness probes are answered during the rest of the start. */
@@ -126,6 +140,7 @@ public final class KvNode implements AutoCloseable {
       Host.loadLibraries(volumes.data().root());
       AddressCheck.run(config, volumes.data(), volumes.logs().root(), maps);
       Warming.run(config, maps, machine.tls(), warmUpMillis, machine.platform().nanoTime());
+      warmedUp.run();
     }
   }
 

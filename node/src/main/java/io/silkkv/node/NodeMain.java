@@ -8,6 +8,8 @@ import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.config.NodeConfigLoader;
 import io.silkkv.node.config.Setting;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.fault.UncaughtErrors;
+import io.silkkv.node.output.StandardStreams;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.SuppressForbidden;
 import java.nio.file.Path;
@@ -24,8 +26,8 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
  * The process: {@code [--config FILE] [--set key=value]...}. Prints one line on standard output
  * when the node is ready, and one when its cluster has forgotten it; logs to standard error. Exit
  * codes: 0 clean stop, 2 bad configuration or a data directory that is not this node's, 65 damaged
- * data that only this node had, 70 fail-stop, 75 an address or the data directory is in use, or no
- * seed answers.
+ * data that only this node had, 70 fail-stop, 75 an address or the data directory is in use, the
+ * node's host name does not resolve, or no seed answers.
  */
 public final class NodeMain {
   private static final Logger LOG = LoggerFactory.getLogger(NodeMain.class);
@@ -50,6 +52,7 @@ public final class NodeMain {
   /** Runs until the process is told to stop. */
   @SuppressForbidden(reason = "the border of the process: arguments, output and exit codes")
   public static void main(String[] args) {
+    StandardStreams.detach();
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
     try {
@@ -58,10 +61,18 @@ public final class NodeMain {
           NodeConfigLoader.load(
               arguments.config(), System.getenv(), arguments.overrides(), Capacity.ofThisProcess());
       BulkThreads.includeCompilers();
-      FaultHandler faults = new FaultHandler(Runtime.getRuntime()::halt);
-      KvNode node =
-          KvNode.start(config, faults, System::nanoTime, config.get(Setting.NODE_WARM_UP_MILLIS));
-      Runtime.getRuntime().addShutdownHook(Threads.thread("silkkv-stop", () -> stop(node, config)));
+      FaultHandler faults = new FaultHandler(StandardStreams::halt);
+      UncaughtErrors uncaught = new UncaughtErrors(faults);
+      // Only after the warm-up: what fails in its nodes must not end the process.
+      Runnable warmedUp =
+          () -> {
+            uncaught.watchProcess();
+            StandardStreams.guardJvm();
+          };
+      int warmUpMillis = config.get(Setting.NODE_WARM_UP_MILLIS);
+      KvNode node = KvNode.start(config, faults, System::nanoTime, warmUpMillis, warmedUp);
+      Runtime.getRuntime()
+          .addShutdownHook(Threads.thread("silkkv-stop", () -> stop(node, config, uncaught)));
       var unused = node.ready().thenRun(() -> System.out.println(readyLine(node.self())));
       unused =
           node.forgotten().thenRun(() -> System.out.println("forgotten node=" + node.self().id()));
@@ -70,6 +81,9 @@ public final class NodeMain {
     } catch (StartException e) {
       LOG.debug("start failed", e);
       fail(e.exitCode(), e.getMessage());
+    } catch (RuntimeException | Error e) {
+      LOG.error("start failed", e);
+      fail(FaultHandler.EXIT_CODE, "cannot start: " + e);
     }
   }
 
@@ -111,20 +125,25 @@ public final class NodeMain {
   }
 
   /** Runs in the shutdown hook; the exit code of a clean stop is 0 and not the signal's. */
-  private static void stop(KvNode node, NodeConfig config) {
+  private static void stop(KvNode node, NodeConfig config, UncaughtErrors uncaught) {
+    uncaught.expectStop();
     // The handover keeps its own limit; closing gets as long again.
     StopLimit.watch(
         Thread.currentThread(),
         2L * config.get(Setting.NODE_SHUTDOWN_MILLIS),
-        code -> Runtime.getRuntime().halt(code));
-    node.close();
-    Runtime.getRuntime().halt(0);
+        StandardStreams::halt);
+    try {
+      node.close();
+    } catch (RuntimeException e) {
+      LOG.error("the stop failed; the next start applies the rest of the log", e);
+      StandardStreams.halt(FaultHandler.EXIT_CODE);
+    }
+    StandardStreams.halt(0);
   }
 
   @SuppressForbidden(reason = "a start that failed has no logger's reader yet")
   private static void fail(int exitCode, @Nullable String message) {
     System.err.println("silkkv node: " + message);
-    System.err.flush();
-    Runtime.getRuntime().halt(exitCode);
+    StandardStreams.halt(exitCode);
   }
 }

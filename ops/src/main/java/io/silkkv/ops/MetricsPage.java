@@ -8,6 +8,7 @@ import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.micrometer.KvMetrics;
+import io.silkkv.node.output.StandardStreams;
 import io.silkkv.resp.RespServer;
 import io.silkkv.resp.RespServerBuilder;
 import java.io.IOException;
@@ -30,6 +31,7 @@ final class MetricsPage implements AutoCloseable {
   MetricsPage(InetSocketAddress address) throws IOException {
     new JvmMemoryMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);
+    StandardStreams.bindTo(registry, "silkkv.resp.log.dropped.lines");
     // The JDK's server takes limits only from these properties. Times are in seconds.
     Map.of(
             "jdk.httpserver.maxConnections",

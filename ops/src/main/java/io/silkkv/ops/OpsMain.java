@@ -2,6 +2,9 @@ package io.silkkv.ops;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.client.KvException;
+import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.fault.UncaughtErrors;
+import io.silkkv.node.output.StandardStreams;
 import io.silkkv.node.version.Version;
 import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.base.ByteText;
@@ -47,12 +50,25 @@ public final class OpsMain {
   public static void main(String[] args) {
     // It logs a stack trace for each attempt to connect; commands repeat those and report the end.
     GRPC_LOG.setLevel(Level.SEVERE);
-    Console console = console();
-    try {
-      System.exit(run(console, ProcessArguments.recover(args, Path.of("/proc/self/cmdline"))));
-    } catch (OpsException e) {
-      System.exit(report(console, e));
+    if (args.length > 0 && args[0].equals("resp")) {
+      serve();
     }
+    Console console = console();
+    int exitCode;
+    try {
+      exitCode = run(console, ProcessArguments.recover(args, Path.of("/proc/self/cmdline")));
+    } catch (OpsException e) {
+      exitCode = report(console, e);
+    }
+    StandardStreams.finish();
+    System.exit(exitCode);
+  }
+
+  /** As in a node, no thread waits for the log, and none fails unnoticed. */
+  private static void serve() {
+    StandardStreams.detach();
+    StandardStreams.guardJvm();
+    new UncaughtErrors(new FaultHandler("gateway", StandardStreams::halt)).watchProcess();
   }
 
   /** Runs one command and returns its exit code. */

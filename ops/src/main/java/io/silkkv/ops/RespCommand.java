@@ -2,6 +2,7 @@ package io.silkkv.ops;
 
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.node.config.NodeAddress;
+import io.silkkv.node.output.StandardStreams;
 import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.Credentials;
@@ -270,7 +271,7 @@ final class RespCommand implements Callable<Integer> {
   /** On Ctrl-C or SIGTERM. Ends the process itself, because a clean stop should be exit code 0. */
   private static void stop(RespServer server) {
     server.close();
-    Runtime.getRuntime().halt(ExitCode.OK);
+    StandardStreams.halt(ExitCode.OK);
   }
 
   private static OpsException bad(String message) {

@@ -24,6 +24,9 @@ public final class Listening {
       return start.start();
     } catch (IOException e) {
       if (!isBindFailure(e)) {
+        if (!address.resolves()) {
+          throw OwnNames.unknown(address);
+        }
         throw e;
       }
       throw new StartException(

@@ -47,6 +47,11 @@ public record NodeAddress(String host, int port) {
     }
   }
 
+  /** Whether its host has an IP address now. Waits for the name server. */
+  public boolean resolves() {
+    return !toSocketAddress().isUnresolved();
+  }
+
   /** Whether it stands for all addresses of a machine, so that nobody can connect to it. */
   boolean isWildcard() {
     return host.matches("0\\.0\\.0\\.0|\\[?::0?]?");

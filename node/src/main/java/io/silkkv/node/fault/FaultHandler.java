@@ -18,6 +18,7 @@ public final class FaultHandler {
   private static final Logger LOG = LoggerFactory.getLogger(FaultHandler.class);
 
   private final AtomicReference<@Nullable String> first = new AtomicReference<>();
+  private final String server;
   private final IntConsumer end;
 
   /**
@@ -25,14 +26,25 @@ public final class FaultHandler {
    *     they would flush can no longer be trusted
    */
   public FaultHandler(IntConsumer end) {
+    this("node", end);
+  }
+
+  /**
+   * @param server what the log calls the process
+   */
+  public FaultHandler(String server, IntConsumer end) {
+    this.server = server;
     this.end = end;
   }
 
   /** Records the fault and ends the process. Later faults are only logged. */
   public void fatal(String what, Throwable cause) {
-    LOG.error("fatal: {}; this node stops, its cluster goes on without it", what, cause);
-    if (first.compareAndSet(null, what + ": " + cause)) {
-      end.accept(EXIT_CODE);
+    try {
+      LOG.error("fatal: {}; this {} stops, its cluster goes on without it", what, server, cause);
+    } finally {
+      if (first.compareAndSet(null, what + ": " + cause)) {
+        end.accept(EXIT_CODE);
+      }
     }
   }
 

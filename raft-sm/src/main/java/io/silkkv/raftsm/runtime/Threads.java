@@ -2,6 +2,7 @@ package io.silkkv.raftsm.runtime;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -13,12 +14,19 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Makes a node's threads. All have a name, and none keeps the JVM alive. Periodic work belongs on
  * the control loop, unless calls wait for it.
+ *
+ * <p>An {@link Error} in a timer's task, or at a thread's start, goes to the handler for uncaught
+ * exceptions. Otherwise it would vanish in a future, and the work that was due would never be done.
  */
 public final class Threads {
+  private static final Logger LOG = LoggerFactory.getLogger(Threads.class);
   private static final long IDLE_SECONDS = 30;
   private static final long BURST_SECONDS = 10;
   private static final long STOP_SECONDS = 2;
@@ -27,9 +35,32 @@ public final class Threads {
 
   /** A thread that is not started. */
   public static Thread thread(String name, Runnable task) {
-    Thread thread = new Thread(task, name);
+    return thread(null, name, task);
+  }
+
+  /**
+   * @param group null for that of the caller
+   */
+  public static Thread thread(@Nullable ThreadGroup group, String name, Runnable task) {
+    Thread thread =
+        new Thread(group, task, name) {
+          @Override
+          public synchronized void start() {
+            try {
+              super.start();
+            } catch (OutOfMemoryError noThread) {
+              report(noThread);
+              throw noThread;
+            }
+          }
+        };
     thread.setDaemon(true);
     return thread;
+  }
+
+  private static void report(Error error) {
+    Thread thread = Thread.currentThread();
+    thread.getUncaughtExceptionHandler().uncaughtException(thread, error);
   }
 
   public static ThreadFactory named(String name) {
@@ -61,9 +92,33 @@ public final class Threads {
   public static ScheduledExecutorService timer(String name, int threads) {
     var timer =
         new ScheduledThreadPoolExecutor(
-            threads, named(name), new ThreadPoolExecutor.DiscardPolicy());
+            threads, named(name), new ThreadPoolExecutor.DiscardPolicy()) {
+          @Override
+          protected void afterExecute(Runnable task, @Nullable Throwable thrown) {
+            if (task instanceof Future<?> ran
+                && ran.isDone()
+                && !ran.isCancelled()
+                && !isShutdown()) {
+              reportFailure(ran);
+            }
+          }
+        };
     timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     return timer;
+  }
+
+  private static void reportFailure(Future<?> done) {
+    try {
+      done.get();
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof Error error) {
+        report(error);
+      } else {
+        LOG.warn("a timer's task failed", e.getCause());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   /** Fails a future with a {@link TimeoutException} unless it ends in time, and returns it. */

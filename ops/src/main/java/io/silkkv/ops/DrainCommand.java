@@ -58,7 +58,12 @@ final class DrainCommand implements Callable<Integer> {
         console.out().println("node " + node + " takes part again");
         return ExitCode.OK;
       }
-      int code = options.await(console, admin, map -> left(map, node, leadersOnly && !forget));
+      int code =
+          options.await(
+              console,
+              admin,
+              shard -> shard.replicaOn(node) != null,
+              map -> left(map, node, leadersOnly && !forget));
       if (forget) {
         admin.forgetNode(node);
         console.out().println("node " + node + " is no part of the cluster any more");

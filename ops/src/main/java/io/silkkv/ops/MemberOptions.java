@@ -8,11 +8,18 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Units;
+import io.silkkv.ops.status.ChangeWaits;
+import io.silkkv.ops.status.ClusterStatus;
+import io.silkkv.ops.status.PlacementText;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.Shard;
+import io.silkkv.router.ShardMap;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,6 +28,10 @@ import picocli.CommandLine.Option;
 final class MemberOptions {
   private static final int DEADLINE_SECONDS = 5;
   private static final long POLL_MILLIS = 300;
+
+  /** The reason for a wait takes the status of all nodes, and most changes end before. */
+  private static final long REASON_NANOS = TimeUnit.SECONDS.toNanos(3);
+
   private static final long USUAL_WAIT_SECONDS = 600;
 
   @Mixin private Cluster cluster = new Cluster();
@@ -79,11 +90,18 @@ final class MemberOptions {
   /**
    * Waits and says what it waits for whenever that changes.
    *
+   * @param concerned the shards that the change is about
    * @param left what is left to be done; empty when all is done. Throws when it never will be
    */
-  int await(Console console, AdminClient admin, Function<ClusterMap, String> left) {
+  int await(
+      Console console,
+      AdminClient admin,
+      Predicate<Shard> concerned,
+      Function<ClusterMap, String> left) {
     long deadline = console.nanoClock().getAsLong() + Duration.ofSeconds(waitSeconds).toNanos();
+    long nextReason = console.nanoClock().getAsLong() + REASON_NANOS;
     String shown = "";
+    String shownReason = "";
     while (true) {
       String now = leftNow(admin, left);
       if (now.isEmpty()) {
@@ -105,9 +123,39 @@ final class MemberOptions {
                 + waitSeconds
                 + " s, it goes on: "
                 + now
+                + reason(admin, concerned).map(why -> "; " + why).orElse("")
                 + ". See 'silkkv status'; 'silkkv shard cancel SHARD' withdraws a change of replicas");
       }
+      if (console.nanoClock().getAsLong() > nextReason) {
+        String reason = reason(admin, concerned).orElse(shownReason);
+        if (!reason.equals(shownReason)) {
+          console.err().println(reason);
+          shownReason = reason;
+        }
+        nextReason = console.nanoClock().getAsLong() + REASON_NANOS;
+      }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+    }
+  }
+
+  /** Where no shard is changing, the planner has not begun the next step of a drain. */
+  private static Optional<String> reason(AdminClient admin, Predicate<Shard> concerned) {
+    try {
+      ShardMap map = admin.map().shards();
+      ClusterStatus status = new ClusterStatus(map, admin.statuses(map));
+      return new ChangeWaits(status)
+          .ofAny(concerned)
+          .or(
+              () ->
+                  status
+                      .coordinator()
+                      .flatMap(admin::placementAt)
+                      .map(PlacementText::attention)
+                      .filter(notes -> !notes.isEmpty())
+                      .map(notes -> "the planner: " + notes.get(0)))
+          .map(what -> "it waits for " + what);
+    } catch (OpsException noNodeAnswers) {
+      return Optional.empty();
     }
   }
 

@@ -12,6 +12,7 @@ import io.silkkv.router.KeyText;
 import io.silkkv.router.Shard;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -50,6 +51,10 @@ final class ShardCommand implements Runnable {
     CommandLine group = Objects.requireNonNull(spec).commandLine();
     throw new ParameterException(
         group, "name a command: " + String.join(", ", group.getSubcommands().keySet()));
+  }
+
+  private static Predicate<Shard> is(long shardId) {
+    return shard -> shard.shardId() == shardId;
   }
 
   /** Shows them. */
@@ -114,7 +119,10 @@ final class ShardCommand implements Runnable {
       try (AdminClient admin = options.connect()) {
         options.decide(console, () -> admin.changeReplicas(shard, to(), from()));
         return options.await(
-            console, admin, map -> ChangeProgress.ofReplicas(map.shards(), shard, to(), from()));
+            console,
+            admin,
+            is(shard),
+            map -> ChangeProgress.ofReplicas(map.shards(), shard, to(), from()));
       }
     }
   }
@@ -218,7 +226,8 @@ final class ShardCommand implements Runnable {
           throw new OpsException(ExitCode.BAD_INPUT, "there is no shard " + shard);
         }
         admin.cancelChange(shard);
-        return options.await(console, admin, map -> ChangeProgress.ofCancel(map.shards(), before));
+        return options.await(
+            console, admin, is(shard), map -> ChangeProgress.ofCancel(map.shards(), before));
       }
     }
   }
@@ -251,7 +260,7 @@ final class ShardCommand implements Runnable {
         long child = options.decide(console, () -> admin.splitShard(shard, at()));
         console.err().println("the new shard is " + child);
         return options.await(
-            console, admin, map -> ChangeProgress.ofSplit(map.shards(), shard, child));
+            console, admin, is(shard), map -> ChangeProgress.ofSplit(map.shards(), shard, child));
       }
     }
 
@@ -289,7 +298,7 @@ final class ShardCommand implements Runnable {
         long merged = options.decide(console, () -> admin.mergeShards(left, right));
         console.err().println("the new shard is " + merged);
         return options.await(
-            console, admin, map -> ChangeProgress.ofMerge(map.shards(), left, right));
+            console, admin, is(left), map -> ChangeProgress.ofMerge(map.shards(), left, right));
       }
     }
   }
@@ -326,7 +335,10 @@ final class ShardCommand implements Runnable {
           console.err().println("the new group is " + target);
         }
         return options.await(
-            console, admin, map -> ChangeProgress.ofHandover(map.shards(), shard, target));
+            console,
+            admin,
+            is(shard),
+            map -> ChangeProgress.ofHandover(map.shards(), shard, target));
       }
     }
 

@@ -1,6 +1,9 @@
 package io.silkkv.client;
 
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -10,6 +13,9 @@ import java.util.concurrent.TimeUnit;
 final class CallbackPool implements Callbacks.Threads {
   private static final int IDLE_SECONDS = 5;
 
+  /** The threads that have not ended, and some that have. */
+  private final Set<Thread> made = ConcurrentHashMap.newKeySet();
+
   /** Never shut down: a closed client still has futures to fail. */
   private final ThreadPoolExecutor threads =
       new ThreadPoolExecutor(
@@ -18,7 +24,14 @@ final class CallbackPool implements Callbacks.Threads {
           IDLE_SECONDS,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          task -> NettyLoop.thread(task, "silkkv-client-callbacks"));
+          this::newThread);
+
+  private Thread newThread(Runnable task) {
+    made.removeIf(thread -> thread.getState() == Thread.State.TERMINATED);
+    Thread thread = NettyLoop.thread(task, "silkkv-client-callbacks");
+    made.add(thread);
+    return thread;
+  }
 
   @Override
   public void execute(Runnable task) {
@@ -33,5 +46,13 @@ final class CallbackPool implements Callbacks.Threads {
   @Override
   public void keepNone() {
     threads.setKeepAliveTime(0, TimeUnit.SECONDS);
+  }
+
+  @Override
+  public void awaitEnd(long nanos) throws InterruptedException {
+    List<Thread> others = made.stream().filter(each -> each != Thread.currentThread()).toList();
+    for (Thread thread : others) {
+      TimeUnit.NANOSECONDS.timedJoin(thread, nanos / others.size());
+    }
   }
 }

@@ -28,6 +28,9 @@ final class Callbacks implements Executor {
 
     /** From now on a thread ends as soon as it has nothing to do. */
     void keepNone();
+
+    /** Waits for a time until its threads have ended, all but the caller. */
+    void awaitEnd(long nanos) throws InterruptedException;
   }
 
   private final Executor soon;

@@ -314,8 +314,10 @@ final class ClientCore {
     loop.execute(timers::close);
     loop.execute(threads::close);
     try {
-      threads.awaitEnd(CLOSE_NANOS - CLOSE_NANOS / 10);
+      threads.awaitEnd(CLOSE_NANOS - 2 * CLOSE_NANOS / 10);
       callbacks.awaitQueued(CLOSE_NANOS / 10);
+      // A servlet container reports a thread that outlives its application.
+      runtime.callbackThreads().awaitEnd(CLOSE_NANOS / 10);
     } catch (InterruptedException interrupt) {
       Thread.currentThread().interrupt();
     }

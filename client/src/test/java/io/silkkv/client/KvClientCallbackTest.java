@@ -48,6 +48,18 @@ class KvClientCallbackTest {
   }
 
   @Test
+  void noCallbackThreadOutlivesItsClient() {
+    for (int round = 0; round < 20; round++) {
+      Thread callbacks;
+      try (KvClient own = cluster.client(() -> 0)) {
+        callbacks = afterPut(own, Thread::currentThread).join();
+      }
+      assertThat(callbacks.getName()).isEqualTo("silkkv-client-callbacks");
+      assertThat(callbacks.isAlive()).isFalse();
+    }
+  }
+
+  @Test
   void moreCallbacksThanThreadsMayWaitForDerivedFutures() {
     CountDownLatch gate = new CountDownLatch(1);
     cluster.node("n1").gate(gate);

@@ -125,5 +125,10 @@ public final class SimulatedClient {
     public void keepNone() {
       closing = true;
     }
+
+    @Override
+    public void awaitEnd(long nanos) {
+      // Its tasks run on the simulation's one thread.
+    }
   }
 }

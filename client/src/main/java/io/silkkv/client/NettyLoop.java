@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.silkkv.router.Limits;
+import io.silkkv.router.names.NodeResolver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -100,8 +101,9 @@ final class NettyLoop implements ClientLoop {
 
   @Override
   public ManagedChannel channel(Endpoint endpoint, ChannelCredentials credentials) {
+    String target = NodeResolver.target(endpoint.toString());
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress(endpoint.host(), endpoint.port(), credentials)
+        NodeResolver.in(NettyChannelBuilder.forTarget(target, credentials))
             .eventLoopGroup(loop)
             .channelType(NioSocketChannel.class)
             .executor(this)

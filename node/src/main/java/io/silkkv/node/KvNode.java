@@ -24,6 +24,7 @@ import io.silkkv.node.rpc.GrpcEndpoint;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.tls.TlsWatch;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.names.Addressee;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -157,6 +158,7 @@ public final class KvNode implements AutoCloseable {
   /** From here on the node can be reached. */
   private void listen(NodeMetrics metrics) throws IOException {
     NodeConfig.Member listen = config.listen();
+    Addressee self = new Addressee(config.get(Setting.CLUSTER_ID), config.self().id());
     Connections connections = new Connections(Options.clients(config));
     new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(
@@ -171,7 +173,8 @@ public final class KvNode implements AutoCloseable {
                     core.grpcServices(),
                     connections,
                     machine.tls(),
-                    core.access())));
+                    core.access(),
+                    self.guard())));
   }
 
   private void logStart(NodeConfig.Member self) {

@@ -1,6 +1,7 @@
 package io.silkkv.node.boot;
 
 import com.google.common.base.Suppliers;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
@@ -26,7 +27,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -39,7 +39,7 @@ public final class LocalMachine implements Machine {
 
   // Made at their first use, because Netty must not load before Host.loadLibraries has run.
   private final Supplier<GrpcThreads> threads;
-  private final Supplier<Function<String, ManagedChannel>> connector;
+  private final Supplier<NodeChannels.Connector> connector;
 
   /**
    * @param closers takes the event loops once they have started
@@ -92,8 +92,8 @@ public final class LocalMachine implements Machine {
   }
 
   @Override
-  public ManagedChannel connect(String address) {
-    return connector.get().apply(address);
+  public ManagedChannel connect(String address, ClientInterceptor addressee) {
+    return connector.get().connect(address, addressee);
   }
 
   @Override

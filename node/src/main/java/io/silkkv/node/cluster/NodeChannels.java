@@ -2,6 +2,7 @@ package io.silkkv.node.cluster;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptor;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
@@ -13,28 +14,37 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
+import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.NodeResolver;
 import io.silkkv.router.tls.NodeTls;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * This node's gRPC connections to the other nodes of the shard map, one channel each for every
- * link, opened when first used and opened anew when a node's address changes. Used for forwarding
- * and for fetching checkpoints. Thread-safe.
+ * link, opened when first used and opened anew when a node's address changes. A channel on which
+ * another node answers connects again. Used for forwarding and for fetching checkpoints.
+ * Thread-safe.
  */
 public final class NodeChannels implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeChannels.class);
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   private static final long RECONNECT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+  private static final long WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
+
   private final ShardMapHolder maps;
   private final EventLoops threads;
-  private final Function<String, ManagedChannel> connect;
+  private final Connector connector;
   private final LongSupplier nanoTime;
 
   @GuardedBy("channels")
@@ -42,6 +52,18 @@ public final class NodeChannels implements AutoCloseable {
 
   @GuardedBy("channels")
   private boolean closed;
+
+  @GuardedBy("channels")
+  private long nextWarningAt;
+
+  /** Makes channels. */
+  @FunctionalInterface
+  public interface Connector {
+    /**
+     * @param calls must see all calls of the channel
+     */
+    ManagedChannel connect(String address, ClientInterceptor calls);
+  }
 
   private record Use(String nodeId, Link link) {}
 
@@ -52,18 +74,13 @@ public final class NodeChannels implements AutoCloseable {
     this(maps, threads, over(threads, tls.credentials()), nanoTime);
   }
 
-  /**
-   * @param connect makes the channel to an address
-   */
   public NodeChannels(
-      ShardMapHolder maps,
-      EventLoops threads,
-      Function<String, ManagedChannel> connect,
-      LongSupplier nanoTime) {
+      ShardMapHolder maps, EventLoops threads, Connector connector, LongSupplier nanoTime) {
     this.maps = maps;
     this.threads = threads;
-    this.connect = connect;
+    this.connector = connector;
     this.nanoTime = nanoTime;
+    this.nextWarningAt = nanoTime.getAsLong();
   }
 
   /**
@@ -87,7 +104,9 @@ public final class NodeChannels implements AutoCloseable {
       if (known != null) {
         known.channel().shutdown();
       }
-      ManagedChannel opened = connect.apply(node.address());
+      Addressee addressee = new Addressee(maps.map().clusterId(), nodeId);
+      ManagedChannel opened =
+          connector.connect(node.address(), addressee.calls(why -> reconnect(nodeId, why)));
       channels.put(
           use, new Addressed(node.address(), opened, new AtomicLong(nanoTime.getAsLong())));
       return opened;
@@ -100,14 +119,39 @@ public final class NodeChannels implements AutoCloseable {
    * often than every {@link #RECONNECT_NANOS}.
    */
   private void retrySoon(Addressed known) {
-    if (known.channel().getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
-      return;
-    }
-    long now = nanoTime.getAsLong();
-    long last = known.lastAttempt().get();
-    if (now - last >= RECONNECT_NANOS && known.lastAttempt().compareAndSet(last, now)) {
+    if (known.channel().getState(false) == ConnectivityState.TRANSIENT_FAILURE
+        && mayConnect(known)) {
       known.channel().resetConnectBackoff();
     }
+  }
+
+  private boolean mayConnect(Addressed known) {
+    long now = nanoTime.getAsLong();
+    long last = known.lastAttempt().get();
+    return now - last >= RECONNECT_NANOS && known.lastAttempt().compareAndSet(last, now);
+  }
+
+  /**
+   * Another node has answered at a node's address. Its connections close as soon as their calls
+   * have ended, and the next call resolves the name again.
+   */
+  void reconnect(String nodeId, String why) {
+    List<Addressed> wrong = new ArrayList<>();
+    synchronized (channels) {
+      for (Link link : Link.values()) {
+        Addressed known = channels.get(new Use(nodeId, link));
+        if (known != null && mayConnect(known)) {
+          wrong.add(known);
+        }
+      }
+      long now = nanoTime.getAsLong();
+      if (!wrong.isEmpty() && now - nextWarningAt >= 0) {
+        nextWarningAt = now + WARNING_NANOS;
+        LOG.warn("reconnecting to node {} at {}: {}", nodeId, wrong.get(0).address(), why);
+      }
+    }
+    // Outside the lock: gRPC may run the callbacks of calls in it.
+    wrong.forEach(each -> each.channel().enterIdle());
   }
 
   /**
@@ -129,10 +173,10 @@ public final class NodeChannels implements AutoCloseable {
   }
 
   /** Opens real channels, by address. */
-  public static Function<String, ManagedChannel> over(
-      GrpcThreads threads, ChannelCredentials credentials) {
-    return address ->
-        NettyChannelBuilder.forTarget("dns:///" + address, credentials)
+  public static Connector over(GrpcThreads threads, ChannelCredentials credentials) {
+    return (address, calls) ->
+        NodeResolver.in(NettyChannelBuilder.forTarget(NodeResolver.target(address), credentials))
+            .intercept(calls)
             .userAgent(Connections.NODE_AGENT)
             // The JVM's https.proxyHost is for the web, not for traffic inside a cluster.
             .proxyDetector(target -> null)

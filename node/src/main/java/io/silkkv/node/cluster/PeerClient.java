@@ -59,7 +59,14 @@ public record PeerClient(NodeChannels channels) implements Peers {
   @Override
   public CompletableFuture<Optional<NodeStatus>> status(NodeInfo node) {
     return status(node.nodeId(), SHORT_SECONDS)
-        .handle((status, failure) -> Optional.ofNullable(status));
+        .handle(
+            (status, failure) -> {
+              // A node of an older release takes calls that are meant for another.
+              if (status != null && !status.getNodeId().equals(node.nodeId())) {
+                channels.reconnect(node.nodeId(), "node " + status.getNodeId() + " answers there");
+              }
+              return Optional.ofNullable(status);
+            });
   }
 
   /** State of a node and its groups, without the shards' details. */

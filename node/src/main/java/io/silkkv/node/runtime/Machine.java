@@ -1,5 +1,6 @@
 package io.silkkv.node.runtime;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
@@ -40,8 +41,12 @@ public interface Machine {
 
   NodeTls tls();
 
-  /** Opens a channel to the gRPC port of another node. Thread-safe. */
-  ManagedChannel connect(String address);
+  /**
+   * Opens a channel to the gRPC port of another node. Thread-safe.
+   *
+   * @param addressee finds out when the address leads to a different node
+   */
+  ManagedChannel connect(String address, ClientInterceptor addressee);
 
   /** Starts the I/O scheduler and background jobs; see {@link EngineResources#create}. */
   EngineResources startEngines(Mount files, IoCounters counters, EngineResources.Options options);

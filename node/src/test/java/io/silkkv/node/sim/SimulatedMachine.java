@@ -1,5 +1,6 @@
 package io.silkkv.node.sim;
 
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
@@ -86,8 +87,9 @@ final class SimulatedMachine implements Machine, EventLoops {
     return NodeTls.OFF;
   }
 
+  /** A simulated address always leads to its own node. */
   @Override
-  public ManagedChannel connect(String address) {
+  public ManagedChannel connect(String address, ClientInterceptor addressee) {
     return ports.connect(host, address);
   }
 

@@ -23,6 +23,8 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SoloGroups;
+import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.NodeResolver;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.CancelChangeRequest;
 import io.silkkv.v1.CancelChangeResponse;
@@ -143,7 +145,7 @@ public final class AdminClient implements AutoCloseable {
     List<StatusRuntimeException> causes = new ArrayList<>();
     for (NodeInfo node : map.nodes()) {
       try {
-        statuses.put(node, new StatusOrFailure(status(address(node)), ""));
+        statuses.put(node, statusOf(node));
       } catch (StatusRuntimeException e) {
         statuses.put(node, new StatusOrFailure(null, CallFailures.describe(e)));
         causes.add(e);
@@ -153,6 +155,17 @@ public final class AdminClient implements AutoCloseable {
       causes.forEach(Refusals::check);
     }
     return statuses;
+  }
+
+  /** The answer of another node would show this one as up. */
+  private StatusOrFailure statusOf(NodeInfo node) {
+    String address = address(node);
+    NodeStatus status = status(address);
+    if (status.getNodeId().equals(node.nodeId())) {
+      return new StatusOrFailure(status, "");
+    }
+    open(address).enterIdle();
+    return new StatusOrFailure(null, "node " + status.getNodeId() + " answers at its address");
   }
 
   /**
@@ -426,6 +439,7 @@ public final class AdminClient implements AutoCloseable {
                 || reason == Reason.NO_LEADER
                 || reason == Reason.SHARD_NOT_FOUND
                 || FailedCalls.asksForRetry(detail)
+                || Addressee.isWrongNode(e.getTrailers())
                 || e.getCause() instanceof ConnectException;
         if (!passing || last) {
           throw FailedCalls.explain(e);
@@ -473,17 +487,26 @@ public final class AdminClient implements AutoCloseable {
         });
   }
 
-  /** The channel to a node's {@link #address}. Finding that may take calls, so keep the result. */
+  /**
+   * The channel to a node's {@link #address}. Finding that may take calls, so keep the result. Any
+   * other node refuses its calls, and the next call resolves the name again.
+   */
   public Channel channel(NodeInfo node) {
-    return channel(address(node));
+    ManagedChannel channel = open(address(node));
+    return ClientInterceptors.intercept(
+        channel, new Addressee(null, node.nodeId()).calls(why -> channel.enterIdle()));
   }
 
   /** A channel without a deadline, which is closed with this client. */
   public Channel channel(String address) {
+    return open(address);
+  }
+
+  private ManagedChannel open(String address) {
     return channels.computeIfAbsent(
         address,
         target ->
-            NettyChannelBuilder.forTarget("dns:///" + target, credentials)
+            NodeResolver.in(NettyChannelBuilder.forTarget(NodeResolver.target(target), credentials))
                 .maxInboundMessageSize(Limits.MESSAGE_BYTES)
                 // The JVM's https.proxyHost is for the web, not for a cluster.
                 .proxyDetector(unused -> null)

@@ -40,7 +40,7 @@ final class CandidateServices implements GrpcServices {
   CandidateServices(GrpcServicesImpl grpc, RaftTransport transport) {
     this.grpc = grpc;
     this.transport = transport;
-    this.connections = new PeerConnections(grpc);
+    this.connections = new PeerConnections(grpc, transport.blocking(), transport.nanoTime());
   }
 
   PeerConnections connections() {

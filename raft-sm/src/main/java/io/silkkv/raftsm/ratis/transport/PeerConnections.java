@@ -5,6 +5,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -26,12 +28,16 @@ public final class PeerConnections {
   private static final Logger LOG = LoggerFactory.getLogger(PeerConnections.class);
 
   private final GrpcServicesImpl grpc;
+  private final Executor blocking;
+  private final LongSupplier nanoTime;
 
   /** Each peer that Ratis knows, with the address of its next connection. */
   private final Map<RaftPeerId, RaftPeer> current = new ConcurrentHashMap<>();
 
-  PeerConnections(GrpcServicesImpl grpc) {
+  PeerConnections(GrpcServicesImpl grpc, Executor blocking, LongSupplier nanoTime) {
     this.grpc = grpc;
+    this.blocking = blocking;
+    this.nanoTime = nanoTime;
   }
 
   /** Those of a server that was built with {@link SilkGrpcFactory}. */
@@ -46,18 +52,36 @@ public final class PeerConnections {
     var plain = (CheckedFunction<RaftPeer, ?, IOException>) RatisMember.CONNECTOR.get(proxies);
     CheckedFunction<RaftPeer, Object, IOException> connector =
         firstSeen -> {
-          RaftPeer peer = current.computeIfAbsent(firstSeen.getId(), id -> firstSeen);
+          RaftPeer peer =
+              PeerResolver.resolvedHere(
+                  current.computeIfAbsent(firstSeen.getId(), id -> firstSeen));
           Object client = plain.apply(peer);
-          var stub = (AbstractStub<?>) RatisMember.ASYNC_STUB.get(client);
           var spread =
               new AppendChannels(
                   channelOf(client).channel(),
                   () -> channelOf(plain.apply(peer)),
                   Runtime.getRuntime().availableProcessors());
-          RatisMember.ASYNC_STUB.set(client, stub.withInterceptors(spread, interceptor));
+          var wrongPeer =
+              new WrongPeer(() -> blocking.execute(() -> reconnect(peer.getId())), nanoTime);
+          intercept(client, RatisMember.ASYNC_STUB, spread, wrongPeer, interceptor);
+          intercept(client, RatisMember.HEARTBEAT_STUB, wrongPeer);
+          intercept(client, RatisMember.BLOCKING_STUB, wrongPeer);
           return client;
         };
     RatisMember.CONNECTOR.set(proxies, connector);
+  }
+
+  /** The last interceptor is the outermost. */
+  private static void intercept(
+      Object client, RatisMember stub, ClientInterceptor... interceptors) {
+    if (stub.get(client) instanceof AbstractStub<?> plain) {
+      stub.set(client, plain.withInterceptors(interceptors));
+    }
+  }
+
+  private void reconnect(RaftPeerId peer) {
+    LOG.debug("another peer answers for {}; its name is resolved again", peer);
+    grpc.getProxies().resetProxy(peer);
   }
 
   /** The channel for log entries in one of Ratis' clients, before it is intercepted. */

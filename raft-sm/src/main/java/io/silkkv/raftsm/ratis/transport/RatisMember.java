@@ -44,8 +44,11 @@ public enum RatisMember {
   CACHED_ENTRIES(RatisMember.SEGMENT, "entryCache", Use.READ, Map.class),
   CACHED_BYTES(RatisMember.SEGMENT, "totalCacheSize", Use.READ, AtomicLong.class),
   CONNECTOR("util.PeerProxyMap", "createProxy", Use.WRITE, CheckedFunction.class),
-  ASYNC_STUB("grpc.server.GrpcServerProtocolClient", "asyncStub", Use.WRITE, AbstractStub.class);
+  ASYNC_STUB(RatisMember.CLIENT, "asyncStub", Use.WRITE, AbstractStub.class),
+  HEARTBEAT_STUB(RatisMember.CLIENT, "hbAsyncStub", Use.WRITE, AbstractStub.class),
+  BLOCKING_STUB(RatisMember.CLIENT, "blockingStub", Use.WRITE, AbstractStub.class);
 
+  private static final String CLIENT = "grpc.server.GrpcServerProtocolClient";
   private static final String LOG = "server.raftlog.segmented.SegmentedRaftLog";
   private static final String CACHE = "server.raftlog.segmented.SegmentedRaftLogCache";
   private static final String SEGMENT = "server.raftlog.segmented.LogSegment";
@@ -54,7 +57,7 @@ public enum RatisMember {
 
   private enum Use {
     READ,
-    /** All fields that are written are final. */
+    /** Most fields that are written are final. */
     WRITE,
     CALL
   }

@@ -173,7 +173,7 @@ class ArchitectureTest {
           .that()
           .resideInAnyPackage(NODE, RAFT_SM)
           .and()
-          .doNotHaveFullyQualifiedName("io.silkkv.raftsm.runtime.Threads")
+          .haveNameNotMatching("io\\.silkkv\\.raftsm\\.runtime\\.Threads(\\$\\d+)?")
           .should()
           .callConstructorWhere(
               target(owner(assignableTo(Thread.class).or(assignableTo(ExecutorService.class)))))

@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 
 /**
  * A control group that limits the memory of one process, page cache included. It squeezes only the
@@ -33,26 +32,10 @@ public final class MemoryGroup implements AutoCloseable {
    * @param proc where the process file system is mounted
    * @throws OpsException when this machine or this user cannot limit memory
    */
-  public static MemoryGroup create(Path proc, String name) throws IOException {
-    Optional<String> own =
-        Files.readAllLines(proc.resolve("self/cgroup")).stream()
-            .map(line -> line.split(":memory:", 2))
-            .filter(sides -> sides.length == 2)
-            .map(sides -> sides[1])
-            .findFirst();
-    String mount = own.isPresent() ? ".* cgroup \\S*\\bmemory\\b.*" : ".* cgroup2 .*";
+  public static MemoryGroup create(Path proc, String name) {
     try {
-      String root =
-          Files.readAllLines(proc.resolve("mounts")).stream()
-              .filter(line -> line.matches(mount))
-              .map(line -> line.split(" ", -1)[1])
-              .findFirst()
-              .orElseThrow(() -> new IOException("no memory controller is mounted"));
-      if (own.isEmpty()) {
-        Files.writeString(Path.of(root, "cgroup.subtree_control"), "+memory");
-      }
-      return new MemoryGroup(
-          proc, Files.createDirectories(Path.of(root, own.orElse(""), name)), own.isPresent());
+      ControllerGroup made = ControllerGroup.create(proc, "memory", name);
+      return new MemoryGroup(proc, made.directory(), made.versionOne());
     } catch (IOException e) {
       throw new OpsException(
           ExitCode.BAD_INPUT,

@@ -18,6 +18,7 @@ import io.silkkv.ops.bench.cluster.SilkVariants;
 import io.silkkv.ops.bench.cluster.StageCosts;
 import io.silkkv.ops.bench.eventful.EventfulBench;
 import io.silkkv.ops.bench.frame.Benchmark;
+import io.silkkv.ops.device.CpuGroup;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -50,6 +51,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
   static final int MOST_ROUNDS = 100;
   private static final double MOST_SECONDS = 3600;
   private static final int MOST_ROUND_TRIP_MILLIS = 500;
+  private static final int MOST_CPU_PERCENT = 100_000;
 
   private static final String NEEDS_WORKLOAD = " needs --workload burst or --workload long-peak";
   private static final List<String> NOT_WITH_WORKLOAD =
@@ -143,8 +145,17 @@ final class BenchClusterCommand extends BenchmarkCommand {
       names = "--capacity",
       description =
           "Finds the highest rate at which no ten seconds have a p99 above 100 ms, one system after"
-              + " another. Changes the defaults to --seconds 180, and values of 1 KiB and 16 KiB.")
+              + " another. Then 16 clients offer 1, 2, 4 and 10 times that rate, and half of it."
+              + " Changes the defaults to --seconds 180, and values of 1 KiB and 16 KiB.")
   private boolean capacity;
+
+  @Option(
+      names = "--overload-cpu",
+      paramLabel = "PERCENT",
+      description =
+          "With --capacity: after the search, each server gets only this share of one CPU, so that"
+              + " the load generator can overload it. Its capacity is then measured again. Needs root.")
+  private @Nullable Integer overloadCpu;
 
   @Option(
       names = "--large-keys",
@@ -308,6 +319,9 @@ final class BenchClusterCommand extends BenchmarkCommand {
     if (peaks.isEventful() || peaks.isChosen() || capacity) {
       refuse(typed, List.of("--rtt", "--stages"), " does not go with --workload or --capacity");
     }
+    if (!capacity) {
+      refuse(typed, List.of("--overload-cpu"), " needs --capacity");
+    }
     if (peaks.isEventful()) {
       return eventful(typed, silk);
     }
@@ -399,6 +413,9 @@ final class BenchClusterCommand extends BenchmarkCommand {
     within("--value", valueBytes, 0, MOST_VALUE_BYTES);
     within("--keys", keys, 1, MOST_KEYS);
     within("--seconds", seconds, 1, MOST_SECONDS);
+    if (overloadCpu != null) {
+      within("--overload-cpu", overloadCpu, CpuGroup.LEAST_PERCENT, MOST_CPU_PERCENT);
+    }
     return new CapacityBench(
         systems,
         silk,
@@ -406,7 +423,8 @@ final class BenchClusterCommand extends BenchmarkCommand {
         typed.hasMatchedOption("--value") ? List.of(valueBytes) : List.of(1 << 10, 16 << 10),
         keys,
         typed.hasMatchedOption("--seconds") ? seconds : 180,
-        warmUpSeconds);
+        warmUpSeconds,
+        overloadCpu == null ? 0 : overloadCpu);
   }
 
   private ClusterBench turns(SilkVariants silk) {

@@ -62,6 +62,11 @@ public record AllBench(
         if (section.needsRoot()) {
           tryDevice(bench, section.words(trial).contains("--memory"));
         }
+        if (section.words(trial).contains("--overload-cpu")) {
+          try (Site site = bench.site()) {
+            site.cpuGroup("");
+          }
+        }
       } catch (OpsException missing) {
         problems.add(section.label() + ": " + missing.getMessage());
       }

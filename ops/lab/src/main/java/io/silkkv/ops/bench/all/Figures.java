@@ -39,6 +39,7 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
         + Prose.wrapped("silkkv bench " + String.join(" ", run.words()), " (?=--)", " \\\n  ")
         + "\n```\n"
         + report.map(file -> "\n" + section.table(file)).orElse("")
+        + goodput().flatMap(Goodput::table).map(steps -> "\n" + steps).orElse("")
         + plot().map(plot -> plot.image("")).orElse("")
         + "\n"
         + Prose.paragraph(machine())
@@ -98,10 +99,15 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
     return switch (section) {
       case EVENTFUL -> report.map(file -> Events.read(file).plot().as("worst-windows.svg"));
       case ENGINE -> report.map(file -> Loads.read(file).enginePlot().as("engine-tails.svg"));
+      case CAPACITY -> goodput().flatMap(steps -> steps.plot("goodput.svg"));
       case SCHEDULER_16K, SCHEDULER_1K ->
           report.flatMap(file -> TimePlot.of(ReportJson.read(file), section.label() + ".svg"));
       default -> Optional.empty();
     };
+  }
+
+  private Optional<Goodput> goodput() {
+    return report.filter(file -> section == Section.CAPACITY).map(Loads::read).map(Goodput::of);
   }
 
   private String gap() {

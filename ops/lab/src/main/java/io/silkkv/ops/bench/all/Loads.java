@@ -149,6 +149,9 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
   Sheet capacities() {
     Sheet sheet = new Sheet("System", "Puts/s", "CPU per put, µs", "Write amplification");
     for (Row row : rows) {
+      if (!row.figure(Metric.CAPACITY_PER_S).isKnown()) {
+        continue;
+      }
       List<String> invalid =
           row.figure(Metric.ORACLE_MISMATCHES).value() > 0 ? row.invalid() : List.of();
       Function<Metric, Cell> cell = metric -> Cell.of(row.figure(metric).value(), invalid);

@@ -64,9 +64,9 @@ public enum Section {
       "--keys 100 --seconds 1 --rounds 1 --warm-up-seconds 0",
       file -> Loads.read(file).throughput()),
   CAPACITY(
-      7,
+      11,
       "cluster --capacity --systems silkkv,etcd,rheakv --value 1024 --keys 10000 --seconds 20"
-          + " --warm-up-seconds 20",
+          + " --warm-up-seconds 20 --overload-cpu 15",
       "--keys 100 --seconds 1 --warm-up-seconds 0",
       file -> Loads.read(file).capacities()),
   ENGINE(

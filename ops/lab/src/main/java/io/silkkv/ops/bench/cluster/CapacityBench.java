@@ -7,7 +7,9 @@ import io.silkkv.ops.bench.load.Windows;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.OverloadTable;
 import io.silkkv.ops.bench.report.ResultTable;
+import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.page.Unit;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,10 +18,12 @@ import java.util.Map;
 
 /**
  * Each system's capacity: the highest rate at which no call fails, and no window of ten seconds has
- * a p99 above 100 ms. Each system and value size gets a new cluster, alone on the machine.
+ * a p99 above 100 ms. Each system and value size gets a new cluster, alone on the machine. An
+ * {@link Overload} follows each search.
  *
  * @param valueBytes each is searched for on its own
  * @param seconds of the run that confirms a rate
+ * @param overloadCpuPercent each server's quota during the overload; 0 for none
  */
 public record CapacityBench(
     List<String> systems,
@@ -28,7 +32,8 @@ public record CapacityBench(
     List<Integer> valueBytes,
     int keys,
     double seconds,
-    double warmUpSeconds)
+    double warmUpSeconds,
+    int overloadCpuPercent)
     implements Benchmark {
   private static final double LIMIT_MILLIS = 100;
   private static final int CLOSED_IN_FLIGHT = 64;
@@ -36,24 +41,41 @@ public record CapacityBench(
   /** The long run goes in parts, so that one that fails ends early. */
   private static final int PART_SECONDS = 30;
 
+  /** A step of the overload is counted for this part of {@link #seconds}. */
+  private static final int STEP_PART = 3;
+
+  private static final int LONGEST_STEP_SECONDS = 30;
+
   @Override
   public Verdict run(Bench bench) throws IOException, InterruptedException {
     List<Measurement> found = new ArrayList<>();
+    List<Row> steps = new ArrayList<>();
     for (int bytes : valueBytes) {
       for (String name : systems) {
         try (Site site = bench.siteNamed(bytes + "B")) {
+          Overload overload = new Overload(site, op, bytes, overloadCpuPercent, stepSeconds());
           ClusterSystem system =
               ClusterSystem.of(site, name, variants, variants.settings(name), List.of());
           Contestant contestant = new Contestant(site, system, ClusterLoad.plain(keys, bytes));
           contestant.fill();
-          found.addAll(
-              new Search(bench, contestant, "capacity-" + op.optionName() + "-" + bytes + "B")
-                  .run());
+          Search search =
+              new Search(bench, contestant, "capacity-" + op.optionName() + "-" + bytes + "B");
+          double capacity = search.run();
+          search.parts.forEach(
+              part -> found.add(part.with(Map.of(Metric.CAPACITY_PER_S, capacity))));
+          bench.report(null, found, steps);
+          bench.attempt(
+              "the overload of " + name, () -> steps.addAll(overload.run(contestant, capacity)));
         }
-        bench.report(null, found);
       }
     }
-    return Verdict.of(ResultTable.text(bench.report(null, found), bench.width()));
+    String capacities = ResultTable.text(bench.report(null, found), bench.width());
+    bench.report(null, found, steps);
+    return Verdict.of(capacities + OverloadTable.text(steps, bench.width()));
+  }
+
+  private double stepSeconds() {
+    return Math.min(LONGEST_STEP_SECONDS, Math.ceil(seconds / STEP_PART));
   }
 
   /** The runs of one cluster. */
@@ -71,15 +93,14 @@ public record CapacityBench(
       this.workload = workload;
     }
 
-    /** Returns the parts of the last long run. */
-    List<Measurement> run() throws IOException, InterruptedException {
+    /** Returns the capacity. */
+    double run() throws IOException, InterruptedException {
       Drive closed = Drive.closed(op, CLOSED_IN_FLIGHT, Math.max(1, warmUpSeconds / 2));
       contestant.drive("warm-up", 1, closed);
       double closedRate = contestant.drive("warm-up", 2, closed).load().rate();
       double brief = Math.min(Windows.SECONDS, seconds);
-      double rate =
-          CapacitySearch.find(closedRate, each -> holds(each, brief), each -> holds(each, seconds));
-      return parts.stream().map(part -> part.with(Map.of(Metric.CAPACITY_PER_S, rate))).toList();
+      return CapacitySearch.find(
+          closedRate, each -> holds(each, brief), each -> holds(each, seconds));
     }
 
     private boolean holds(double rate, double length) throws IOException, InterruptedException {
@@ -90,9 +111,9 @@ public record CapacityBench(
       for (double left = length;
           left > 0 && worst <= LIMIT_MILLIS && failed == 0;
           left -= PART_SECONDS) {
+        Drive drive = Drive.steady(op, rate, Math.min(left, PART_SECONDS));
         Measurement part =
-            contestant.drive(
-                workload, parts.size() + 1, Drive.steady(op, rate, Math.min(left, PART_SECONDS)));
+            contestant.drive(workload, parts.size() + 1, drive.untilP99Exceeds(LIMIT_MILLIS));
         parts.add(part);
         worst = Math.max(worst, part.load().worstMillis(OpFigures::worstP99));
         failed += part.load().failed();

@@ -60,7 +60,9 @@ public final class Contestant {
             system instanceof SilkSystem ? "silkkv" : system.name(),
             system.clientEnvironment(),
             site.directory().resolve(system.name() + "-load.log"),
-            bench.progress());
+            bench.progress(),
+            // Under overload, its client may write thread dumps too.
+            system instanceof RheaSystem ? site.directory() : null);
     this.worker = site.worker(launch, LoadGenerator.class, client, system.clientEndpoints(), load);
     this.generator = worker.as(LoadGenerator.Calls.class);
   }
@@ -162,6 +164,21 @@ public final class Contestant {
             options,
             Measurement.Watched.of(new TreeMap<>()))
         .with(Map.of(Metric.WRITE_AMP, writeAmplification(result, written)));
+  }
+
+  /** From now on so many separate clients take turns. */
+  void useClients(int count) throws IOException, InterruptedException {
+    generator.useClients(count);
+  }
+
+  /** Runs an open loop that may fail all its calls. */
+  LoadGenerator.Flood flood(Drive drive) throws IOException, InterruptedException {
+    bench.progress().begin(system.name() + " overload", drive.seconds(), true);
+    try {
+      return generator.flood(drive);
+    } finally {
+      bench.progress().end();
+    }
   }
 
   /**

@@ -9,6 +9,11 @@ import io.etcd.jetcd.Response;
 import io.etcd.jetcd.api.MaintenanceGrpc;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.options.GetOption;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.MethodDescriptor;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.EntrySink;
@@ -69,10 +74,23 @@ final class EtcdTarget implements ClusterTarget {
             .waitForReady(false)
             // Its own retries pause for half a second.
             .retryMaxAttempts(0)
+            .interceptor(new AttemptDeadline())
             .build();
     // Or the first change of leader would pay for the connection.
     var unused = client.getKVClient().get(NO_END);
     return client;
+  }
+
+  /**
+   * jetcd sets no deadline, so abandoned attempts would pile up in the client and in the member.
+   */
+  private static final class AttemptDeadline implements ClientInterceptor {
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(
+        MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+      return next.newCall(
+          method, options.withDeadlineAfter(Retries.DEADLINE.toMillis(), TimeUnit.MILLISECONDS));
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.silkkv.ops.admin.Credentials;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.bench.frame.WorkerLoop;
+import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.ClosedLoop;
 import io.silkkv.ops.bench.load.Driver;
 import io.silkkv.ops.bench.load.LoadLimits;
@@ -12,12 +13,14 @@ import io.silkkv.ops.bench.load.ParkingPacer;
 import io.silkkv.ops.bench.load.Progress;
 import io.silkkv.ops.bench.load.Schedule;
 import io.silkkv.ops.bench.load.data.KeyFormat;
+import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.data.OperationSource;
 import io.silkkv.ops.bench.load.data.Oracle;
 import io.silkkv.ops.bench.load.data.Values;
 import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.report.Metric;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +44,11 @@ public final class LoadGenerator {
 
   private static final double MOST_EXTRA_SECONDS = 3600;
 
+  /** No answer after the last deadline could change the figures of a flood. */
+  private static final LoadLimits FLOOD_LIMITS =
+      new LoadLimits(
+          LoadLimits.DEFAULT.lateness(), LoadLimits.DEFAULT.latenessShare(), Retries.DEADLINE);
+
   /** The worker as its parent calls it. */
   interface Calls {
     /** Puts every key once, so that each get finds a value. */
@@ -59,7 +67,18 @@ public final class LoadGenerator {
 
     /** Waits for the end of the load. */
     Answer end() throws IOException, InterruptedException;
+
+    /** From now on so many separate clients take turns. */
+    void useClients(int count) throws IOException, InterruptedException;
+
+    /** Runs an open loop, and counts each of its phases apart. */
+    Flood flood(Drive drive) throws IOException, InterruptedException;
   }
+
+  /**
+   * @param steps one for each phase
+   */
+  record Flood(List<StepTally.Step> steps, long wrongReads) {}
 
   /**
    * @param fault what it did; empty without one
@@ -68,9 +87,15 @@ public final class LoadGenerator {
   record Answer(LoadResult load, Map<Metric, Double> fault, SortedMap<String, String> facts) {}
 
   private final WorkerLoop.Parent parent;
+  private final String system;
+  private final List<String> endpoints;
   private final ClusterTarget target;
   private final ClusterLoad load;
   private final Oracle oracle;
+
+  /** Takes the load: {@link #target}, or a group of clients that includes it. */
+  private AsyncLoadTarget clients;
+
   private long nextOperation;
   private @Nullable Running running;
 
@@ -88,19 +113,23 @@ public final class LoadGenerator {
     this.parent = parent;
     this.load = load;
     this.oracle = oracle(client.keyPrefix(), load.allKeys());
-    String system = client.system();
+    this.system = client.system();
+    this.endpoints = endpoints;
+    this.target = connect();
+    this.clients = target;
+  }
+
+  private ClusterTarget connect() throws IOException, InterruptedException {
     if (system.equals("etcd")) {
-      target = new EtcdTarget(endpoints, parent.nanoClock(), oracle::allowOldValues);
+      return new EtcdTarget(endpoints, parent.nanoClock(), oracle::allowOldValues);
     } else if (system.equals("rheakv")) {
-      target = new RheaTarget(endpoints, load.splitAt(), load.inFlight());
+      return new RheaTarget(endpoints, load.splitAt(), load.inFlight());
     } else if (ClusterSystem.OVER_RESP.contains(system)) {
-      target = new RespTarget(endpoints.get(0), Retries.DEADLINE);
-    } else {
-      Credentials credentials = Credentials.filesOf(parent.console().environment());
-      target =
-          new SilkTarget(
-              endpoints, credentials, SilkVariants.use(system), Retries.DEADLINE, load.inFlight());
+      return new RespTarget(endpoints.get(0), Retries.DEADLINE);
     }
+    Credentials credentials = Credentials.filesOf(parent.console().environment());
+    return new SilkTarget(
+        endpoints, credentials, SilkVariants.use(system), Retries.DEADLINE, load.inFlight());
   }
 
   private static Oracle oracle(String keyPrefix, int keys) {
@@ -149,17 +178,52 @@ public final class LoadGenerator {
     return new Answer(result, ending.availability.figures(), target.facts());
   }
 
+  public void useClients(int count) throws IOException, InterruptedException {
+    List<ClusterTarget> all = new ArrayList<>(List.of(target));
+    while (all.size() < count) {
+      all.add(connect());
+    }
+    clients = new ClientGroup(all);
+  }
+
+  public Flood flood(Drive drive) throws InterruptedException {
+    if (system.equals("rheakv")) {
+      // Late calls are sent again, and RheaKV may apply each copy.
+      oracle.allowOldValues();
+    }
+    StepTally tally = new StepTally(drive.phases(), parent);
+    LoadResult result = open(drive, drive.seconds(), FLOOD_LIMITS, tally);
+    nextOperation += result.count();
+    return new Flood(tally.steps(), result.oracle().mismatches());
+  }
+
+  private LoadResult open(
+      Drive drive, double seconds, LoadLimits limits, Progress.Listener listener)
+      throws InterruptedException {
+    LongSupplier clock = parent.nanoClock();
+    Schedule schedule =
+        Schedule.of(drive.phases(), seconds, Long.MAX_VALUE, Schedule.Arrivals.EVEN, 0);
+    return new OpenLoop(clock, new ParkingPacer(clock), limits)
+        .run(schedule, source(drive), Driver.async(clients, drive.inFlight()), oracle, listener);
+  }
+
+  private OperationSource source(Drive drive) {
+    return load.operations(drive.op()).startingAt(nextOperation);
+  }
+
   /** A load on its own thread. */
   private final class Running implements Progress.Listener {
     private final Drive drive;
     private final boolean extended;
     private final Availability availability;
+    private final TailLimit limit;
     private final FutureTask<LoadResult> result = new FutureTask<>(this::run);
     private volatile boolean mayEnd;
 
     Running(Drive drive, boolean extended) {
       this.drive = drive;
       this.extended = extended;
+      this.limit = new TailLimit(drive);
       this.availability =
           new Availability(parent.nanoClock().getAsLong(), extended ? mostSeconds() : 0);
     }
@@ -169,17 +233,12 @@ public final class LoadGenerator {
     }
 
     private LoadResult run() throws InterruptedException {
-      LongSupplier clock = parent.nanoClock();
-      OperationSource source = load.operations(drive.op()).startingAt(nextOperation);
-      Driver driver = Driver.async(target, drive.inFlight());
-      if (!drive.isOpen()) {
-        return new ClosedLoop(clock, LoadLimits.DEFAULT)
-            .run(mostSeconds(), Long.MAX_VALUE, source, driver, oracle, this);
+      if (drive.isOpen()) {
+        return open(drive, mostSeconds(), LoadLimits.DEFAULT, this);
       }
-      Schedule schedule =
-          Schedule.of(drive.phases(), mostSeconds(), Long.MAX_VALUE, Schedule.Arrivals.EVEN, 0);
-      return new OpenLoop(clock, new ParkingPacer(clock), LoadLimits.DEFAULT)
-          .run(schedule, source, driver, oracle, this);
+      Driver driver = Driver.async(clients, drive.inFlight());
+      return new ClosedLoop(parent.nanoClock(), LoadLimits.DEFAULT)
+          .run(mostSeconds(), Long.MAX_VALUE, source(drive), driver, oracle, this);
     }
 
     @Override
@@ -194,7 +253,12 @@ public final class LoadGenerator {
       if (over) {
         availability.end(parent.nanoClock().getAsLong());
       }
-      return over;
+      return over || limit.isBroken();
+    }
+
+    @Override
+    public void ended(OpKind kind, long due, long end, @Nullable Throwable error) {
+      limit.count(end - due, error == null);
     }
 
     @Override

@@ -69,7 +69,9 @@ final class RheaSystem implements ClusterSystem {
 
   private void launch(int index) throws IOException {
     Path log = Files.createDirectories(directory(index)).resolve("rheakv.log");
-    var launch = new Worker.Launch("rheakv-node", Map.of(), log, Progress.Listener.none());
+    // An overloaded RheaKV writes thread dumps into its working directory.
+    var launch =
+        new Worker.Launch("rheakv-node", Map.of(), log, Progress.Listener.none(), directory(index));
     members.put(
         index,
         site.worker(

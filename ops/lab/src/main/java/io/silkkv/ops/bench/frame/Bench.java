@@ -11,6 +11,7 @@ import io.silkkv.ops.bench.report.Measurement;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.ResultTable;
 import io.silkkv.ops.bench.report.Rounds;
+import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunProgress;
 import io.silkkv.ops.bench.report.RunReport;
 import io.silkkv.router.SuppressForbidden;
@@ -112,7 +113,15 @@ public final class Bench {
   /** Joins the rounds and writes the files. Call it as rounds end: a later one may fail. */
   public RunReport report(@Nullable DeviceFacts device, List<Measurement> measurements)
       throws IOException {
-    RunReport report = Rounds.report(command, started, MachineFacts.read(device), measurements);
+    return report(device, measurements, List.of());
+  }
+
+  /** The same with further rows, which stand for no whole round. */
+  public RunReport report(
+      @Nullable DeviceFacts device, List<Measurement> measurements, List<Row> more)
+      throws IOException {
+    RunReport report =
+        Rounds.report(command, started, MachineFacts.read(device), measurements).with(more);
     wrongReads = report.hasWrongReads();
     writeText(() -> ReportJson.encode(report), () -> HtmlPage.page(report));
     return report;

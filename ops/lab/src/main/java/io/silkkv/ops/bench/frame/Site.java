@@ -2,6 +2,7 @@ package io.silkkv.ops.bench.frame;
 
 import io.silkkv.ops.device.BlockDevice;
 import io.silkkv.ops.device.ControlGroup;
+import io.silkkv.ops.device.CpuGroup;
 import io.silkkv.ops.device.Leftovers;
 import io.silkkv.ops.device.MemoryGroup;
 import io.silkkv.ops.device.RamDisk;
@@ -102,6 +103,14 @@ public final class Site implements AutoCloseable {
   public MemoryGroup memoryGroup(String suffix) throws IOException {
     MemoryGroup group =
         MemoryGroup.create(Path.of("/proc"), PREFIX + ProcessHandle.current().pid() + suffix);
+    atEnd("the control group " + group, group::close);
+    return group;
+  }
+
+  /** What can limit CPU time. Make it before the process that joins it. */
+  public CpuGroup cpuGroup(String suffix) {
+    CpuGroup group =
+        CpuGroup.create(Path.of("/proc"), PREFIX + ProcessHandle.current().pid() + suffix);
     atEnd("the control group " + group, group::close);
     return group;
   }

@@ -35,12 +35,22 @@ public final class Worker {
    * @param environment besides this process's own
    * @param log takes what it prints; null is this process's standard error
    * @param listener is told of its load, on another thread
+   * @param directory where it runs; null is this process's own
    */
   public record Launch(
       String role,
       Map<String, String> environment,
       @Nullable Path log,
-      Progress.Listener listener) {}
+      Progress.Listener listener,
+      @Nullable Path directory) {
+    public Launch(
+        String role,
+        Map<String, String> environment,
+        @Nullable Path log,
+        Progress.Listener listener) {
+      this(role, environment, log, listener, null);
+    }
+  }
 
   private static final int TAIL_LINES = 15;
 
@@ -60,6 +70,8 @@ public final class Worker {
         Launcher.ofThisProcess()
             .command(List.of("bench-worker", launch.role()))
             .redirectError(log == null ? Redirect.INHERIT : Redirect.appendTo(log.toFile()));
+    Path directory = launch.directory();
+    builder.directory(directory == null ? null : directory.toFile());
     builder.environment().putAll(launch.environment());
     this.process = builder.start();
     this.calls = process.outputWriter(StandardCharsets.UTF_8);

@@ -76,6 +76,10 @@ final class LoadRun {
     return start + sinceStart;
   }
 
+  Progress.Listener listener() {
+    return listener;
+  }
+
   Lateness lateness() {
     return lateness;
   }
@@ -143,6 +147,7 @@ final class LoadRun {
       call.failed();
       message(call, error);
     }
+    listener.ended(call.kind(), slot.due(), end, error);
     slot.counted();
     return true;
   }

@@ -137,12 +137,18 @@ public final class OpenLoop {
         if (number >= count) {
           return;
         }
-        if (!send(lane, number)) {
-          unsent.incrementAndGet();
-          run.unsent(number, schedule.nanosAt(number), run.now());
+        if (run.listener().skips(run.now() - schedule.nanosAt(number))) {
+          leaveOut(number, run.now());
+        } else if (!send(lane, number)) {
+          leaveOut(number, run.now());
           return;
         }
       }
+    }
+
+    private void leaveOut(long number, long now) {
+      unsent.incrementAndGet();
+      run.unsent(number, schedule.nanosAt(number), now);
     }
 
     /**
@@ -163,6 +169,7 @@ public final class OpenLoop {
         return false;
       }
       run.lateness().sent(lane.busy(), slot.busy(), due, now);
+      run.listener().sent(call.kind(), due, now);
       lane.send(slot, call, due, now);
       return true;
     }
@@ -177,8 +184,7 @@ public final class OpenLoop {
     long countUnsent() {
       long end = run.now();
       for (long number = run.takeNumber(); number < count; number = run.takeNumber()) {
-        unsent.incrementAndGet();
-        run.unsent(number, schedule.nanosAt(number), end);
+        leaveOut(number, end);
       }
       return unsent.get();
     }

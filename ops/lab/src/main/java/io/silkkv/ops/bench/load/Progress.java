@@ -1,7 +1,9 @@
 package io.silkkv.ops.bench.load;
 
+import io.silkkv.ops.bench.load.data.OpKind;
 import io.silkkv.ops.bench.load.figures.SecondFigures;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a run, told about once a second.
@@ -33,6 +35,17 @@ public record Progress(
 
     /** An operation succeeded at this time of the clock. Called by any thread. */
     default void succeeded(long nanos) {}
+
+    /** Whether an open loop leaves out an operation that is so late. Called by any thread. */
+    default boolean skips(long nanosOverdue) {
+      return false;
+    }
+
+    /** An open loop sends an operation. Times count from its start. Called by any thread. */
+    default void sent(OpKind kind, long due, long now) {}
+
+    /** An operation has ended. Times count from the start of the run. Called by any thread. */
+    default void ended(OpKind kind, long due, long end, @Nullable Throwable error) {}
 
     /** Does not listen. */
     static Listener none() {

@@ -73,6 +73,18 @@ public enum Metric {
       "background_bytes_per_s", "background", Unit.BYTES_PER_SECOND, Better.LESS, Scope.RUN),
   /** The highest rate that kept the worst p99 within its limit. */
   CAPACITY_PER_S("capacity_per_s", "capacity", Unit.PER_SECOND, Better.MORE, Scope.RUN),
+  /** The offered rate of a step of an overload, in capacities. */
+  LOAD_FACTOR("load_factor", "capacities", Unit.RATIO, Better.NEITHER, Scope.RUN),
+  /** The calls of such a step that the generator really sent. */
+  SENT_PER_S("sent_per_s", "sent", Unit.PER_SECOND, Better.NEITHER, Scope.RUN),
+  /** Those that succeeded within the deadline, counted from when they were due. */
+  GOODPUT_PER_S("goodput_per_s", "goodput", Unit.PER_SECOND, Better.MORE, Scope.RUN),
+  /** Those that failed, or succeeded too late. */
+  FAILED_PER_S("failed_per_s", "failed", Unit.PER_SECOND, Better.LESS, Scope.RUN),
+  /** The share of those failures that are writes with an unknown outcome. */
+  UNKNOWN_PERCENT("unknown_percent", "unknown", Unit.PERCENT, Better.LESS, Scope.RUN),
+  /** The share of calls that succeed in time, from one deadline after the end of an overload. */
+  RECOVERED_PERCENT("recovered_percent", "recovered", Unit.PERCENT, Better.MORE, Scope.RUN),
   /** Data that a bulk command beside the load moved. */
   BULK_BYTES_PER_S("bulk_bytes_per_s", "bulk", Unit.BYTES_PER_SECOND, Better.MORE, Scope.RUN),
   /** CPU time per second of one server, without load. */

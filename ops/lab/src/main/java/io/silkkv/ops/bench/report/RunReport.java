@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.report;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Everything that is known about one call of a benchmark; the JSON file holds it all.
@@ -26,6 +27,12 @@ public record RunReport(
     systems = List.copyOf(systems);
     rows = List.copyOf(rows);
     series = List.copyOf(series);
+  }
+
+  /** The same with more rows at its end. */
+  public RunReport with(List<Row> more) {
+    List<Row> all = Stream.concat(rows.stream(), more.stream()).toList();
+    return new RunReport(command, started, machine, systems, all, series);
   }
 
   /** Workloads in the order of their first row. */

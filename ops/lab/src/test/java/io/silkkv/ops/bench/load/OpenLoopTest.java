@@ -70,6 +70,39 @@ class OpenLoopTest {
   }
 
   @Test
+  void aGeneratorThatFellBehindSkipsWhatIsOverdueAndGoesOnInTime() throws Exception {
+    AtomicLong sent = new AtomicLong();
+    Pacer standsStillOnce = nanos -> time.awaitTime(nanos + (sent.get() == 10 ? 1_000_000_000 : 0));
+    Progress.Listener listener =
+        new Progress.Listener() {
+          @Override
+          public void progress(Progress progress) {}
+
+          @Override
+          public boolean skips(long nanosOverdue) {
+            return nanosOverdue > 250_000_000;
+          }
+
+          @Override
+          public void sent(OpKind kind, long due, long now) {
+            sent.incrementAndGet();
+          }
+        };
+
+    LoadResult result =
+        new OpenLoop(time, standsStillOnce, LoadLimits.DEFAULT)
+            .run(
+                Schedule.constant(3, 10),
+                n -> Operation.put(n, 20),
+                Driver.blocking(new MapTarget(), 1),
+                oracle,
+                listener);
+
+    assertThat(result.generator().unsent()).isEqualTo(7);
+    assertThat(sent).hasValue(23);
+  }
+
+  @Test
   void anOperationThatWaitsForASlotCountsFromItsTime() throws Exception {
     HeldTarget target = new HeldTarget();
     CompletableFuture<LoadResult> result = new CompletableFuture<>();

@@ -10,6 +10,7 @@ import io.silkkv.v1.AccessUser;
 import io.silkkv.v1.ChangeRulesRequest;
 import io.silkkv.v1.PrefixGrant;
 import io.silkkv.v1.RoleLimits;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -49,16 +50,36 @@ final class RuleChanges {
     return next.checked();
   }
 
-  /** Also drops the tokens that have expired. */
   static AccessRules addToken(AccessRules before, String id, AccessToken token) {
     RuleChanges next = new RuleChanges(before);
     require(!before.containsTokens(id), "token id %s is taken; try again", id);
-    next.removeTokens(
-        old ->
-            old.getExpiresUnixMillis() != 0
-                && old.getExpiresUnixMillis() <= token.getCreatedUnixMillis());
+    next.makeRoom(token.getCreatedUnixMillis());
     next.rules.putTokens(id, token);
     return next.checked();
+  }
+
+  /**
+   * Drops expired tokens while the rules take over half of their limit. Only this node's clock says
+   * that they have expired, so it drops no more than it must, and those first that ended first.
+   */
+  private void makeRoom(long nowMillis) {
+    int excess = rules.build().getSerializedSize() - MAX_BYTES / 2;
+    List<Map.Entry<String, AccessToken>> expired =
+        Map.copyOf(rules.getTokensMap()).entrySet().stream()
+            .filter(each -> each.getValue().getExpiresUnixMillis() != 0)
+            .filter(each -> each.getValue().getExpiresUnixMillis() <= nowMillis)
+            .sorted(
+                Map.Entry.<String, AccessToken>comparingByValue(
+                        Comparator.comparingLong(AccessToken::getExpiresUnixMillis))
+                    .thenComparing(Map.Entry.comparingByKey()))
+            .toList();
+    for (Map.Entry<String, AccessToken> old : expired) {
+      if (excess <= 0) {
+        return;
+      }
+      rules.removeTokens(old.getKey());
+      excess -= old.getValue().getSerializedSize();
+    }
   }
 
   private void change(ChangeRulesRequest request) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import io.silkkv.v1.AccessRules;
 import io.silkkv.v1.AccessToken;
+import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,39 @@ class RuleChangesTest {
     AccessRules with = RuleChanges.addToken(rules(ROLE, USER), "0123456789ab", token);
     assertThat(RuleChanges.apply(with, change("remove_user: 'ann'"), "root").getTokensMap())
         .isEmpty();
+  }
+
+  @Test
+  void aClockThatIsAheadDropsNoValidToken() {
+    AccessRules one = RuleChanges.addToken(rules(ROLE, USER), id(1), token(0, 1_000));
+
+    assertThat(RuleChanges.addToken(one, id(2), token(1_000_000, 0)).getTokensMap())
+        .containsOnlyKeys(id(1), id(2));
+  }
+
+  @Test
+  void theTokensThatExpiredFirstMakeRoom() {
+    AccessRules.Builder many = rules(ROLE, USER).toBuilder();
+    for (int i = 1; i <= 6_000; i++) {
+      many.putTokens(id(i), token(0, i));
+    }
+
+    AccessRules after = RuleChanges.addToken(many.build(), id(0), token(1_000_000, 0));
+    assertThat(after.getSerializedSize()).isLessThan(257 << 10);
+    assertThat(after.getTokensMap()).containsKeys(id(0), id(3_000)).doesNotContainKey(id(1));
+  }
+
+  private static String id(int number) {
+    return HexFormat.of().toHexDigits(number, 12);
+  }
+
+  private static AccessToken token(long created, long expires) {
+    return AccessToken.newBuilder()
+        .setUser("ann")
+        .setSha256(Token.of("").sha256())
+        .setCreatedUnixMillis(created)
+        .setExpiresUnixMillis(expires)
+        .build();
   }
 
   @Test

@@ -22,11 +22,15 @@ import picocli.CommandLine.Option;
     name = "backup",
     description = {
       "Backs up all shards as of one moment, while writes go on.",
-      "Copies only the files that DEST lacks, so running it again resumes. Waits up to --deadline (default: 60) for shards that have no leader."
+      "Copies only the files that DEST lacks, so running it again resumes. Waits up to --deadline (default: 60) for shards that have no leader, and twice as long for S3."
     },
     mixinStandardHelpOptions = true)
 final class BackupCommand implements Callable<Integer> {
   private static final int PATIENCE_SECONDS = 60;
+
+  /** So many deadlines long, a store may fail. The nodes keep the cut's files meanwhile. */
+  private static final int STORE_DEADLINES = 2;
+
   private static final Duration ADMIN_DEADLINE = Duration.ofSeconds(5);
   private static final long LOWEST_RATE = 64 << 10;
 
@@ -55,7 +59,8 @@ final class BackupCommand implements Callable<Integer> {
     var options = new BackupRun.Options(cluster.deadline(PATIENCE_SECONDS), bytesPerSecond());
     Watch watch = new Watch();
     BackupRun.Result result;
-    try (Catalog catalog = destination.open(console);
+    try (Catalog catalog =
+            destination.open(console, options.patience().multipliedBy(STORE_DEADLINES));
         AdminClient admin = cluster.admin(ADMIN_DEADLINE);
         ProgressLine line = new ProgressLine(console, () -> watch.line)) {
       result =

@@ -1,6 +1,7 @@
 package io.silkkv.ops;
 
 import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.History;
 import io.silkkv.ops.backup.catalog.Pruning;
 import io.silkkv.ops.backup.catalog.Retention;
 import io.silkkv.ops.backup.catalog.Verification;
@@ -54,9 +55,9 @@ final class CatalogCommands {
     public Integer call() {
       try (Catalog catalog = destination.open(console)) {
         var unused = catalog.select(List.of());
-        Catalog.Listing listing = catalog.list();
+        History history = catalog.history();
         Table table = new Table("BACKUP", "TAKEN", "CLUSTER", "SHARDS", "SIZE", "FOUNDING");
-        for (Catalog.Summary backup : listing.backups()) {
+        for (Catalog.Summary backup : history.backups()) {
           table.row(
               backup.id(),
               backup.taken().truncatedTo(ChronoUnit.SECONDS),
@@ -66,8 +67,16 @@ final class CatalogCommands {
               backup.foundingId().substring(0, Math.min(8, backup.foundingId().length())));
         }
         console.out().print(table);
-        listing.unreadable().values().forEach(console::report);
-        return listing.unreadable().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
+        history.backups().stream()
+            .filter(history::isFuture)
+            .findFirst()
+            .ifPresent(
+                it ->
+                    console.report(
+                        "backup " + it.id() + " is dated in the future; check the clocks"));
+        history.doubt().ifPresent(console::report);
+        history.unreadable().values().forEach(console::report);
+        return history.unreadable().isEmpty() ? ExitCode.OK : ExitCode.NOT_FOUND;
       }
     }
   }
@@ -160,7 +169,7 @@ final class CatalogCommands {
         var unused = catalog.select(named);
         List<String> doomed = new ArrayList<>(new TreeSet<>(named));
         if (!keep.isEmpty()) {
-          doomed.addAll(retention.expired(catalog, named));
+          doomed.addAll(retention.expired(catalog, named, console::report));
         }
         Pruning pruning = new Pruning(catalog, doomed);
         Optional<Pruning.Garbage> freed = dryRun ? Optional.of(pruning.plan()) : pruning.run();

@@ -1,6 +1,7 @@
 package io.silkkv.ops;
 
 import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.store.Retries;
 import io.silkkv.ops.backup.store.S3Location;
 import io.silkkv.ops.backup.store.S3Store;
 import io.silkkv.ops.base.ByteText;
@@ -10,6 +11,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +50,29 @@ final class Destination {
 
   /** The caller closes it. */
   Catalog open(Console console) {
+    return open(console, Retries.USUAL_PATIENCE);
+  }
+
+  /** The same, with another limit on how long a request to S3 is repeated. */
+  Catalog open(Console console, Duration patience) {
     String text = place.typed();
     if (text.isEmpty() || text.equals("-")) {
       throw new OpsException(ExitCode.BAD_INPUT, "give DEST: a directory, or s3://BUCKET/PATH");
     }
     if (URL.matcher(text).lookingAt()) {
       S3Location location = S3Location.parse(text, endpoint, region, console.environment());
+      Retries retries =
+          new Retries(
+              patience,
+              console.nanoClock(),
+              notice -> {
+                LoadWatch.clearLine(console);
+                console.report(notice);
+              });
       return new Catalog(
-          new S3Store(location, console.environment(), scratch(console)), InstantSource.system());
+          new S3Store(
+              location, console.environment(), scratch(console), console.nanoClock(), retries),
+          InstantSource.system());
     }
     if (endpoint != null || region != null) {
       throw new OpsException(

@@ -7,6 +7,8 @@ import io.silkkv.ops.access.AccessClient;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.Catalog;
+import io.silkkv.ops.backup.catalog.History;
+import io.silkkv.ops.backup.take.ClusterClock;
 import io.silkkv.ops.base.ByteSize;
 import io.silkkv.ops.base.Confirmation;
 import io.silkkv.ops.base.Console;
@@ -28,10 +30,14 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -102,16 +108,17 @@ final class RestoreCommand implements Callable<Integer> {
   private int restore() throws InterruptedException {
     ByteString start = prefix == null ? ByteString.EMPTY : ByteString.copyFrom(prefix.bytes(hex));
     Path scratch = destination.scratch(console);
-    try (Catalog catalog = destination.open(console);
+    Duration patience = cluster.deadline(DEADLINE_SECONDS).multipliedBy(STORE_DEADLINES);
+    try (Catalog catalog = destination.open(console, patience);
         AdminClient admin = cluster.admin(DEADLINE_SECONDS)) {
-      List<Catalog.Summary> all = catalog.list().backups();
-      Backup backup = choose(catalog, all);
+      History history = catalog.history();
+      Backup backup = choose(catalog, history);
       // Clients have also seen the versions of later backups.
       long seen =
-          all.stream().mapToLong(Catalog.Summary::sequence).reduce(backup.sequence(), Math::max);
-      BackupReader reader =
-          new BackupReader(
-              catalog, backup, scratch, admin.deadline().multipliedBy(STORE_DEADLINES));
+          history.backups().stream()
+              .mapToLong(each -> each.sequences().highest())
+              .reduce(backup.sequence(), Math::max);
+      BackupReader reader = new BackupReader(catalog, backup, scratch);
       Restore restore =
           new Restore(
               backup,
@@ -122,7 +129,7 @@ final class RestoreCommand implements Callable<Integer> {
                   .withFloor(seen + bump)
                   .withScratch(scratch)
                   .withPatience(admin.deadline()),
-              () -> keepTtl ? Duration.ZERO : age(backup));
+              keepTtl ? () -> Duration.ZERO : age(backup, admin));
       restore.checkCanIngest();
       console.err().println("backup " + backup.id() + " of cluster " + backup.clusterId());
       Ingester.Totals totals;
@@ -151,10 +158,15 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  /** A clock that is behind that of the backup lengthens no lifetime. */
-  private static Duration age(Backup backup) {
-    Duration age = Duration.between(backup.taken(), InstantSource.system().instant());
-    return age.isNegative() ? Duration.ZERO : age;
+  /** Reads the wall clocks once, so that no later jump counts. */
+  private Supplier<Duration> age(Backup backup, AdminClient admin) throws InterruptedException {
+    ClusterClock time = ClusterClock.read(admin, admin.map().shards(), InstantSource.system());
+    time.warning().ifPresent(console::report);
+    long began = console.nanoClock().getAsLong();
+    // A backup that is dated in the future lengthens no lifetime.
+    Duration age =
+        Collections.max(List.of(Duration.ZERO, Duration.between(backup.taken(), time.earliest())));
+    return () -> age.plusNanos(console.nanoClock().getAsLong() - began);
   }
 
   private void checkOptions() {
@@ -174,15 +186,29 @@ final class RestoreCommand implements Callable<Integer> {
     }
   }
 
-  private Backup choose(Catalog catalog, List<Catalog.Summary> all) {
+  private Backup choose(Catalog catalog, History history) {
+    List<String> ids = catalog.select(id == null ? List.of() : List.of(id));
+    if (id != null) {
+      return catalog.read(id);
+    }
+    String remedy = "; see 'silkkv backup list', and give --backup ID";
+    Optional<String> doubt = history.doubt();
+    if (doubt.isPresent()) {
+      throw new OpsException(ExitCode.BAD_INPUT, doubt.get() + remedy);
+    }
+    List<Catalog.Summary> newest = history.newest();
     // The newest may be a scheduled backup of the new, empty cluster.
-    if (id == null && all.stream().map(Catalog.Summary::foundingId).distinct().count() > 1) {
+    if (newest.size() > 1) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
-          catalog
-              + " has backups of several clusters, or of one that was founded again; see 'silkkv backup list', and give --backup ID");
+          catalog + " has backups of several clusters, or of one that was founded again" + remedy);
     }
-    return catalog.read(Collections.max(catalog.select(id == null ? List.of() : List.of(id))));
+    // An unreadable backup with a later id may be the newest. Reading it says what is wrong.
+    return catalog.read(
+        Stream.concat(
+                newest.stream().map(Catalog.Summary::id), history.unreadable().keySet().stream())
+            .max(Comparator.naturalOrder())
+            .orElse(ids.get(0)));
   }
 
   private Ingester.Totals intoEmpty(

@@ -51,7 +51,8 @@ enum Right {
     need(ADMIN, "silkkv.v1.Ingest", "Commit");
     routine("silkkv.v1.Ingest", "GetLimits", "Upload", "Discard");
     need(NODE, "silkkv.v1.Transfer", "GetRoster", "GetProgress", "ReadFile", "DigestFile");
-    need(NODE, "silkkv.v1.Transfer", "OpenCheckpoint", "ReleaseCheckpoint", "GetTime", "CheckFile");
+    need(NODE, "silkkv.v1.Transfer", "OpenCheckpoint", "ReleaseCheckpoint", "CheckFile");
+    need(MONITOR, "silkkv.v1.Transfer", "GetTime");
   }
 
   private static void need(Right right, String service, String... methods) {

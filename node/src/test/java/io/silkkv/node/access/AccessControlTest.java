@@ -94,7 +94,8 @@ class AccessControlTest {
       root silkkv.v1.Ingest/ GetLimits Upload Commit Discard
       root silkkv.v1.Backup/ Hold Mark Pin Release Export Digest Read Renew Drop
       node silkkv.v1.Transfer/ GetRoster OpenCheckpoint ReadFile ReleaseCheckpoint
-      node silkkv.v1.Transfer/ GetProgress DigestFile GetTime CheckFile
+      node silkkv.v1.Transfer/ GetProgress DigestFile CheckFile
+      watcher silkkv.v1.Transfer/ GetTime
       """;
 
   /**

@@ -33,18 +33,13 @@ public final class BackupReader {
   private final Catalog catalog;
   private final Backup backup;
   private final Path scratch;
-  private final Duration patience;
   private final AtomicLong fetched = new AtomicLong();
 
   /** Null until a shard that is read has undecided writes. */
   private @Nullable Ballot ballot;
 
-  /**
-   * Keeps the tables that it is reading in a new directory under {@code scratch}.
-   *
-   * @param patience with a store that fails, for each file
-   */
-  public BackupReader(Catalog catalog, Backup backup, Path scratch, Duration patience) {
+  /** Keeps the tables that it is reading in a new directory under {@code scratch}. */
+  public BackupReader(Catalog catalog, Backup backup, Path scratch) {
     if (backup.featureLevel() > Feature.SUPPORTED_LEVEL) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
@@ -53,7 +48,6 @@ public final class BackupReader {
     this.catalog = catalog;
     this.backup = backup;
     this.scratch = scratch;
-    this.patience = patience;
   }
 
   /**
@@ -172,7 +166,7 @@ public final class BackupReader {
       if (file == null) {
         throw new CorruptionException(name, -1, "the description does not list it");
       }
-      catalog.download(file, target, patience);
+      catalog.download(file, target);
       fetched.addAndGet(file.bytes());
     }
   }

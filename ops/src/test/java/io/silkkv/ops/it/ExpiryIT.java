@@ -117,7 +117,7 @@ class ExpiryIT {
       Files.delete(backups.resolve("backups/" + old.id() + ".json"));
       writer.commit(
           new Backup(
-              writer.id(),
+              old.id(),
               old.taken().minus(by),
               old.clusterId(),
               old.foundingId(),

@@ -2,6 +2,7 @@ package io.silkkv.ops.it;
 
 import io.silkkv.engine.testkit.TestPorts;
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.backup.store.Retries;
 import io.silkkv.ops.backup.store.S3Location;
 import io.silkkv.ops.backup.store.S3Store;
 import java.io.IOException;
@@ -117,7 +118,9 @@ final class S3Server implements AutoCloseable {
     return new S3Store(
         S3Location.parse("s3://" + BUCKET + "/" + path, endpoint, null, Map.of()),
         environment(),
-        dir);
+        dir,
+        System::nanoTime,
+        new Retries(Retries.USUAL_PATIENCE, System::nanoTime, notice -> {}));
   }
 
   @Override

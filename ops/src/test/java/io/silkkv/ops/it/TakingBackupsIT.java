@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -82,6 +83,17 @@ class TakingBackupsIT {
   @AfterAll
   void stop() throws IOException {
     cluster.close();
+  }
+
+  @Test
+  void theNodesOutvoteAWrongClock() throws Exception {
+    for (int days : new int[] {-400, 400}) {
+      InstantSource wrong = InstantSource.offset(InstantSource.system(), Duration.ofDays(days));
+      Instant taken = take(PATIENCE, wrong).backup().taken();
+      assertThat(Duration.between(taken, InstantSource.system().instant()).abs())
+          .isLessThan(Duration.ofHours(1));
+    }
+    assertThat(notes).anyMatch(note -> note.contains("this machine's clock shows"));
   }
 
   @Test
@@ -274,9 +286,13 @@ class TakingBackupsIT {
   }
 
   private BackupRun.Result take(Duration patience) throws InterruptedException {
+    return take(patience, InstantSource.system());
+  }
+
+  private BackupRun.Result take(Duration patience, InstantSource clock)
+      throws InterruptedException {
     var options = new BackupRun.Options(patience, Long.MAX_VALUE);
-    return new BackupRun(
-            cluster.admin(), options, System::nanoTime, InstantSource.system(), notes::add)
+    return new BackupRun(cluster.admin(), options, System::nanoTime, clock, notes::add)
         .into(catalog);
   }
 
@@ -286,7 +302,7 @@ class TakingBackupsIT {
 
   private Map<String, String> content(Backup backup) throws Exception {
     Map<String, String> content = new TreeMap<>();
-    new BackupReader(catalog, backup, root, Duration.ZERO)
+    new BackupReader(catalog, backup, root)
         .read(
             ByteString.EMPTY,
             ByteString.EMPTY,

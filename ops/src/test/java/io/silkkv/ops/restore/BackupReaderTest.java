@@ -26,7 +26,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -108,7 +107,7 @@ class BackupReaderTest {
 
   private List<String> read(Backup backup, String start, String end) throws Exception {
     List<String> seen = new ArrayList<>();
-    new BackupReader(catalog, backup, dir, Duration.ZERO)
+    new BackupReader(catalog, backup, dir)
         .read(
             bytes(start),
             bytes(end),
@@ -128,7 +127,13 @@ class BackupReaderTest {
               new Backup.Shard(
                   3, bytes("m"), bytes(""), 4, "n1", with(tables, high, writer), CLOCK));
       return new Backup(
-          writer.id(), Instant.EPOCH, "c", "c", Feature.SUPPORTED_LEVEL, shards, ByteString.EMPTY);
+          writer.newId(Instant.EPOCH),
+          Instant.EPOCH,
+          "c",
+          "c",
+          Feature.SUPPORTED_LEVEL,
+          shards,
+          ByteString.EMPTY);
     }
   }
 

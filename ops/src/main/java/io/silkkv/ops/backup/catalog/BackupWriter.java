@@ -1,12 +1,15 @@
 package io.silkkv.ops.backup.catalog;
 
 import io.silkkv.ops.backup.store.ObjectStore;
+import io.silkkv.ops.backup.store.OutageException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -17,24 +20,25 @@ import java.util.function.Consumer;
  */
 public final class BackupWriter implements AutoCloseable {
   private final Catalog catalog;
-  private final String id;
+  private final List<String> earlierIds;
   private final Lease lease;
   private final Consumer<String> notices;
 
   /** Size by hash, of each file in the destination that a restore could read. */
   private final Map<String, Long> stored;
 
-  BackupWriter(Catalog catalog, String id, Lease lease, Consumer<String> notices)
+  BackupWriter(Catalog catalog, List<String> earlierIds, Lease lease, Consumer<String> notices)
       throws IOException {
     this.catalog = catalog;
-    this.id = id;
+    this.earlierIds = earlierIds;
     this.lease = lease;
     this.notices = notices;
     this.stored = new ConcurrentHashMap<>(catalog.readableSizes());
   }
 
-  public String id() {
-    return id;
+  /** An id for the backup, after those of all that existed when it began. */
+  public String newId(Instant taken) {
+    return BackupIds.next(earlierIds, taken);
   }
 
   /** Whether the destination has this content. Does no I/O. */
@@ -60,11 +64,10 @@ public final class BackupWriter implements AutoCloseable {
     }
     try {
       confirm(backup);
-      catalog.store().put(Catalog.descriptionPath(id), description);
-      if (lease.lapsed()) {
-        // A prune may have begun between the two steps. Later ones see the description.
-        confirm(backup);
-      }
+      catalog.store().put(Catalog.descriptionPath(backup.id()), description);
+      // If its lock looked expired, a prune may have begun between the two steps. Only a clock
+      // could rule that out. Later prunes see the description.
+      confirm(backup);
     } catch (IOException e) {
       throw failure(e);
     }
@@ -75,7 +78,7 @@ public final class BackupWriter implements AutoCloseable {
     Map<String, Long> sizes = catalog.fileSizes();
     for (Backup.File file : backup.files()) {
       if (!sizes.containsKey(file.sha256())) {
-        catalog.store().delete(Catalog.descriptionPath(id));
+        catalog.store().delete(Catalog.descriptionPath(backup.id()));
         throw new IOException(
             Catalog.filePath(file.sha256()) + " was deleted during the backup; run it again");
       }
@@ -83,7 +86,11 @@ public final class BackupWriter implements AutoCloseable {
   }
 
   private OpsException failure(IOException cause) {
-    return catalog.failure("write to", cause);
+    OpsException failure = catalog.failure("write to", cause);
+    return cause instanceof OutageException
+        ? new OpsException(
+            failure.exitCode(), failure.getMessage() + "; run the command again to resume", cause)
+        : failure;
   }
 
   @Override

@@ -2,11 +2,9 @@ package io.silkkv.ops.backup.catalog;
 
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
-import io.silkkv.ops.backup.store.OutageException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
-import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -15,21 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
-import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.UUID;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -42,18 +34,14 @@ import java.util.regex.Pattern;
  * backups/ID.json   a {@link Description}; written last, so a backup is whole or absent
  * files/SHA256      a file of any number of backups
  * locks/KIND-UUID   a {@link Lease}
- * ID = yyyyMMdd-HHmmss-SSS "-" 4 hex digits      UTC, so ids sort by age
+ * ID                see {@link BackupIds}
  * </pre>
  */
 public final class Catalog implements AutoCloseable {
   private static final String BACKUPS = "backups";
   private static final String FILES = "files";
-  private static final Pattern DESCRIPTION =
-      Pattern.compile("(\\d{8}-\\d{6}-\\d{3}-[0-9a-f]{4})\\.json");
-  private static final DateTimeFormatter ID_TIME =
-      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss-SSS-", Locale.ROOT).withZone(ZoneOffset.UTC);
+  private static final Pattern DESCRIPTION = Pattern.compile("(" + BackupIds.PATTERN + ")\\.json");
   private static final int BUFFER_BYTES = 256 << 10;
-  private static final Backoff OUTAGE = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(15));
 
   private final ObjectStore store;
   private final InstantSource clock;
@@ -66,14 +54,7 @@ public final class Catalog implements AutoCloseable {
       String foundingId,
       int shards,
       long bytes,
-      long sequence) {}
-
-  /**
-   * All backups, oldest first.
-   *
-   * @param unreadable what is wrong with a description, by id
-   */
-  public record Listing(List<Summary> backups, Map<String, String> unreadable) {}
+      Sequences sequences) {}
 
   /** Takes over the store. */
   public Catalog(ObjectStore store, InstantSource clock) {
@@ -85,7 +66,7 @@ public final class Catalog implements AutoCloseable {
     return new Catalog(new DirectoryStore(directory), InstantSource.system());
   }
 
-  /** Oldest first. */
+  /** In ascending order. {@link #history} tells which is newer. */
   public List<String> ids() {
     try {
       return store.list(BACKUPS).stream()
@@ -114,10 +95,15 @@ public final class Catalog implements AutoCloseable {
     return named.isEmpty() ? ids : ids.stream().filter(named::contains).toList();
   }
 
-  public Listing list() {
+  /** Reads all descriptions. */
+  public History history() {
+    return historyWithout(List.of());
+  }
+
+  History historyWithout(List<String> going) {
     List<Summary> backups = new ArrayList<>();
     Map<String, String> unreadable = new TreeMap<>();
-    for (String id : ids()) {
+    for (String id : ids().stream().filter(each -> !going.contains(each)).toList()) {
       tryRead(id, problem -> unreadable.put(id, problem))
           .map(
               it ->
@@ -128,13 +114,13 @@ public final class Catalog implements AutoCloseable {
                       it.foundingId(),
                       it.shards().size(),
                       it.bytes(),
-                      it.sequence()))
+                      new Sequences(it)))
           .ifPresent(backups::add);
     }
-    return new Listing(backups, unreadable);
+    return new History(backups, unreadable, clock.instant());
   }
 
-  /** The newest readable backup of a cluster, by its founding id. */
+  /** The readable backup with the last id among those of a founding id. */
   public Optional<Backup> latestOf(String foundingId) {
     return ids().stream()
         .sorted(Comparator.reverseOrder())
@@ -171,25 +157,12 @@ public final class Catalog implements AutoCloseable {
     }
   }
 
-  /**
-   * Copies a file to the local disk, and checks it.
-   *
-   * @param patience how long a store that fails is asked again
-   */
-  public void download(Backup.File file, Path target, Duration patience) {
-    Instant end = clock.instant().plus(patience);
-    for (int failures = 1; ; failures++) {
-      try (OutputStream out = Files.newOutputStream(target)) {
-        copy(file, out);
-        return;
-      } catch (IOException e) {
-        if (!(e instanceof OutageException)
-            || !clock.instant().isBefore(end)
-            || Thread.currentThread().isInterrupted()) {
-          throw failure("download " + target + " from", e);
-        }
-        LockSupport.parkNanos(OUTAGE.after(failures).toNanos());
-      }
+  /** Copies a file to the local disk, and checks it. */
+  public void download(Backup.File file, Path target) {
+    try (OutputStream out = Files.newOutputStream(target)) {
+      copy(file, out);
+    } catch (IOException e) {
+      throw failure("download " + target + " from", e);
     }
   }
 
@@ -250,8 +223,7 @@ public final class Catalog implements AutoCloseable {
       Lease lease = Lease.take(store, Lease.Kind.BACKUP, clock);
       try {
         lease.awaitNo(Lease.Kind.PRUNE, notices);
-        String id = ID_TIME.format(clock.instant()) + UUID.randomUUID().toString().substring(0, 4);
-        return new BackupWriter(this, id, lease, notices);
+        return new BackupWriter(this, ids(), lease, notices);
       } catch (IOException | RuntimeException e) {
         lease.close();
         throw e;

@@ -120,6 +120,12 @@ final class Lease implements AutoCloseable {
             .filter(lock -> lock.name().equals(name))
             .findAny()
             .orElseThrow(() -> new IOException("it does not list an object that was just written"));
+    for (ObjectStore.Item lock : all) {
+      // The store's clock was set back. Written again, a lock of a killed command expires in time.
+      if (lock.modified().isAfter(own.modified().plus(EXPIRY))) {
+        store.put(LOCKS + "/" + lock.name(), new byte[0]);
+      }
+    }
     return new Locks(all, own.modified().minus(EXPIRY));
   }
 

@@ -1,53 +1,70 @@
 package io.silkkv.ops.backup.catalog;
 
+import io.silkkv.ops.backup.catalog.Catalog.Summary;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Which backups stay: those that either rule keeps.
  *
  * @param last so many of each cluster, so that backups of a new, empty cluster push out no others
- * @param within those younger than this
+ * @param within those that may be younger than this; see {@link Ages}
  */
 public record Retention(int last, Duration within) {
   /**
-   * The ids of the others. Backups that go anyway do not count as kept. If files of all that a
-   * cluster keeps are missing, its newest complete backup stays too.
+   * The ids of the others, oldest first. Backups that go anyway do not count as kept. A complete
+   * backup stays until a complete one replaces it.
+   *
+   * @param notices told of backups that stay because a clock may be wrong
    */
-  public List<String> expired(Catalog catalog, List<String> going) {
-    Instant now = catalog.clock().instant();
-    List<Catalog.Summary> newestFirst = new ArrayList<>(catalog.list().backups());
-    Collections.reverse(newestFirst);
-    newestFirst.removeIf(backup -> going.contains(backup.id()));
+  public List<String> expired(Catalog catalog, List<String> going, Consumer<String> notices) {
+    History history = catalog.historyWithout(going);
+    Map<String, Duration> ages = Ages.of(history);
+    Predicate<Summary> complete = completeness(catalog);
+    List<String> expired = new ArrayList<>();
+    List<String> spared = new ArrayList<>();
+    for (Summary backup : history.backups()) {
+      if (history.replacing(backup).limit(last).count() < last) {
+        continue;
+      }
+      if (ages.getOrDefault(backup.id(), Duration.ZERO).compareTo(within) < 0) {
+        if (Duration.between(backup.taken(), history.now()).compareTo(within) >= 0) {
+          spared.add(backup.id());
+        }
+      } else if (history.replacing(backup).anyMatch(complete) || !complete.test(backup)) {
+        expired.add(backup.id());
+      }
+    }
+    history
+        .doubt()
+        .ifPresent(why -> notices.accept(why + "; both stay, unless --backup ID deletes one"));
+    if (!spared.isEmpty()) {
+      notices.accept(
+          "keeping backup "
+              + spared.get(0)
+              + (spared.size() == 1 ? "" : " and " + (spared.size() - 1) + " more")
+              + " for now: a wrong clock could make a backup look this old. Later backups confirm"
+              + " the age; --keep N and --backup ID delete without it");
+    }
+    return expired;
+  }
+
+  /** Reads each description at most once. */
+  private static Predicate<Summary> completeness(Catalog catalog) {
     Map<String, Long> sizes;
     try {
       sizes = catalog.fileSizes();
     } catch (IOException e) {
       throw catalog.failure("read", e);
     }
-    Map<String, Integer> counts = new HashMap<>();
-    Set<String> safe = new HashSet<>();
-    List<String> expired = new ArrayList<>();
-    for (Catalog.Summary backup : newestFirst) {
-      String cluster = backup.foundingId();
-      boolean wanted =
-          counts.merge(cluster, 1, Integer::sum) <= last
-              || Duration.between(backup.taken(), now).compareTo(within) < 0;
-      if (!safe.contains(cluster) && isComplete(catalog.read(backup.id()), sizes)) {
-        safe.add(cluster);
-      } else if (!wanted) {
-        expired.add(0, backup.id());
-      }
-    }
-    return expired;
+    Map<String, Boolean> known = new HashMap<>();
+    return backup -> known.computeIfAbsent(backup.id(), id -> isComplete(catalog.read(id), sizes));
   }
 
   private static boolean isComplete(Backup backup, Map<String, Long> sizes) {

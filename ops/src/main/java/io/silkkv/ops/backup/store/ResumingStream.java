@@ -3,26 +3,34 @@ package io.silkkv.ops.backup.store;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
 
-/** A download of known length that goes on where its connection broke. Not thread-safe. */
+/** A download that goes on where its connection broke or stalled. Not thread-safe. */
 final class ResumingStream extends InputStream {
-  /** Connections in a row that may bring no byte. */
-  private static final int ATTEMPTS = 4;
+  /** The length of a download that only its connection can end. */
+  static final long UNKNOWN_LENGTH = Long.MAX_VALUE;
 
   /** Opens the download again. */
   interface Source {
     InputStream from(long offset) throws IOException;
   }
 
+  private final String name;
   private final long length;
   private final Source source;
-  private InputStream connection;
+  private final Retries retries;
+
+  /** Null after it has failed. */
+  private @Nullable InputStream connection;
+
   private long offset;
 
-  ResumingStream(InputStream connection, long length, Source source) {
+  ResumingStream(String name, InputStream connection, long length, Source source, Retries retries) {
+    this.name = name;
     this.connection = connection;
     this.length = length;
     this.source = source;
+    this.retries = retries;
   }
 
   @Override
@@ -33,28 +41,42 @@ final class ResumingStream extends InputStream {
 
   @Override
   public int read(byte[] target, int from, int count) throws IOException {
-    for (int attempt = 1; offset < length; attempt++) {
-      try {
-        int read = connection.read(target, from, count);
-        if (read < 0) {
-          throw new EOFException(
-              "the connection ended after " + offset + " of " + length + " bytes");
-        }
-        offset += read;
-        return read;
-      } catch (IOException e) {
-        if (attempt == ATTEMPTS) {
-          throw new OutageException(String.valueOf(e.getMessage()), e);
-        }
-        connection.close();
-        connection = source.from(offset);
-      }
+    if (count == 0) {
+      return 0;
     }
-    return count == 0 ? 0 : -1;
+    return offset < length ? retries.call(() -> readOnce(target, from, count)) : -1;
+  }
+
+  private int readOnce(byte[] target, int from, int count) throws IOException {
+    if (connection == null) {
+      connection = source.from(offset);
+    }
+    try {
+      int read = connection.read(target, from, count);
+      if (read < 0 && length != UNKNOWN_LENGTH) {
+        throw new EOFException("the connection ended");
+      }
+      offset += Math.max(0, read);
+      return read;
+    } catch (IOException e) {
+      var outage =
+          new OutageException(
+              "the download of " + name + " stopped after " + offset + " bytes: " + e.getMessage(),
+              e);
+      try {
+        close();
+      } catch (IOException broken) {
+        outage.addSuppressed(broken);
+      }
+      connection = null;
+      throw outage;
+    }
   }
 
   @Override
   public void close() throws IOException {
-    connection.close();
+    if (connection != null) {
+      connection.close();
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
@@ -12,45 +13,52 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
-import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.ResponseInputStream;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Request;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.NoSuchBucketException;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
 import software.amazon.awssdk.services.s3.model.ObjectStorageClass;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
 /**
- * Objects in an S3 bucket. Each is spooled to a local file and sent in one PUT, so the SDK can
- * retry it and a killed upload leaves nothing in the bucket.
+ * Objects in an S3 bucket. Each is spooled to a local file and sent in one PUT, so it can be
+ * repeated and a killed upload leaves nothing in the bucket.
  */
 public final class S3Store implements ObjectStore {
   /** S3's limit for one PUT. */
   private static final long MAX_OBJECT_BYTES = 5L << 30;
 
-  private static final int ATTEMPTS = 6;
+  /**
+   * The SDK's second attempt corrects a signature for a wrong clock. {@link Retries} does the rest.
+   */
+  private static final int SDK_ATTEMPTS = 2;
+
+  /** How long a connection may make no progress. */
+  private static final Duration IDLE_LIMIT = Duration.ofSeconds(30);
 
   /** Objects in these are listed as usual, but cannot be read. */
   private static final Set<ObjectStorageClass> ARCHIVES =
@@ -58,6 +66,9 @@ public final class S3Store implements ObjectStore {
 
   private final S3Location location;
   private final Path scratch;
+  private final Retries retries;
+  private final StallLimit stalls = new StallLimit();
+  private final WatchedHttpClient http;
   private final S3Client client;
 
   /**
@@ -65,16 +76,34 @@ public final class S3Store implements ObjectStore {
    * @param scratch directory for uploads in progress
    * @throws OpsException when credentials or region are missing
    */
-  public S3Store(S3Location location, Map<String, String> environment, Path scratch) {
+  public S3Store(
+      S3Location location,
+      Map<String, String> environment,
+      Path scratch,
+      LongSupplier nanoTime,
+      Retries retries) {
+    this(location, environment, scratch, nanoTime, retries, IDLE_LIMIT);
+  }
+
+  S3Store(
+      S3Location location,
+      Map<String, String> environment,
+      Path scratch,
+      LongSupplier nanoTime,
+      Retries retries,
+      Duration idleLimit) {
     this.location = location;
     this.scratch = scratch;
+    this.retries = retries;
+    this.http = new WatchedHttpClient(idleLimit, nanoTime, stalls);
     S3ClientBuilder builder =
         S3Client.builder()
-            .credentialsProvider(credentials(environment))
+            .credentialsProvider(S3Credentials.of(environment, stalls, idleLimit.multipliedBy(2)))
             .region(region(location))
             .defaultsMode(DefaultsMode.STANDARD)
-            .httpClientBuilder(UrlConnectionHttpClient.builder())
-            .overrideConfiguration(all -> all.retryStrategy(retry -> retry.maxAttempts(ATTEMPTS)))
+            .httpClient(http)
+            .overrideConfiguration(
+                all -> all.retryStrategy(retry -> retry.maxAttempts(SDK_ATTEMPTS)))
             // Not every server knows chunked uploads and trailing checksums. Content-MD5 does their
             // job.
             .serviceConfiguration(s3 -> s3.chunkedEncodingEnabled(false))
@@ -84,29 +113,6 @@ public final class S3Store implements ObjectStore {
       builder.endpointOverride(location.endpoint()).forcePathStyle(true);
     }
     this.client = builder.build();
-  }
-
-  private static AwsCredentialsProvider credentials(Map<String, String> environment) {
-    String id = environment.getOrDefault("AWS_ACCESS_KEY_ID", "").strip();
-    String secret = environment.getOrDefault("AWS_SECRET_ACCESS_KEY", "").strip();
-    String token = environment.getOrDefault("AWS_SESSION_TOKEN", "").strip();
-    if (!id.isEmpty() && !secret.isEmpty()) {
-      return StaticCredentialsProvider.create(
-          token.isEmpty()
-              ? AwsBasicCredentials.create(id, secret)
-              : AwsSessionCredentials.create(id, secret, token));
-    }
-    DefaultCredentialsProvider chain = DefaultCredentialsProvider.builder().build();
-    try {
-      chain.resolveCredentials();
-      return chain;
-    } catch (SdkException e) {
-      chain.close();
-      throw new OpsException(
-          ExitCode.BAD_INPUT,
-          "no credentials for S3; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE",
-          e);
-    }
   }
 
   private static Region region(S3Location location) {
@@ -129,51 +135,50 @@ public final class S3Store implements ObjectStore {
 
   @Override
   public InputStream open(String path) throws IOException {
-    ResponseInputStream<GetObjectResponse> whole = get(path, null);
-    Long length = whole.response().contentLength();
-    return length == null
-        ? whole
-        : new ResumingStream(whole, length, offset -> get(path, "bytes=" + offset + "-"));
+    ResponseInputStream<GetObjectResponse> whole = retries.call(() -> get(path, null));
+    return new ResumingStream(
+        path,
+        whole,
+        Objects.requireNonNullElse(whole.response().contentLength(), ResumingStream.UNKNOWN_LENGTH),
+        offset -> get(path, "bytes=" + offset + "-"),
+        retries);
   }
 
   private ResponseInputStream<GetObjectResponse> get(String path, @Nullable String range)
       throws IOException {
-    try {
-      return client.getObject(get -> get.bucket(location.bucket()).key(key(path)).range(range));
-    } catch (SdkException e) {
-      throw explain(path, e);
-    }
+    return once(
+        path,
+        () -> client.getObject(get -> get.bucket(location.bucket()).key(key(path)).range(range)));
   }
 
   @Override
   public List<Item> list(String folder) throws IOException {
     String prefix = key(folder + "/");
-    try {
-      return client
-          .listObjectsV2Paginator(
-              list -> list.bucket(location.bucket()).prefix(prefix).delimiter("/"))
-          .contents()
-          .stream()
-          .map(
-              each ->
-                  new Item(
-                      each.key().substring(prefix.length()),
-                      each.size(),
-                      each.lastModified(),
-                      ARCHIVES.contains(each.storageClass())))
-          .toList();
-    } catch (SdkException e) {
-      throw explain(folder, e);
+    var request =
+        ListObjectsV2Request.builder().bucket(location.bucket()).prefix(prefix).delimiter("/");
+    List<Item> items = new ArrayList<>();
+    while (true) {
+      ListObjectsV2Response page = send(folder, () -> client.listObjectsV2(request.build()));
+      for (S3Object each : page.contents()) {
+        items.add(
+            new Item(
+                each.key().substring(prefix.length()),
+                each.size(),
+                each.lastModified(),
+                ARCHIVES.contains(each.storageClass())));
+      }
+      String next = Objects.toString(page.nextContinuationToken(), "");
+      if (next.isEmpty()) {
+        return items;
+      }
+      request.continuationToken(next);
     }
   }
 
   @Override
   public void delete(String path) throws IOException {
-    try {
-      client.deleteObject(delete -> delete.bucket(location.bucket()).key(key(path)));
-    } catch (SdkException e) {
-      throw explain(path, e);
-    }
+    send(
+        path, () -> client.deleteObject(delete -> delete.bucket(location.bucket()).key(key(path))));
   }
 
   @Override
@@ -181,6 +186,24 @@ public final class S3Store implements ObjectStore {
 
   private String key(String path) {
     return location.prefix() + path;
+  }
+
+  private <T> T send(String path, Supplier<T> request) throws IOException {
+    return retries.call(() -> once(path, request));
+  }
+
+  private <T> T once(String path, Supplier<T> request) throws IOException {
+    try {
+      return request.get();
+    } catch (SdkException e) {
+      throw explain(path, e);
+    } catch (UncheckedIOException e) {
+      throw new OutageException(server() + ": " + e.getMessage(), e);
+    }
+  }
+
+  private String server() {
+    return Objects.toString(location.endpoint(), "S3");
   }
 
   private IOException explain(String path, SdkException failure) {
@@ -191,12 +214,11 @@ public final class S3Store implements ObjectStore {
       return new FileSystemException(
           path, null, "bucket " + location.bucket() + " does not exist; create it first");
     }
-    String server = Objects.toString(location.endpoint(), "S3");
     if (!(failure instanceof S3Exception answer)) {
-      return new OutageException(server + ": " + failure.rawMessage(), failure);
+      return new OutageException(server() + ": " + failure.rawMessage(), failure);
     }
     String code = Objects.toString(answer.awsErrorDetails().errorCode(), "");
-    String said = (server + " answers " + answer.statusCode() + " " + code).strip();
+    String said = (server() + " answers " + answer.statusCode() + " " + code).strip();
     if (code.equals("InvalidObjectState")) {
       return new FileSystemException(
           path, null, said + "; " + path + " is archived: thaw the objects under files/ first");
@@ -204,6 +226,10 @@ public final class S3Store implements ObjectStore {
     if (code.equals("ExpiredToken")) {
       return new FileSystemException(
           path, null, said + "; exported credentials are not renewed, but those of a profile are");
+    }
+    if (code.equals("RequestTimeout")) {
+      // S3's own verdict on an upload that stalls. It comes with the status of a bad request.
+      return new OutageException(said, failure);
     }
     return switch (answer.statusCode()) {
       case 401, 403 ->
@@ -219,6 +245,8 @@ public final class S3Store implements ObjectStore {
   @Override
   public void close() {
     client.close();
+    http.close();
+    stalls.close();
   }
 
   @Override
@@ -257,14 +285,13 @@ public final class S3Store implements ObjectStore {
             path, null, "a file exceeds S3's limit of 5 GiB; back up to a directory");
       }
       String md5 = Md5Utils.md5AsBase64(fromStart());
-      try {
-        client.putObject(
-            put -> put.bucket(location.bucket()).key(key(path)).contentMD5(md5),
-            RequestBody.fromContentProvider(
-                this::fromStart, file.size(), "application/octet-stream"));
-      } catch (SdkException e) {
-        throw explain(path, e);
-      }
+      RequestBody body =
+          RequestBody.fromContentProvider(this::fromStart, file.size(), "application/octet-stream");
+      send(
+          path,
+          () ->
+              client.putObject(
+                  put -> put.bucket(location.bucket()).key(key(path)).contentMD5(md5), body));
     }
 
     /** Has its own position and leaves the file open: the SDK reads it to sign and to retry. */

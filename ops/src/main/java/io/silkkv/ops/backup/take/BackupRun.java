@@ -82,7 +82,13 @@ public final class BackupRun {
           int level = cut.map().featureLevel();
           var backup =
               new Backup(
-                  writer.id(), made.taken(), clusterId, foundingId, level, shards, made.access());
+                  writer.newId(made.taken()),
+                  made.taken(),
+                  clusterId,
+                  foundingId,
+                  level,
+                  shards,
+                  made.access());
           writer.commit(backup);
           return new Result(backup, copied + copy.copiedBytes(), made.held());
         } catch (Setback e) {

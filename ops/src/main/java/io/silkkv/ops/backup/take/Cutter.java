@@ -95,8 +95,11 @@ final class Cutter {
       if (!cut.make(lease, wait)) {
         throw new Setback(Setback.Kind.SLOW, "the cut took more than " + lease.toMillis() + " ms");
       }
+      Duration held = Duration.ofNanos(nanoTime.getAsLong() - began);
       // After the cut, so that a restore never overrates the age of a lifetime.
-      return new Made(cut, access, clock.instant(), Duration.ofNanos(nanoTime.getAsLong() - began));
+      ClusterClock time = ClusterClock.read(admin, cluster.shards(), clock);
+      time.warning().ifPresent(notes);
+      return new Made(cut, access, time.latest(), held);
     } catch (RuntimeException | InterruptedException e) {
       cut.close();
       throw e;

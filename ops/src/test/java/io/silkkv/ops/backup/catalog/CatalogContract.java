@@ -133,7 +133,13 @@ public abstract class CatalogContract {
   Backup describe(BackupWriter writer, String cluster, List<Backup.File> files) {
     Backup.Shard shard = new Backup.Shard(2, ByteString.EMPTY, ByteString.EMPTY, 7, "n1", files);
     return new Backup(
-        writer.id(), now, "configured", cluster, 3, List.of(shard), ByteString.fromHex("00ff"));
+        writer.newId(now),
+        now,
+        "configured",
+        cluster,
+        3,
+        List.of(shard),
+        ByteString.fromHex("00ff"));
   }
 
   static Backup.File upload(BackupWriter writer, String content) {

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.silkkv.ops.backup.store.DirectoryStore;
 import io.silkkv.ops.backup.store.ObjectStore;
-import io.silkkv.ops.backup.store.OutageException;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -33,11 +33,12 @@ class CatalogTest extends CatalogContract {
   @Test
   void retentionCountsEachClusterByItself() {
     List<String> ids = Stream.of("a", "a", "b", "b", "b").map(name -> take(name).id()).toList();
-    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of()))
+    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of(), notice -> {}))
         .containsExactly(ids.get(2));
-    assertThat(new Retention(1, Duration.ofHours(36)).expired(catalog, List.of()))
+    assertThat(new Retention(1, Duration.ofHours(36)).expired(catalog, List.of(), notice -> {}))
         .containsExactly(ids.get(0), ids.get(2));
-    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of(ids.get(4)))).isEmpty();
+    assertThat(new Retention(2, Duration.ZERO).expired(catalog, List.of(ids.get(4)), notice -> {}))
+        .isEmpty();
   }
 
   @Test
@@ -47,29 +48,8 @@ class CatalogTest extends CatalogContract {
     Backup newest = take("c", "lost");
     store.delete("files/" + newest.files().get(0).sha256());
 
-    assertThat(new Retention(1, Duration.ZERO).expired(catalog, List.of()))
+    assertThat(new Retention(1, Duration.ZERO).expired(catalog, List.of(), notice -> {}))
         .containsExactly(older.id());
-  }
-
-  @Test
-  void aDownloadOutlastsAnOutageUntilItsPatienceEnds() {
-    Backup.File file = take("c", "content").files().get(0);
-    Instant back = now.plusSeconds(2);
-    Catalog failing =
-        through(
-            (method, arguments) -> {
-              if (method.getName().equals("open") && now.isBefore(back)) {
-                now = now.plusSeconds(1);
-                throw new OutageException("the store answers 503", new IOException());
-              }
-              return method.invoke(store, arguments);
-            });
-    Path target = dir.resolve("target");
-
-    assertThatThrownBy(() -> failing.download(file, target, Duration.ofSeconds(1)))
-        .hasMessageContaining("503");
-    failing.download(file, target, Duration.ofSeconds(2));
-    assertThat(target).hasContent("content");
   }
 
   @Test
@@ -93,7 +73,7 @@ class CatalogTest extends CatalogContract {
     Backup old = take("c", "one");
     Backup broken = take("c", "two");
     store.put(Catalog.descriptionPath(broken.id()), new byte[0]);
-    assertThat(catalog.list().unreadable()).containsOnlyKeys(broken.id());
+    assertThat(catalog.history().unreadable()).containsOnlyKeys(broken.id());
     assertThat(catalog.latestOf("c")).contains(old);
     assertThatThrownBy(new Pruning(catalog, List.of(old.id()))::run)
         .hasMessageContaining("--backup " + broken.id());
@@ -109,7 +89,6 @@ class CatalogTest extends CatalogContract {
         intercepted(
             call -> {
               if (call.startsWith("put[backups/")) {
-                now = now.plus(Lease.EXPIRY);
                 age("locks");
                 assertThat(new Pruning(other, List.of()).run()).contains(new Pruning.Garbage(1, 4));
               }
@@ -142,6 +121,19 @@ class CatalogTest extends CatalogContract {
     assertThat(new Pruning(catalog, List.of()).run()).isPresent();
     assertThat(dir.resolve("locks")).isEmptyDirectory();
     assertThat(dir.resolve("drafts")).isEmptyDirectory();
+  }
+
+  @Test
+  void aLockThatIsDatedInTheFutureExpiresLikeAnyOther() throws IOException {
+    String killed = "locks/BACKUP-" + new UUID(1, 2);
+    store.put(killed, new byte[0]);
+    FileTime written = Files.getLastModifiedTime(dir.resolve(killed));
+    Instant tomorrow = written.toInstant().plus(Duration.ofDays(1));
+    Files.setLastModifiedTime(dir.resolve(killed), FileTime.from(tomorrow));
+
+    assertThat(new Pruning(catalog, List.of()).run()).isEmpty();
+    assertThat(Files.getLastModifiedTime(dir.resolve(killed)).toInstant())
+        .isBefore(tomorrow.minus(Duration.ofHours(23)));
   }
 
   @Test

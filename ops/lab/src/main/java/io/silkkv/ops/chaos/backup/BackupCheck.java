@@ -148,7 +148,7 @@ public final class BackupCheck implements SideCheck {
     Taken taken = new Taken(result.backup(), began, acknowledged, audit);
     Map<String, String> content = new HashMap<>();
     try {
-      new BackupReader(catalog, taken.backup(), directory, Duration.ZERO)
+      new BackupReader(catalog, taken.backup(), directory)
           .read(
               ByteString.EMPTY,
               ByteString.EMPTY,

@@ -19,6 +19,12 @@ public interface Delays {
   /** Each connection from one place to another carries only so much. */
   void thin(String from, String to, long bytesPerSecond);
 
+  /**
+   * Larger packets from one place to another are lost, as with a wrong MTU. As in TCP, each holds
+   * up its connection, and the other connections go on.
+   */
+  void passOnly(String from, String to, int mostBytes);
+
   /** Ends all connections between clients and a node, in the middle of whatever they carry. */
   void resetClients(String node);
 }

@@ -98,6 +98,9 @@ final class Pipe {
     }
     while (!waiting.isEmpty() && waiting.getFirst().due() - now <= 0) {
       ByteBuffer bytes = waiting.getFirst().bytes();
+      if (link.holds(bytes.limit())) {
+        return false;
+      }
       waitingBytes -= to.write(bytes);
       full = bytes.hasRemaining();
       if (full) {
@@ -114,7 +117,7 @@ final class Pipe {
 
   /** Nanoseconds until something is due; -1 when nothing waits, or time alone will not move it. */
   long untilDue(LinkState link, long now) {
-    return waiting.isEmpty() || link.cut() || full
+    return waiting.isEmpty() || link.holds(waiting.getFirst().bytes().limit()) || full
         ? -1
         : Math.max(0, waiting.getFirst().due() - now);
   }

@@ -174,12 +174,17 @@ public final class TcpProxy implements Network, Delays, AutoCloseable {
 
   @Override
   public void slow(String from, String to, Duration delay, Duration jitter, double loss) {
-    set(from, to, new LinkState(false, delay.toNanos(), jitter.toNanos(), loss, 0));
+    set(from, to, new LinkState(false, delay.toNanos(), jitter.toNanos(), loss, 0, Pipe.CHUNK));
   }
 
   @Override
   public void thin(String from, String to, long bytesPerSecond) {
-    set(from, to, new LinkState(false, 0, 0, 0, bytesPerSecond));
+    set(from, to, new LinkState(false, 0, 0, 0, bytesPerSecond, Pipe.CHUNK));
+  }
+
+  @Override
+  public void passOnly(String from, String to, int mostBytes) {
+    set(from, to, new LinkState(false, 0, 0, 0, 0, mostBytes));
   }
 
   private void set(String from, String to, LinkState state) {

@@ -74,6 +74,23 @@ class TcpProxyTest {
   }
 
   @Test
+  void aLargePacketHoldsUpItsConnectionUntilTheLinkIsHealed() throws IOException {
+    proxy.passOnly("b", "a", 5);
+    send(near, "small");
+    assertThat(receive(far, 5)).isEqualTo("small");
+
+    send(near, "too large");
+    hearsNothing(far);
+    send(near, "!");
+    hearsNothing(far);
+    send(far, "the way back");
+    assertThat(receive(near, 12)).isEqualTo("the way back");
+
+    proxy.heal();
+    assertThat(receive(far, 10)).isEqualTo("too large!");
+  }
+
+  @Test
   void bytesPassBothWaysAndSoDoesTheEnd() throws IOException {
     send(near, "question");
     assertThat(receive(far, 8)).isEqualTo("question");

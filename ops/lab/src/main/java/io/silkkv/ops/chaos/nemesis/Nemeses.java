@@ -75,6 +75,11 @@ public final class Nemeses {
     add("delay", "what nodes send is late", NetworkFaults::delay, Nemeses::hasDelays);
     add("loss", "packets between nodes are lost", NetworkFaults::loss, Nemeses::hasDelays);
     add("thin-links", "links between nodes are full", NetworkFaults::thin, Nemeses::hasDelays);
+    add(
+        "small-packets",
+        "only small packets pass from a leader, to and from it, or between all nodes",
+        NetworkFaults::smallPackets,
+        Nemeses::hasDelays);
     add("resets", "connections of clients break", NetworkFaults::resets, Nemeses::hasDelays);
     add(
         "late-answers",

@@ -16,6 +16,8 @@ final class NetworkFaults {
   /** By then most workers wait for an answer that is held. */
   private static final Duration UNTIL_ALL_WAIT = Duration.ofMillis(150);
 
+  private static final int SMALL_PACKET_BYTES = 1_400;
+
   private NetworkFaults() {}
 
   private static Network network(Scene scene) {
@@ -186,6 +188,26 @@ final class NetworkFaults {
           for (String node : scene.nodes()) {
             for (String other : without(scene.nodes(), List.of(node))) {
               delays(scene).thin(node, other, rate);
+            }
+          }
+        });
+  }
+
+  /** Heartbeats pass, and most entries do not. */
+  static void smallPackets(Scene scene) throws IOException, InterruptedException {
+    boolean all = scene.random().nextInt(4) == 0;
+    boolean bothWays = scene.random().nextBoolean();
+    List<String> victims = all ? scene.nodes() : List.of(scene.leader());
+    hold(
+        scene,
+        () -> {
+          scene.note("only small packets pass " + (bothWays ? "to and from " : "from ") + victims);
+          for (String victim : victims) {
+            for (String other : without(scene.nodes(), List.of(victim))) {
+              delays(scene).passOnly(victim, other, SMALL_PACKET_BYTES);
+              if (bothWays) {
+                delays(scene).passOnly(other, victim, SMALL_PACKET_BYTES);
+              }
             }
           }
         });

@@ -341,6 +341,11 @@ public final class GroupReplica implements Group {
     return batcher.lanes();
   }
 
+  @Override
+  public Duration stalled() {
+    return raft.stalled();
+  }
+
   /** What the replica knows of itself. Sequence and sessions belong to shards, and are 0. */
   @Override
   public ReplicaState state() {

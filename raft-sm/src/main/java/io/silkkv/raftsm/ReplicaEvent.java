@@ -53,7 +53,10 @@ public record ReplicaEvent(Kind kind, long shardId, Map<String, String> details)
     VOTE_BANNED,
     /** The shards that a group carries changed: {@code change}. */
     ROSTER_CHANGED,
-    /** This leader stepped down because its disk stalled: {@code stalled_millis}, {@code to}. */
+    /**
+     * This leader stepped down because it could not commit: {@code stalled_millis}, {@code to},
+     * {@code cause} (disk or replication).
+     */
     ABDICATED
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.silkkv.raftsm.ratis.RaftHost;
 import java.io.File;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -91,7 +92,12 @@ class RaftHostFaultTest {
   }
 
   @Test
-  void failedAppenderGoesOnWithoutASnapshotAndAClosedGroupIsFatal() throws Exception {
+  void failedAppendersGoOnWithoutASnapshotAndAClosedGroupIsFatal() throws Exception {
+    List<Throwable> causes =
+        List.of(
+            new IllegalStateException("injected"),
+            new InterruptedIOException("injected"),
+            new OutOfMemoryError("injected"));
     AtomicInteger failures = new AtomicInteger();
     try (HostCluster cluster = new HostCluster(directory, HostCluster.fast()).startAll()) {
       String leader = cluster.awaitLeader();
@@ -105,13 +111,15 @@ class RaftHostFaultTest {
             if (args[0] instanceof AppendEntriesRequestProto append
                 && append.getEntriesCount() > 0
                 && append.getServerRequest().getReplyId().toStringUtf8().equals(victim)
-                && failures.getAndIncrement() == 0) {
-              throw new IllegalStateException("injected");
+                && failures.get() < causes.size()) {
+              raise(causes.get(failures.getAndIncrement()));
             }
             return false;
           });
       assertThat(cluster.write(leader, "b").isSuccess()).isTrue();
-      Awaitility.await().atMost(Duration.ofSeconds(10)).until(() -> failures.get() > 0);
+      Awaitility.await()
+          .atMost(Duration.ofSeconds(10))
+          .until(() -> failures.get() == causes.size());
       awaitApplied(cluster, victim, 2);
       assertThat(cluster.machine(victim).snapshotRequests()).isZero();
       // The read gate listens to the new appender: with the other follower gone it must.
@@ -135,6 +143,11 @@ class RaftHostFaultTest {
       CodeInjectionForTesting.put(
           GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (localId, remoteId, args) -> false);
     }
+  }
+
+  @SuppressWarnings("unchecked") // The hook declares no checked exception.
+  private static <T extends Throwable> void raise(Throwable cause) throws T {
+    throw (T) cause;
   }
 
   @Test

@@ -56,7 +56,8 @@ final class Faults {
     STOP,
     FULL_DISK_IN_A_WRITE,
     IO_ERROR,
-    DEAD_VOLUME
+    DEAD_VOLUME,
+    ONLY_SMALL_MESSAGES
   }
 
   Faults(SimulatedCluster cluster, List<Key> keys, List<Kind> allowed) {
@@ -89,6 +90,7 @@ final class Faults {
               .ifPresent(host -> host.pause(time));
       case PARTITION -> isolate(victim, true, time);
       case ONE_WAY_PARTITION -> isolate(victim, false, time);
+      case ONLY_SMALL_MESSAGES -> loseLargeMessages(victim, time);
       case FULL_DISK -> {
         victim.fill(anyVolume(), world.any(FREE_BYTES));
         world.after(time, victim::makeRoom);
@@ -140,6 +142,23 @@ final class Faults {
         }
         if (bothWays || !deaf) {
           world.cut(victim.name, other.name);
+        }
+      }
+    }
+    world.after(time, world::mendLinks);
+  }
+
+  /** From the victim, to and from it, or between all nodes. Heartbeats and votes pass. */
+  private void loseLargeMessages(SimulatedNode victim, Duration time) {
+    int mostBytes = world.any(List.of(64, 300, 1_400));
+    boolean bothWays = world.random().nextBoolean();
+    for (SimulatedNode from : world.random().nextInt(4) == 0 ? cluster.nodes : List.of(victim)) {
+      for (SimulatedNode to : cluster.nodes) {
+        if (!to.equals(from)) {
+          world.passOnly(mostBytes, from.name, to.name);
+          if (bothWays) {
+            world.passOnly(mostBytes, to.name, from.name);
+          }
         }
       }
     }

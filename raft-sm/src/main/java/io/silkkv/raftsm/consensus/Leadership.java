@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.consensus;
 
 import java.util.Collection;
+import java.util.function.Predicate;
 
 /**
  * What a {@link ReadGate} asks about its Raft group: the border to the Raft library. Thread-safe.
@@ -23,4 +24,14 @@ public interface Leadership {
 
   /** Voting members of the configuration that is being replaced; empty when none is. */
   Collection<String> previousPeers();
+
+  /** Whether these voters are a majority; during a change, of both configurations. */
+  default boolean isMajority(Predicate<String> voters) {
+    Collection<String> previous = previousPeers();
+    return isMajority(voters, peers()) && (previous.isEmpty() || isMajority(voters, previous));
+  }
+
+  private static boolean isMajority(Predicate<String> some, Collection<String> all) {
+    return all.stream().filter(some).count() > all.size() / 2;
+  }
 }

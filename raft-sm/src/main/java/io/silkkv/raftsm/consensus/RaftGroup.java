@@ -4,6 +4,7 @@ import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.ProposalSink;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +36,9 @@ public interface RaftGroup extends ProposalSink {
   String peerId();
 
   long committedIndex();
+
+  /** See {@link StallWatch#stalled}. */
+  Duration stalled();
 
   /** The first entry that is kept; -1 while there is none. */
   long firstIndex();

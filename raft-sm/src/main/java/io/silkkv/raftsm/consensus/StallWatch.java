@@ -1,33 +1,53 @@
 package io.silkkv.raftsm.consensus;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Makes a leader abdicate when its disk stalls. A leader commits only what it has synced itself,
- * and its heartbeats need no disk, so nobody else would replace it.
+ * Makes a leader abdicate when it cannot commit and another voter could. Its heartbeats are small
+ * and need no disk, so nobody else would replace it. There are two kinds of evidence:
  *
- * <p>The log is <i>stalled</i> if it syncs nothing for 0.7 election timeouts, while a majority
- * without the leader has synced more. Busy disks pause now and then, so the limit grows to three
- * times the pause that all followers, or briefly this log, have lately shown.
+ * <ul>
+ *   <li>Its log syncs nothing for 0.7 election timeouts, while a majority without it has synced
+ *       more.
+ *   <li>For any other reason an entry gets no closer to its commit for that long, and a follower
+ *       shows in a trial that it would do better ({@link Succession}).
+ * </ul>
  *
- * <p>Time is counted in ticks, so a pause of the process is not blamed on its disk. One per group.
- * Any thread may call {@link #hasAbdicated}; the rest is confined to the thread that ticks.
+ * <p>Busy disks and lossy links pause now and then, so each limit grows to three times the pauses
+ * that have lately ended by themselves.
+ *
+ * <p>Time is counted in ticks, so a pause of the process is no stall. One per group. {@link #tick}
+ * is confined to one thread; any thread may call the rest.
  */
 public final class StallWatch {
   /** The time between two calls of {@link #tick}. */
   public static final Duration TICK = Duration.ofMillis(100);
 
+  static final int PAUSE_FACTOR = 3;
+
   /** A shorter election timeout says nothing about disks. */
   private static final long LEAST_TICKS = 7;
 
-  private static final int PAUSE_FACTOR = 3;
-
   /** A pause is remembered for one to two such periods. */
   private static final int MEMORY_TICKS = 300;
+
+  /** Why a leader abdicates. */
+  public enum Cause {
+    DISK,
+    REPLICATION
+  }
 
   /** This node's log, and its replication. No method waits for the disk. */
   public interface Log {
@@ -37,47 +57,28 @@ public final class StallWatch {
     /** The last entry that this leader has sent to any follower. */
     long sentIndex();
 
+    long committedIndex();
+
     /** The last entry that a follower has synced for this leader; -1 for any other peer. */
     long matchIndex(String peerId);
 
     /** Whether a follower answers heartbeats. An outage says nothing about its disk. */
     boolean answers(String peerId);
 
+    /** Whether a request of a leader has arrived within the last election timeout. */
+    boolean hearsLeader();
+
+    /**
+     * Lets a follower try what this leader fails at: to bring as many bytes as wait here to a
+     * majority without this leader. Those voters must be able to take entries at once, and to elect
+     * the follower.
+     *
+     * @return the time that it needed; empty if it failed, or was not done within the limit
+     */
+    CompletableFuture<Optional<Duration>> trial(String follower, Duration limit);
+
     /** Begins to step down, and has a follower stand at once. The term's lease has ended. */
-    void abdicate(long term, String successor, Duration stalled);
-  }
-
-  /** The pauses of one replica: ticks in a row in which it was behind and synced nothing. */
-  private static final class Pauses {
-    private final long longestRemembered;
-    private long index;
-    private boolean wasBehind;
-    private long current;
-    private long longest;
-    private long longestBefore;
-
-    Pauses(long longestRemembered) {
-      this.longestRemembered = longestRemembered;
-    }
-
-    void observe(long synced, boolean behind) {
-      if (synced != index && current <= longestRemembered) {
-        longest = Math.max(longest, current);
-      }
-      current = synced == index && behind && wasBehind ? current + 1 : 0;
-      index = synced;
-      wasBehind = behind;
-    }
-
-    /** The longest that has lately ended. */
-    long recent() {
-      return Math.max(longest, longestBefore);
-    }
-
-    void age() {
-      longestBefore = longest;
-      longest = 0;
-    }
+    void abdicate(long term, String successor, Cause cause, Duration stalled);
   }
 
   private final long group;
@@ -85,10 +86,26 @@ public final class StallWatch {
   private final Log log;
   private final ReadGate gate;
   private final long limitTicks;
+
+  /** Longer than the others need to replace a leader. */
+  private final long failoverTicks;
+
+  // Confined to the thread that ticks.
   private final Pauses own;
+  private final Pauses replication;
+  private final Pauses commits = new Pauses(0);
   private final Map<String, Pauses> followers = new HashMap<>();
+  private @Nullable Succession succession;
+  private long abdicatedTerm = -1;
   private long ticks;
-  private volatile boolean abdicated;
+
+  // Written by the thread that ticks.
+  private volatile boolean diskStalled;
+  private volatile long ticksWithoutCommit;
+  private volatile long ticksUntilTrusted;
+
+  /** How many more ticks without a leader this replica leaves to the others. */
+  private final AtomicLong ticksUntilStanding = new AtomicLong();
 
   /**
    * @param electionTimeout the shortest
@@ -99,55 +116,138 @@ public final class StallWatch {
     this.log = log;
     this.gate = gate;
     this.limitTicks = Math.max(LEAST_TICKS, electionTimeout.dividedBy(TICK) * 7 / 10);
+    this.failoverTicks = 3 * Math.max(10, electionTimeout.dividedBy(TICK));
     // A longer pause was a real stall, and must not delay the answer to the next one.
     this.own = new Pauses(4 * limitTicks);
+    this.replication = new Pauses(4 * limitTicks);
   }
 
-  /** From an abdication until the next sync. Meanwhile this replica must not stand for election. */
+  /** From an abdication because of the disk until the next sync. */
+  public boolean isDiskStalled() {
+    return diskStalled;
+  }
+
+  /**
+   * Whether this replica must not stand for election. After a failed replication it has the longest
+   * log and would often win. So it stands only when it is {@linkplain #invited invited}, or when
+   * the others have had their time and elected nobody.
+   */
   public boolean hasAbdicated() {
-    return abdicated;
+    return diskStalled || ticksUntilStanding.get() > 0;
+  }
+
+  /** A leader has told this replica to take over. */
+  public void invited() {
+    ticksUntilStanding.set(0);
+  }
+
+  /**
+   * False for a while after an abdication, or a fault that trials miss would move the lead in a
+   * circle.
+   */
+  public boolean maySucceed() {
+    return !diskStalled && ticksUntilTrusted == 0;
+  }
+
+  /**
+   * For how long this leader has had entries and committed none, whatever the cause; zero until
+   * that is longer than a failover.
+   */
+  public Duration stalled() {
+    long waited = ticksWithoutCommit;
+    return waited < failoverTicks ? Duration.ZERO : TICK.multipliedBy(waited);
   }
 
   /** Call it from a thread that never waits for the disk. */
   public void tick() {
     if (++ticks % MEMORY_TICKS == 0) {
       own.age();
+      replication.age();
       followers.values().forEach(Pauses::age);
     }
     long term = view.term();
     long synced = log.syncedIndex();
-    if (abdicated) {
-      abdicated = synced == own.index;
+    long committed = log.committedIndex();
+    boolean leads = view.leader();
+    boolean waiting = leads && Math.max(synced, log.sentIndex()) > committed;
+    commits.observe(committed, waiting);
+    ticksWithoutCommit = commits.current();
+    ticksUntilTrusted = Math.max(0, ticksUntilTrusted - 1);
+    ticksUntilStanding.updateAndGet(
+        left -> left == 0 ? 0 : log.hearsLeader() ? failoverTicks : left - 1);
+    if (diskStalled) {
+      diskStalled = synced == own.index();
       own.observe(synced, true);
-    } else if (view.leader()) {
-      judge(term, synced);
+    } else if (leads) {
+      judgeDisk(term, synced);
     } else {
       own.observe(synced, false);
-      followers.values().forEach(each -> each.observe(each.index, false));
+      followers.values().forEach(Pauses::interrupt);
+    }
+    if (leads && term != abdicatedTerm) {
+      boolean onlyOwnSyncIsMissing = synced <= committed && isReplicated(committed + 1);
+      replication.observe(progress(committed), waiting && !onlyOwnSyncIsMissing);
+    } else {
+      replication.interrupt();
+    }
+    judgeReplication(term);
+  }
+
+  private void judgeDisk(long term, long synced) {
+    own.observe(synced, view.isMajority(voter -> log.matchIndex(voter) > synced));
+    long usualPause = Math.max(own.recent(), observeFollowers(view.peers()));
+    if (isStall(own.current(), usualPause)) {
+      diskStalled = true;
+      String successor = bestFirst(followers.keySet()).get(0);
+      abdicate(term, successor, Cause.DISK, own.current());
     }
   }
 
-  private void judge(long term, long synced) {
-    Collection<String> voters = view.peers();
-    Collection<String> previous = view.previousPeers();
-    own.observe(
-        synced,
-        majorityIsAhead(voters, synced)
-            && (previous.isEmpty() || majorityIsAhead(previous, synced)));
-    long usualPause = Math.max(own.recent(), observeFollowers(voters));
-    if (own.current >= limitTicks && own.current / PAUSE_FACTOR >= usualPause) {
-      abdicated = true;
-      gate.endLease(term);
-      log.abdicate(term, successor(), TICK.multipliedBy(own.current));
+  private void judgeReplication(long term) {
+    if (!isStall(replication.current(), replication.recent())) {
+      succession = null;
+      return;
+    }
+    Predicate<String> available = voter -> !voter.equals(view.self()) && log.answers(voter);
+    // This leader's log is longer than theirs, so it could not vote for any of them.
+    if (!view.isMajority(available)) {
+      return;
+    }
+    if (succession == null) {
+      succession = new Succession(log);
+    }
+    List<String> candidates = bestFirst(view.peers().stream().filter(available).toList());
+    String successor = succession.successor(replication.current(), candidates);
+    if (successor != null) {
+      ticksUntilStanding.set(failoverTicks);
+      ticksUntilTrusted = MEMORY_TICKS;
+      abdicate(term, successor, Cause.REPLICATION, replication.current());
     }
   }
 
-  private boolean majorityIsAhead(Collection<String> voters, long synced) {
-    int ahead = 0;
-    for (String voter : voters) {
-      ahead += log.matchIndex(voter) > synced ? 1 : 0;
+  private boolean isStall(long pause, long usualPause) {
+    return pause >= limitTicks && pause / PAUSE_FACTOR >= usualPause;
+  }
+
+  private void abdicate(long term, String successor, Cause cause, long stalledTicks) {
+    abdicatedTerm = term;
+    gate.endLease(term);
+    log.abdicate(term, successor, cause, TICK.multipliedBy(stalledTicks));
+  }
+
+  /** Changes with each commit, and whenever a follower gets closer to the next entry to commit. */
+  private long progress(long committed) {
+    long sum = committed;
+    for (Collection<String> voters : List.of(view.peers(), view.previousPeers())) {
+      for (String voter : voters) {
+        sum += Math.min(log.matchIndex(voter), committed + 1);
+      }
     }
-    return ahead > voters.size() / 2;
+    return sum;
+  }
+
+  private boolean isReplicated(long index) {
+    return view.isMajority(voter -> voter.equals(view.self()) || log.matchIndex(voter) >= index);
   }
 
   /** Returns the longest pause that every follower ahead of this log has lately shown, or is in. */
@@ -161,23 +261,22 @@ public final class StallWatch {
         Pauses pauses = followers.computeIfAbsent(voter, id -> new Pauses(Long.MAX_VALUE));
         pauses.observe(match, match < sent && log.answers(voter));
         common =
-            match > own.index
-                ? Math.min(common, Math.max(pauses.recent(), pauses.current))
+            match > own.index()
+                ? Math.min(common, Math.max(pauses.recent(), pauses.current()))
                 : common;
       }
     }
     return common;
   }
 
-  /** A follower with the longest log. By group, so that no node gets all the leaderships. */
-  private String successor() {
-    long most = followers.values().stream().mapToLong(each -> each.index).max().orElseThrow();
-    List<String> best =
-        followers.entrySet().stream()
-            .filter(each -> each.getValue().index == most)
-            .map(Map.Entry::getKey)
-            .sorted()
-            .toList();
-    return best.get(Math.floorMod(group, best.size()));
+  /** The longest logs first. Among equals by group, so that no node gets all the leaderships. */
+  private List<String> bestFirst(Collection<String> peers) {
+    Map<String, Long> matches = new HashMap<>();
+    peers.forEach(peer -> matches.put(peer, log.matchIndex(peer)));
+    List<String> ranked = new ArrayList<>(peers);
+    Collections.sort(ranked);
+    Collections.rotate(ranked, -Math.floorMod(group, ranked.size()));
+    ranked.sort(Comparator.comparing((String peer) -> matches.getOrDefault(peer, -1L)).reversed());
+    return ranked;
   }
 }

@@ -35,6 +35,8 @@ final class ElectionWarmUp {
           "io.silkkv.raftsm.propose.Proposal",
           "io.silkkv.raftsm.ratis.transport.AckReportingLeaderState",
           "io.silkkv.raftsm.consensus.FollowerAcks",
+          "io.silkkv.raftsm.ratis.transport.EntryStream",
+          "io.silkkv.raftsm.ratis.transport.RenewedAppender",
           "io.silkkv.raftsm.ratis.transport.SilkLogAppender",
           "org.apache.ratis.grpc.metrics.GrpcServerMetrics",
           "org.apache.ratis.grpc.server.GrpcLogAppender",

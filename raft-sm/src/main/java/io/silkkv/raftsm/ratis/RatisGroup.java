@@ -7,6 +7,7 @@ import io.silkkv.raftsm.group.GroupMember;
 import io.silkkv.raftsm.host.HostedGroup;
 import io.silkkv.raftsm.propose.Proposal;
 import io.silkkv.raftsm.ratis.transport.RaftTransport;
+import java.time.Duration;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -73,6 +74,11 @@ record RatisGroup(
   @Override
   public long committedIndex() {
     return division.getRaftLog().getLastCommittedIndex();
+  }
+
+  @Override
+  public Duration stalled() {
+    return transport.stalled(division.getMemberId().getGroupId());
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.silkkv.raftsm.ReleasedShard;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.WriteLanes;
 import io.silkkv.raftsm.command.RosterChange;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,14 @@ public interface Group {
 
   /** Figures of this moment; indexes are those of the group's log. */
   ReplicaState state();
+
+  /**
+   * At the leader: for how long entries have waited while nothing was committed. Zero until that is
+   * three election timeouts.
+   */
+  default Duration stalled() {
+    return Duration.ZERO;
+  }
 
   /** How commands wait for the log here. */
   WriteLanes lanes();

@@ -9,6 +9,8 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** Node a leads, and sends an entry in each tick. */
@@ -22,7 +24,15 @@ class StallWatchTest {
   private List<String> voters = List.of("a", "b", "c");
   private List<String> previous = List.of();
   private long sent;
+  private long committed;
   private String down = "";
+  private boolean leads = true;
+  private boolean hearsLeader;
+
+  /** What each follower needs for a trial. The others fail. */
+  private final Map<String, Duration> trialTimes = new HashMap<>();
+
+  private final List<String> trials = new ArrayList<>();
 
   private final class Group implements Leadership, StallWatch.Log {
     @Override
@@ -32,7 +42,7 @@ class StallWatchTest {
 
     @Override
     public boolean leader() {
-      return true;
+      return leads;
     }
 
     @Override
@@ -76,7 +86,23 @@ class StallWatchTest {
     }
 
     @Override
-    public void abdicate(long term, String successor, Duration stalled) {
+    public long committedIndex() {
+      return committed;
+    }
+
+    @Override
+    public boolean hearsLeader() {
+      return hearsLeader;
+    }
+
+    @Override
+    public CompletableFuture<Optional<Duration>> trial(String follower, Duration limit) {
+      trials.add(follower);
+      return CompletableFuture.completedFuture(Optional.ofNullable(trialTimes.get(follower)));
+    }
+
+    @Override
+    public void abdicate(long term, String successor, StallWatch.Cause cause, Duration stalled) {
       assertThat(gate.leaseHeld()).isFalse();
       abdications.add(successor + " after " + stalled.toMillis());
     }
@@ -87,6 +113,10 @@ class StallWatchTest {
     for (int tick = 0; tick < ticks; tick++) {
       sent++;
       syncing.chars().forEach(node -> synced.put(Character.toString(node), sent));
+      while (committed < group.syncedIndex()
+          && group.isMajority(voter -> synced.getOrDefault(voter, 0L) > committed)) {
+        committed++;
+      }
       watch.tick();
     }
   }
@@ -192,5 +222,137 @@ class StallWatchTest {
     watch = new StallWatch(3, group, group, gate, Duration.ofSeconds(10));
     run(100, "bc");
     assertThat(abdications).containsExactly("c after 7000");
+  }
+
+  private void followersPassTrialsIn(int millis) {
+    voters.forEach(voter -> trialTimes.put(voter, Duration.ofMillis(millis)));
+  }
+
+  @Test
+  void aLeaderWhoseEntriesReachNobodyYieldsOnceToAFollowerThatPassesATrial() {
+    followersPassTrialsIn(10);
+    run(5, "abc");
+
+    run(300, "a");
+
+    assertThat(abdications).containsExactly("b after 900");
+    assertThat(watch.isDiskStalled()).as("it must take its successor's entries").isFalse();
+  }
+
+  @Test
+  void followersAreTriedInTurn() {
+    trialTimes.put("c", Duration.ZERO);
+    run(30, "a");
+    assertThat(trials).containsExactly("b", "c");
+    assertThat(abdications).singleElement().asString().startsWith("c");
+  }
+
+  @Test
+  void ifNobodyDoesBetterTheLeaderStaysAsksRarelyAndReportsTheStall() {
+    run(29, "a");
+    assertThat(watch.stalled()).isZero();
+
+    run(572, "a");
+    assertThat(abdications).isEmpty();
+    assertThat(trials).hasSizeBetween(10, 25);
+    assertThat(watch.stalled()).isEqualTo(Duration.ofMinutes(1));
+
+    run(1, "ab");
+    assertThat(watch.stalled()).isZero();
+  }
+
+  @Test
+  void anIdleLeaderIsNotStalled() {
+    run(1, "abc");
+    for (int tick = 0; tick < 100; tick++) {
+      watch.tick();
+    }
+    assertThat(trials).isEmpty();
+    assertThat(watch.stalled()).isZero();
+  }
+
+  @Test
+  void aFollowerMustBeThreeTimesAsQuick() {
+    followersPassTrialsIn(4_000);
+    run(1, "abc");
+    run(110, "a");
+    run(1, "abc");
+    assertThat(abdications).isEmpty();
+
+    run(130, "a");
+    assertThat(abdications).hasSize(1);
+  }
+
+  @Test
+  void aFollowerThatCatchesUpIsProgress() {
+    followersPassTrialsIn(10);
+    run(100, "ab");
+    for (long index = 1; index < 100; index++) {
+      synced.put("c", index);
+      run(1, "a");
+    }
+    assertThat(trials).isEmpty();
+  }
+
+  @Test
+  void oneFollowerOfFourThatGetsEverythingIsNoProgress() {
+    voters = List.of("a", "b", "c", "d", "e");
+    followersPassTrialsIn(10);
+    run(30, "ae");
+    assertThat(abdications).singleElement().asString().startsWith("e");
+  }
+
+  @Test
+  void noTrialBeginsIfTheOthersCouldElectNobody() {
+    followersPassTrialsIn(10);
+    down = "c";
+    run(100, "a");
+    down = "";
+    voters = List.of("a", "b");
+    run(100, "a");
+    assertThat(trials).isEmpty();
+  }
+
+  @Test
+  void aLeaderThatWaitsOnlyForItsOwnSyncAsksForNoTrial() {
+    followersPassTrialsIn(10);
+    run(100, "b");
+    assertThat(trials).isEmpty();
+  }
+
+  @Test
+  void linksThatPauseNowAndThenRaiseTheLimit() {
+    followersPassTrialsIn(10);
+    for (int ticks : List.of(5, 10, 20, 5, 20)) {
+      run(1, "abc");
+      run(ticks, "a");
+    }
+    assertThat(abdications).isEmpty();
+  }
+
+  @Test
+  void afterwardsItStandsOnlyIfTheOthersElectNobody() {
+    followersPassTrialsIn(10);
+    run(10, "a");
+    assertThat(watch.maySucceed()).isFalse();
+    leads = false;
+    hearsLeader = true;
+    run(1_000, "a");
+    assertThat(watch.maySucceed()).isTrue();
+
+    hearsLeader = false;
+    run(29, "");
+    assertThat(watch.hasAbdicated()).isTrue();
+    run(1, "");
+    assertThat(watch.hasAbdicated()).isFalse();
+  }
+
+  @Test
+  void afterwardsItStandsIfALeaderInvitesIt() {
+    followersPassTrialsIn(10);
+    run(10, "a");
+    assertThat(watch.hasAbdicated()).isTrue();
+    watch.invited();
+    assertThat(watch.hasAbdicated()).isFalse();
   }
 }

@@ -4,6 +4,7 @@ import io.silkkv.raftsm.GroupMembers;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.RaftSettings;
+import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.ReplicaState.Role;
 import io.silkkv.raftsm.command.EntryCodec;
@@ -46,12 +47,19 @@ import org.jspecify.annotations.Nullable;
 final class ModelGroup
     implements RaftGroup, GroupMember, Leadership, LeaderWatch.Follower, StallWatch.Log {
   private static final int UNEXPECTED_LOOKS = 30;
+  private static final int PROBE_BYTES = 64 << 10;
 
   /** The streams of a leader that lives end too, now and then. */
   private static final int TICKS_PER_RESET = 20;
 
   /** Entries for a follower, or a heartbeat. */
-  record Append(Position previous, List<ModelLog.Entry> entries, long committed, boolean voter) {}
+  record Append(Position previous, List<ModelLog.Entry> entries, long committed, boolean voter) {
+    long bytes() {
+      return entries.stream()
+          .mapToLong(entry -> entry.data() == null ? 1 : entry.data().length)
+          .sum();
+    }
+  }
 
   /** The leader's log begins at an index. */
   record Offer(long firstIndex, List<Voters> configurations) {}
@@ -199,15 +207,15 @@ final class ModelGroup
     return durable <= applied ? durable : log.baseIndex();
   }
 
-  // ---- a stalled disk
+  // ---- stalls
 
   /** A leader that abdicates learns of its successor only once it has stepped down. */
   boolean listens() {
-    return role != Role.STOPPED && (lead == null || !stalls.hasAbdicated());
+    return role != Role.STOPPED && (lead == null || !stalls.isDiskStalled());
   }
 
   private boolean canSync() {
-    return !node.host.logsStall() && !stalls.hasAbdicated();
+    return !node.host.logsStall() && !stalls.isDiskStalled();
   }
 
   @Override
@@ -234,8 +242,59 @@ final class ModelGroup
   }
 
   @Override
-  public void abdicate(long term, String successor, Duration stalled) {
-    world.note(peerId() + " abdicates in group " + number);
+  public boolean hearsLeader() {
+    LeaderWatch.Heard heard = watch.last();
+    return heard != null && now() - heard.at() < settings().electionTimeoutMin().toNanos();
+  }
+
+  boolean reaches(ModelGroup peer, long bytes) {
+    return world.passes(bytes, node.host.name(), peer.node.host.name());
+  }
+
+  @Override
+  public CompletableFuture<Optional<Duration>> trial(String follower, Duration limit) {
+    CompletableFuture<Optional<Duration>> took = new CompletableFuture<>();
+    long began = world.now();
+    Runnable passed = () -> took.complete(Optional.of(world.since(began)));
+    send(follower, log.voters().all().get(follower), peer -> peer.takeTrial(this, passed));
+    world.after(limit, () -> took.complete(Optional.empty()));
+    return took;
+  }
+
+  private void takeTrial(ModelGroup asker, Runnable passed) {
+    if (!stalls.maySucceed() || !supports(logEnd())) {
+      return;
+    }
+    Position last = logEnd();
+    Set<String> reached = new HashSet<>(Set.of(peerId()));
+    Consumer<String> count =
+        voter -> {
+          if (reached.add(voter) && isMajority(reached::contains)) {
+            reply(asker, passed);
+          }
+        };
+    Consumer<ModelGroup> probe =
+        voter -> {
+          if (!voter.equals(asker) && reaches(voter, PROBE_BYTES) && voter.supports(last)) {
+            voter.reply(this, () -> count.accept(voter.peerId()));
+          }
+        };
+    log.voters().all().forEach((peer, address) -> send(peer, address, probe));
+  }
+
+  private boolean supports(Position candidate) {
+    return mayVote && canSync() && node.diskTakes(PROBE_BYTES) && isUpToDate(candidate);
+  }
+
+  @Override
+  public Duration stalled() {
+    return stalls.stalled();
+  }
+
+  @Override
+  public void abdicate(long term, String successor, StallWatch.Cause cause, Duration stalled) {
+    world.note(peerId() + " abdicates in group " + number + ": " + cause);
+    node.environment.listener().event(ReplicaEvent.of(ReplicaEvent.Kind.ABDICATED, number));
     Runnable end =
         () -> {
           if (lead != null && term() == term) {
@@ -285,7 +344,10 @@ final class ModelGroup
       close();
       return;
     }
-    if (!mayVote || !canSync() || lead != null) {
+    if (forcedUntil > 0) {
+      stalls.invited();
+    }
+    if (!mayVote || !canSync() || stalls.hasAbdicated() || lead != null) {
       return;
     }
     role = Role.CANDIDATE;
@@ -296,8 +358,7 @@ final class ModelGroup
       log.votedFor = peerId();
     }
     long election = ++elections;
-    Position last = new Position(log.termAt(log.lastIndex()), log.lastIndex());
-    Ballot ballot = new Ballot(peerId(), log.term, last, trial, forcedUntil);
+    Ballot ballot = new Ballot(peerId(), log.term, logEnd(), trial, forcedUntil);
     Set<String> votes = new HashSet<>();
     Consumer<String> count =
         voter -> {
@@ -344,10 +405,7 @@ final class ModelGroup
     if (!ballot.trial()) {
       learnTerm(ballot.term());
     }
-    long ownTerm = log.termAt(log.lastIndex());
-    boolean fit =
-        ballot.last().term() > ownTerm
-            || (ballot.last().term() == ownTerm && ballot.last().index() >= log.lastIndex());
+    boolean fit = isUpToDate(ballot.last());
     boolean free = ballot.trial() || log.votedFor == null || log.votedFor.equals(ballot.from());
     long term = log.term;
     if (term > ballot.term()) {
@@ -360,6 +418,16 @@ final class ModelGroup
       watch.supported();
       reply(candidate, () -> count.accept(peerId()));
     }
+  }
+
+  private Position logEnd() {
+    return new Position(log.termAt(log.lastIndex()), log.lastIndex());
+  }
+
+  private boolean isUpToDate(Position candidate) {
+    Position own = logEnd();
+    return candidate.term() > own.term()
+        || (candidate.term() == own.term() && candidate.index() >= own.index());
   }
 
   void learnTerm(long term) {
@@ -414,10 +482,7 @@ final class ModelGroup
 
   Answer take(Append append) {
     startIfListed(append);
-    long bytes = 0;
-    for (ModelLog.Entry entry : append.entries()) {
-      bytes += entry.data() == null ? 1 : entry.data().length;
-    }
+    long bytes = append.bytes();
     boolean unused = install();
     if (download != null || (bytes > 0 && !(canSync() && node.diskTakes(bytes)))) {
       return answer(Answer.Kind.BUSY, append.previous().index() + 1);

@@ -209,7 +209,11 @@ final class ModelLeader {
             follower.told,
             log.voters().contains(follower.peerId));
     follower.next += append.entries().size();
-    return peer -> peer.take(append);
+    // Heartbeats have a connection of their own, and arrive where entries do not.
+    return peer ->
+        group.reaches(peer, append.bytes())
+            ? peer.take(append)
+            : peer.answer(Answer.Kind.BUSY, previous + 1);
   }
 
   private void answered(Follower follower, long call, Answer answer) {

@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.sim;
 
+import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -138,9 +139,21 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
 
   private void send(Host from, Host to, Runnable delivery) {
     if (!broken && !world.send(from, to, delivery)) {
-      broken = true;
-      looksLeft = Math.min(looksLeft, KEEPALIVE_LOOKS);
+      hang();
     }
+  }
+
+  /** Nothing overtakes a message that is too large for its link. */
+  private void hangIfTooLarge(Object message, Host from, Host to) {
+    if (message instanceof MessageLite proto
+        && !world.passes(proto.getSerializedSize(), from.name(), to.name())) {
+      hang();
+    }
+  }
+
+  private void hang() {
+    broken = true;
+    looksLeft = Math.min(looksLeft, KEEPALIVE_LOOKS);
   }
 
   @Override
@@ -151,6 +164,9 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
 
   @Override
   public void sendMessage(Q message) {
+    if (!broken) {
+      hangIfTooLarge(message, client, port.host());
+    }
     toServer(() -> served.receive(inbox -> inbox.messages.add(message)));
   }
 
@@ -227,6 +243,7 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
 
     @Override
     public void sendMessage(R message) {
+      hangIfTooLarge(message, port.host(), client);
       send(
           port.host(),
           client,

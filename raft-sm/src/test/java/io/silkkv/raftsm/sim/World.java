@@ -45,6 +45,7 @@ public final class World {
   private static final class Link {
     long lastArrival;
     boolean cut;
+    int mostBytes = Integer.MAX_VALUE;
   }
 
   /**
@@ -146,16 +147,28 @@ public final class World {
     link(from, to + ":raft").cut = true;
   }
 
+  /** Drops the larger messages that one machine sends to another, as a wrong MTU does. */
+  public void passOnly(int mostBytes, String from, String to) {
+    link(from, to).mostBytes = mostBytes;
+  }
+
+  boolean passes(long bytes, String from, String to) {
+    return bytes <= link(from, to).mostBytes;
+  }
+
   boolean isRaftCut(Host from, Host to) {
     return link(from.name(), to.name() + ":raft").cut;
   }
 
   public void mendLinks() {
-    links.values().forEach(link -> link.cut = false);
+    for (Link link : links.values()) {
+      link.cut = false;
+      link.mostBytes = Integer.MAX_VALUE;
+    }
   }
 
   public boolean hasCuts() {
-    return links.values().stream().anyMatch(link -> link.cut);
+    return links.values().stream().anyMatch(link -> link.cut || link.mostBytes < Integer.MAX_VALUE);
   }
 
   /** By the name of the machine. */

@@ -34,7 +34,7 @@ final class AckReportingLeaderState implements LeaderState {
 
   @Override
   public void restart(LogAppender appender) {
-    delegate.restart(appender);
+    // RenewedAppender notices the end of its thread.
   }
 
   @Override

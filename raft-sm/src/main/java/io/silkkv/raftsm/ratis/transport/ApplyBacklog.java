@@ -85,6 +85,16 @@ final class ApplyBacklog implements ServerInterceptor {
         && diskTakes.test(MOST_WINDOW_BYTES);
   }
 
+  /** Whether the next request of the group would pass, if only after a look at its window. */
+  boolean takesMore(RaftGroupId group) {
+    Window window = windows.get(group);
+    if (window == null) {
+      return false;
+    }
+    long due = window.mustBeApplied(windowBytes());
+    return (due < 0 || !stillApplies(group, due)) && diskTakes.test(MOST_WINDOW_BYTES);
+  }
+
   private long windowBytes() {
     long share = heapBytes / PART_OF_HEAP / Math.max(1, windows.size());
     return Math.max(LEAST_WINDOW_BYTES, Math.min(MOST_WINDOW_BYTES, share));

@@ -1,10 +1,13 @@
 package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.StallWatch;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Executor;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
@@ -22,13 +25,11 @@ import org.slf4j.LoggerFactory;
 /**
  * A Ratis division as a {@link StallWatch} sees it. An abdication is no Ratis transfer, which is
  * refused during a membership change and before the term's first commit.
- *
- * @param blocking starts each task at once
  */
 record DivisionLog(
     RaftServer.Division division,
     LeaderTransfer transfer,
-    Executor blocking,
+    RaftTransport transport,
     Consumer<ReplicaEvent> events)
     implements StallWatch.Log {
   private static final Logger LOG = LoggerFactory.getLogger(DivisionLog.class);
@@ -51,6 +52,11 @@ record DivisionLog(
   }
 
   @Override
+  public long committedIndex() {
+    return division.getRaftLog().getLastCommittedIndex();
+  }
+
+  @Override
   public long matchIndex(String peerId) {
     FollowerInfo follower = follower(peerId);
     return follower == null ? -1 : follower.getMatchIndex();
@@ -64,6 +70,28 @@ record DivisionLog(
             < division.properties().minRpcTimeoutMs();
   }
 
+  @Override
+  public boolean hearsLeader() {
+    LeaderWatch.Heard heard = transport.watch(group()).last();
+    return heard != null
+        && TimeUnit.NANOSECONDS.toMillis(transport.nanoTime().getAsLong() - heard.at())
+            < division.properties().minRpcTimeoutMs();
+  }
+
+  @Override
+  public CompletableFuture<Optional<Duration>> trial(String follower, Duration limit) {
+    long bytes =
+        transfer.appenders().stream()
+            .map(SilkLogAppender::getFollowerId)
+            .filter(peer -> answers(peer.toString()))
+            .mapToLong(transport.entryStreams()::unansweredBytes)
+            .max()
+            .orElse(0);
+    return CompletableFuture.supplyAsync(
+        () -> transport.trials().ask(group(), RaftPeerId.valueOf(follower), bytes, limit),
+        transport.blocking());
+  }
+
   private @Nullable FollowerInfo follower(String peerId) {
     for (SilkLogAppender appender : transfer.appenders()) {
       if (appender.getFollowerId().toString().equals(peerId)) {
@@ -74,26 +102,31 @@ record DivisionLog(
   }
 
   @Override
-  public void abdicate(long term, String successor, Duration stalled) {
+  public void abdicate(long term, String successor, StallWatch.Cause cause, Duration stalled) {
     TermIndex matched = TermIndex.valueOf(term, matchIndex(successor));
-    blocking.execute(
-        () -> {
-          try {
-            stepDown();
-            orderElection(RaftPeerId.valueOf(successor), matched);
-          } catch (IOException | RuntimeException failure) {
-            LOG.warn("{}: cannot tell {} to take over", division.getMemberId(), successor, failure);
-          }
-          // Last, because the process may log to the same disk.
-          events.accept(
-              ReplicaEvent.of(
-                  ReplicaEvent.Kind.ABDICATED,
-                  group().getUuid().getLeastSignificantBits(),
-                  "stalled_millis",
-                  Long.toString(stalled.toMillis()),
-                  "to",
-                  successor));
-        });
+    transport
+        .blocking()
+        .execute(
+            () -> {
+              try {
+                stepDown();
+                orderElection(RaftPeerId.valueOf(successor), matched);
+              } catch (IOException | RuntimeException failure) {
+                LOG.warn(
+                    "{}: cannot tell {} to take over", division.getMemberId(), successor, failure);
+              }
+              // Last, because the process may log to the same disk.
+              events.accept(
+                  ReplicaEvent.of(
+                      ReplicaEvent.Kind.ABDICATED,
+                      group().getUuid().getLeastSignificantBits(),
+                      "stalled_millis",
+                      Long.toString(stalled.toMillis()),
+                      "to",
+                      successor,
+                      "cause",
+                      cause.name().toLowerCase(Locale.ROOT)));
+            });
   }
 
   /** The term stays, so Ratis writes nothing. It fails the writes in flight. */

@@ -12,8 +12,10 @@ import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.raftsm.transport.ReplicationMeter;
 import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +27,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -66,6 +69,10 @@ public final class RaftTransport {
   private final SilentPeers silentPeers = new SilentPeers();
   private final ApplyBacklog backlog =
       new ApplyBacklog(this::division, Runtime.getRuntime().maxMemory());
+  private final AppendLimit limit = new AppendLimit();
+  private final Trials trials;
+  private final EntryStreams entryStreams;
+  private final Set<RenewedAppender> appenders = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> admitted = ConcurrentHashMap.newKeySet();
   private final Set<RaftGroupId> forbidden = ConcurrentHashMap.newKeySet();
   private volatile @Nullable RaftServer server;
@@ -101,6 +108,8 @@ public final class RaftTransport {
     this.nanoTime = nanoTime;
     this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
+    this.trials = new Trials(peerId, this);
+    this.entryStreams = new EntryStreams(this, new QuickReplies(this::readsWait, lease, streams));
   }
 
   /** The parameters to build the Raft server with. */
@@ -114,14 +123,14 @@ public final class RaftTransport {
             new VoteGuard.Groups(
                 this::refusesAll,
                 this::votesForbidden,
-                this::hasAbdicated,
+                group -> ask(group, StallWatch::isDiskStalled),
                 this::ledTerm,
                 this::watch,
-                this::yieldIfInvited),
+                this::yieldIfInvited,
+                group -> stallWatch(group).ifPresent(StallWatch::invited)),
             votes,
             streams,
             nanoTime);
-    AppendLimit limit = new AppendLimit();
     QuickAppends quick =
         new QuickAppends(
             this::division, group -> backlog.hasRoom(group) && limit.isIdle(group), streams);
@@ -130,6 +139,7 @@ public final class RaftTransport {
         (builder, types) ->
             ConnectionLimit.forThisProcess(RaftTls.inbound(tls))
                 .guard(builder)
+                .addService(trials.service())
                 .addStreamTracerFactory(MeteringTracer.factory(meter))
                 .intercept(new NewMemberGuard(this::division))
                 .intercept(new AckGuard(this::durableIndex))
@@ -157,7 +167,7 @@ public final class RaftTransport {
     return true;
   }
 
-  /** From now until {@link #beginClose}, a leader whose disk stalls abdicates. */
+  /** From now until {@link #beginClose}, a leader that cannot commit abdicates. */
   public void watchForStalls() {
     long millis = StallWatch.TICK.toMillis();
     new PeriodicTask("looking for stalled logs", () -> stalls.values().forEach(StallWatch::tick))
@@ -165,8 +175,35 @@ public final class RaftTransport {
   }
 
   boolean hasAbdicated(RaftGroupId group) {
+    return ask(group, StallWatch::hasAbdicated);
+  }
+
+  boolean maySucceed(RaftGroupId group) {
+    return ask(group, StallWatch::maySucceed);
+  }
+
+  /** See {@link StallWatch#stalled}. */
+  public Duration stalled(RaftGroupId group) {
+    return stallWatch(group).map(StallWatch::stalled).orElse(Duration.ZERO);
+  }
+
+  private boolean ask(RaftGroupId group, Predicate<StallWatch> question) {
     StallWatch stall = stalls.get(group);
-    return stall != null && stall.hasAbdicated();
+    return stall != null && question.test(stall);
+  }
+
+  private Optional<StallWatch> stallWatch(RaftGroupId group) {
+    return Optional.ofNullable(stalls.get(group));
+  }
+
+  /** Whether an entry that arrived now would wait for nothing but its own sync. May block. */
+  boolean takesEntries(RaftServer.Division division) {
+    RaftGroupId group = division.getMemberId().getGroupId();
+    return backlog.takesMore(group)
+        && !ask(group, StallWatch::isDiskStalled)
+        && limit.isIdle(group)
+        && (division.getInfo().isLeader()
+            || division.getRaftLog().getFlushIndex() >= division.getRaftLog().getNextIndex() - 1);
   }
 
   /**
@@ -213,7 +250,8 @@ public final class RaftTransport {
   /** Tells which server the parameters were used for. Call it before the server starts. */
   public void attach(RaftServer raftServer) {
     server = raftServer;
-    PeerConnections.of(raftServer).install(new QuickReplies(this::readsWait, lease, streams));
+    PeerConnections.of(raftServer).install(entryStreams);
+    sideChannels().install();
   }
 
   /** The gate of a group; created when it is asked for the first time. */
@@ -244,7 +282,7 @@ public final class RaftTransport {
           new StallWatch(
               group.getUuid().getLeastSignificantBits(),
               new DivisionView(() -> division),
-              new DivisionLog(division, transfer(group), streams, events),
+              new DivisionLog(division, transfer(group), this, events),
               gate(group),
               settings.electionTimeoutMin()));
     }
@@ -327,9 +365,14 @@ public final class RaftTransport {
     return votes;
   }
 
-  /** Lets all gates give up calls that have waited too long. Call every 100 ms or so. */
+  /**
+   * Lets all gates give up calls that have waited too long, and replaces lost appenders and stuck
+   * connections. Call it every 100 ms or so, from one thread.
+   */
   public void tick() {
     gates.values().forEach(ReadGate::tick);
+    appenders.forEach(RenewedAppender::renew);
+    entryStreams.tick();
   }
 
   /**
@@ -339,10 +382,28 @@ public final class RaftTransport {
     silentPeers.drain(nanoTime.getAsLong(), peer -> executor.execute(() -> reconnect(peer)));
   }
 
-  private void reconnect(RaftPeerId peer) {
+  /** Blocks for seconds. */
+  void reconnect(RaftPeerId peer) {
     Objects.requireNonNull(server)
         .getServerRpc()
         .handleException(peer, new IOException(peer + " is silent"), true);
+  }
+
+  SideChannels sideChannels() {
+    return new SideChannels(Objects.requireNonNull(server));
+  }
+
+  Trials trials() {
+    return trials;
+  }
+
+  EntryStreams entryStreams() {
+    return entryStreams;
+  }
+
+  /** Those that Ratis has started and not stopped. */
+  Set<RenewedAppender> appenders() {
+    return appenders;
   }
 
   NodeTls tls() {

@@ -39,6 +39,6 @@ final class SilkGrpcFactory extends GrpcFactory {
   @Override
   public LogAppender newLogAppender(
       RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-    return SilkLogAppender.create(transport, server, state, follower);
+    return new RenewedAppender(transport, server, state, follower);
   }
 }

@@ -3,6 +3,7 @@ package io.silkkv.raftsm.ratis.transport;
 import io.silkkv.raftsm.consensus.FollowerAcks;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.transport.ReplicationMeter;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,16 @@ final class SilkLogAppender extends GrpcLogAppender {
   /** Nothing is sent before this time. Written by a transfer. */
   private volatile long pausedUntil;
 
+  /** Its streams are opened in this context, and so end with it. */
+  private final Context.CancellableContext streams =
+      Context.ROOT.withValue(EntryStreams.APPENDER, this).withCancellation();
+
+  /** The newest stream of entries; used by the appender's own thread only. */
+  private @Nullable EntryStream<?, ?> entries;
+
+  /** Written by the appender's own thread. */
+  private volatile boolean ended;
+
   private SilkLogAppender(
       RaftServer.Division server,
       LeaderState state,
@@ -71,9 +83,7 @@ final class SilkLogAppender extends GrpcLogAppender {
     this.pausedUntil = nanoTime.getAsLong();
   }
 
-  /**
-   * Called under the division's lock, when a leader starts, adds a peer or restarts an appender.
-   */
+  /** Called when a leader starts or adds a peer, and for the successor of a lost appender. */
   static SilkLogAppender create(
       RaftTransport transport,
       RaftServer.Division server,
@@ -92,7 +102,6 @@ final class SilkLogAppender extends GrpcLogAppender {
               }
             });
     SilkLogAppender appender = new SilkLogAppender(server, reporting, follower, acks, transport);
-    resumeKnownFollower(server, follower);
     if (state.isFollowerBootstrapping(follower)) {
       transport
           .probation(server.getMemberId().getGroupId())
@@ -109,32 +118,36 @@ final class SilkLogAppender extends GrpcLogAppender {
         || reply.getResult() == AppendResult.INCONSISTENCY;
   }
 
-  /**
-   * After an appender failed, the library starts its successor as if the follower were new: from
-   * index 0 and with a snapshot. A member of the configuration only needs the entries it misses,
-   * and its first reply tells which. Peers that are being added are not members yet and are left
-   * alone.
-   */
-  private static void resumeKnownFollower(RaftServer.Division server, FollowerInfo follower) {
-    long logEnd = server.getRaftLog().getNextIndex();
-    boolean member =
-        server.getRaftConf().getCurrentPeers().stream()
-            .anyMatch(peer -> peer.getId().equals(follower.getId()));
-    if (member && follower.getNextIndex() == 0 && logEnd > 0) {
-      LOG.info(
-          "{}: {} is a known follower, resuming at {}",
-          server.getMemberId(),
-          follower.getName(),
-          logEnd);
-      follower.setAttemptedToInstallSnapshot();
-      follower.setNextIndex(logEnd);
-    }
-  }
-
   /** Asked by the inherited constructor already. */
   @Override
   public GrpcServicesImpl getServerRpc() {
     return CandidateServices.grpc(getServer().getRaftServer());
+  }
+
+  @Override
+  public void run() throws IOException {
+    Context before = streams.attach();
+    try {
+      super.run();
+    } finally {
+      streams.detach(before);
+      ended = true;
+    }
+  }
+
+  /** Whether its thread has run, and does so no more. */
+  boolean hasEnded() {
+    return ended;
+  }
+
+  /** Stops an appender that has no thread which would close its streams. */
+  void abandon() {
+    var unused = stopAsync();
+    streams.close();
+  }
+
+  void sendsOn(EntryStream<?, ?> stream) {
+    entries = stream;
   }
 
   @Override
@@ -204,8 +217,11 @@ final class SilkLogAppender extends GrpcLogAppender {
       throws RaftLogIOException {
     // Taken before the request exists: an acknowledgement may prove too little, never too much.
     long createdAt = nanoTime.getAsLong();
+    boolean full = !heartbeat && entries != null && entries.isFull();
     AppendEntriesRequestProto request =
-        createdAt - pausedUntil < 0 ? null : super.newAppendEntriesRequest(callId, heartbeat);
+        createdAt - pausedUntil < 0 || (full && getHeartbeatWaitTimeMs() > 0)
+            ? null
+            : super.newAppendEntriesRequest(callId, heartbeat || full);
     nothingToSend = request == null;
     if (request != null) {
       request = appliedOnly(request, createdAt);

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -88,7 +89,7 @@ final class VoteGuard implements ServerInterceptor {
    *
    * @param absent whether a group is not here, or not yet
    * @param forbidden whether this node votes for nobody in a group
-   * @param abdicated whether this node has given up the lead, and its disk is still stalled. Ratis
+   * @param stalled whether this node has given up the lead, and its disk is still stalled. Ratis
    *     would block under its lock on any request, in order to store the new term
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
    * @param watch has the leader's last request. The library's own time of last contact does not
@@ -96,14 +97,16 @@ final class VoteGuard implements ServerInterceptor {
    *     then be refused for ever
    * @param invited whether this node has told the candidate to stand, and so will vote for it. If
    *     so, it also ends its lease and says so
+   * @param ordered hears that a leader tells this node to stand
    */
   record Groups(
       Predicate<RaftGroupId> absent,
       Predicate<RaftGroupId> forbidden,
-      Predicate<RaftGroupId> abdicated,
+      Predicate<RaftGroupId> stalled,
       ToLongFunction<RaftGroupId> ledTerm,
       Function<RaftGroupId, LeaderWatch> watch,
-      BiPredicate<RaftGroupId, RequestVoteRequestProto> invited) {}
+      BiPredicate<RaftGroupId, RequestVoteRequestProto> invited,
+      Consumer<RaftGroupId> ordered) {}
 
   /**
    * A request that says: the leader of the term before has ended its lease for good. Ratis gives
@@ -119,6 +122,9 @@ final class VoteGuard implements ServerInterceptor {
   public <Q, R> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
     String service = call.getMethodDescriptor().getServiceName();
+    if (TrialCalls.SERVICE.equals(service)) {
+      return next.startCall(call, headers);
+    }
     if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
       call.close(
           Status.PERMISSION_DENIED.withDescription("this port is for Raft peers only"),
@@ -208,6 +214,8 @@ final class VoteGuard implements ServerInterceptor {
           if (groups.invited().test(group(vote.getServerRequest()), vote)) {
             syncs.execute(() -> recordAhead(vote));
           }
+        } else if (message instanceof StartLeaderElectionRequestProto order) {
+          groups.ordered().accept(group(order.getServerRequest()));
         }
         super.onMessage(message);
       }
@@ -279,7 +287,7 @@ final class VoteGuard implements ServerInterceptor {
     } else if (message instanceof InstallSnapshotRequestProto install) {
       note(request, install.getLeaderTerm());
     }
-    if (groups.abdicated().test(group(request))) {
+    if (groups.stalled().test(group(request))) {
       return "the disk of this node is stalled";
     }
     return message instanceof RequestVoteRequestProto vote ? refusal(vote) : null;

@@ -95,7 +95,8 @@ class VoteGuardTest {
                 group -> abdicated,
                 group -> ledTerm,
                 group -> watch,
-                (group, vote) -> invited),
+                (group, vote) -> invited,
+                group -> {}),
             new Votes(
                 disk,
                 DATA.resolve("raft"),

@@ -31,6 +31,13 @@ groups:
         annotations:
           summary: "group {{ $labels.group }} has no leader: its shards neither read nor write"
           runbook: docs/runbooks.md#noquorum
+      - alert: CommitsStalled
+        expr: max by (group) (silkkv_group_stalled_seconds) > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations:
+          summary: "group {{ $labels.group }} has a leader and writes to commit, but commits none"
+          runbook: docs/runbooks.md#commitsstalled
       - alert: LeaderFlapping
         expr: max by (group) (changes(silkkv_group_term[15m])) > 4
         labels: {severity: warning}

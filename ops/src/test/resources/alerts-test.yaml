@@ -9,7 +9,16 @@ tests:
       - {series: 'silkkv_node_slow{instance="n2", reason="disk"}', values: 0+0x5 1 1 1}
       - {series: 'silkkv_node_cut_links{instance="n1"}', values: 2+0x8}
       - {series: 'silkkv_node_cut_links{instance="n2"}', values: 1 1 1 0+0x5}
+      - {series: 'silkkv_group_stalled_seconds{instance="n1", group="2"}', values: 5+15x8}
+      - {series: 'silkkv_group_stalled_seconds{instance="n2", group="3"}', values: 0+0x7 5}
     alert_rule_test:
+      - alertname: CommitsStalled
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: {group: "2", severity: critical}
+            exp_annotations:
+              summary: group 2 has a leader and writes to commit, but commits none
+              runbook: docs/runbooks.md#commitsstalled
       - alertname: NodeSlow
         eval_time: 2m
         exp_alerts:

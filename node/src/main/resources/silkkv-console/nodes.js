@@ -6,6 +6,8 @@ import { bytes, count, number, plural, rate, seconds, sentence, span, words } fr
 const COLUMNS = 11;
 const VOLUME_TONES = { OK: "good", FULL: "bad", FAILING: "bad", DEAD: "bad", DRAINING: "accent", DRAINED: "muted" };
 
+const stalled = (status) => status?.groups?.filter((group) => number(group.stalledMillis)) ?? [];
+
 /** The worst that can be said of a node. */
 export function stateOf({ failure, answers, draining, status }) {
   const volume = status?.volumes?.find((each) => !["OK", "DRAINING", "DRAINED"].includes(each.state));
@@ -14,6 +16,7 @@ export function stateOf({ failure, answers, draining, status }) {
     [!answers, "muted", "Asking"],
     [status?.fault, "bad", "Fault"],
     [status?.disk?.full, "bad", "Disk full"],
+    [stalled(status).length, "bad", "Writes stalled"],
     [status?.disk?.slow, "warn", "Disk slow"],
     [status?.health?.slow === "cpu", "warn", "CPU slow"],
     [status?.health?.slow === "network", "warn", "Network slow"],
@@ -58,7 +61,8 @@ function rows(node, placed, chosen, mixedVersions) {
   const about = [node.address, placed?.zone, mixedVersions && node.status?.version].filter(Boolean).join(" · ");
   const silence = number(placed?.silentMillis) || node.ageMillis;
   const health = node.status?.health;
-  const symptoms = [health?.detail, health?.cutOffFrom?.length && `cannot reach ${health.cutOffFrom.join(", ")}`];
+  const stalls = stalled(node.status).map((group) => `group ${group.number} has committed nothing for ${span(group.stalledMillis)}`);
+  const symptoms = [...stalls, health?.detail, health?.cutOffFrom?.length && `cannot reach ${health.cutOffFrom.join(", ")}`];
   const problems = node.failure
     ? [`${silence ? `Silent for ${span(silence)}` : "Silent"}: ${node.failure}`]
     : [node.status?.fault, ...symptoms, ...node.problems].filter(Boolean);

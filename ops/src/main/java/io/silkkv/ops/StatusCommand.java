@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description =
         "Shows nodes, groups, shards, leaders, lag and levels; exit code 3 when a node or a leader"
-            + " is missing, or a full disk refuses writes.",
+            + " is missing, a group commits nothing, or a full disk refuses writes.",
     mixinStandardHelpOptions = true)
 final class StatusCommand implements Callable<Integer> {
   private static final int DEADLINE_SECONDS = 3;

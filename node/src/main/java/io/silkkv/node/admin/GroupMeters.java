@@ -3,6 +3,7 @@ package io.silkkv.node.admin;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.replica.Group;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -11,9 +12,9 @@ import java.util.function.Function;
 /** Meters of the Raft groups of a node. */
 final class GroupMeters {
   /** A group at one scrape. */
-  record Figures(ReplicaState state, int shards, int held) {
+  record Figures(ReplicaState state, int shards, int held, Duration stalled) {
     Figures(Group group) {
-      this(group.state(), group.shards().size(), group.held().size());
+      this(group.state(), group.shards().size(), group.held().size(), group.stalled());
     }
   }
 
@@ -43,6 +44,10 @@ final class GroupMeters {
         "silkkv.group.log.start.index",
         "First log entry that is still kept",
         now -> now.state().logStartIndex());
+    all.gauge(
+        "silkkv.group.stalled.seconds",
+        "How long this leader has had entries and committed none; 0 below three election timeouts",
+        now -> now.stalled().toMillis() / 1e3);
     all.gauge("silkkv.group.shards", "Shards that the group carries", Figures::shards);
     all.gauge(
         "silkkv.group.shards.lacking",

@@ -238,6 +238,7 @@ public final class StatusReport {
         .setWhole(group.whole())
         .addAllShards(group.shards())
         .addAllHeld(group.held())
+        .setStalledMillis(group.stalled().toMillis())
         .addAllReleased(released.stream().map(StatusReport::releasedStatus).toList())
         .build();
   }

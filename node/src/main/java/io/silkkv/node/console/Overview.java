@@ -11,6 +11,7 @@ import io.silkkv.v1.ConsoleView;
 import io.silkkv.v1.Curve;
 import io.silkkv.v1.Event;
 import io.silkkv.v1.GroupStatus;
+import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Vitals;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -74,7 +75,7 @@ final class Overview {
       return;
     }
     row.setAgeMillis(reading.age().toMillis())
-        .setStatus(vitals.getStatus().toBuilder().clearGroups())
+        .setStatus(withStalledGroupsOnly(vitals.getStatus()))
         .addAllProblems(vitals.getProblemsList());
     vitals
         .getCurvesMap()
@@ -84,6 +85,12 @@ final class Overview {
                 row.putNow(name, curve.getValues(curve.getValuesCount() - 1));
               }
             });
+  }
+
+  private static NodeStatus withStalledGroupsOnly(NodeStatus node) {
+    List<GroupStatus> stalled =
+        node.getGroupsList().stream().filter(group -> group.getStalledMillis() > 0).toList();
+    return node.toBuilder().clearGroups().addAllGroups(stalled).build();
   }
 
   /** By group. A deposed leader may not know it yet, so the highest term counts. */

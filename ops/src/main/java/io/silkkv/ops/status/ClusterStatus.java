@@ -47,14 +47,15 @@ public final class ClusterStatus {
   }
 
   /**
-   * Whether all nodes are ready, all shards have a leader and no full disk refuses their writes. An
-   * empty group needs no leader.
+   * Whether all nodes are ready, all shards have a leader that commits, and no full disk refuses
+   * their writes. An empty group needs no leader.
    */
   public boolean healthy() {
     return nodes.values().stream()
             .map(StatusOrFailure::status)
             .allMatch(node -> node != null && node.getReady() && node.getFault().isEmpty())
         && full().isEmpty()
+        && map.groups().stream().allMatch(group -> stalledMillis(group.number()) == 0)
         && map.all().stream().noneMatch(shard -> leader(shard.groupNumber()).isEmpty());
   }
 
@@ -109,6 +110,12 @@ public final class ClusterStatus {
         .max(Comparator.comparingLong(member -> member.getValue().getTerm()))
         .map(Map.Entry::getKey)
         .orElse("");
+  }
+
+  /** For how long a group's leader has had entries and committed none; 0 if that is not long. */
+  long stalledMillis(long group) {
+    GroupStatus leader = members(group).get(leader(group));
+    return leader == null ? 0 : leader.getStalledMillis();
   }
 
   /** What a shard's leader says of it; null when nothing. */

@@ -68,6 +68,7 @@ public final class StatusJson {
     JsonObject item = new JsonObject();
     item.addProperty("group", number);
     item.addProperty("leader", status.leader(number));
+    item.addProperty("stalled_millis", status.stalledMillis(number));
     item.add("shards", ids(status.map().shardsOf(number).stream().map(Shard::shardId).toList()));
     JsonArray members = new JsonArray();
     status.members(number).forEach((nodeId, member) -> members.add(member(status, nodeId, member)));

@@ -60,6 +60,7 @@ public final class StatusText {
     String notes =
         Stream.of(
                 placement,
+                stalls(),
                 fullDisks(),
                 HealthText.notes(status),
                 garbage(),
@@ -91,6 +92,23 @@ public final class StatusText {
         || (shard.changing() && map.shardsOf(shard.groupNumber()).size() == 1)
         || status.replicas(shard).values().stream()
             .anyMatch(replica -> !replica.getRepair().getDamage().isEmpty());
+  }
+
+  private List<String> stalls() {
+    return map.groups().stream()
+        .map(Group::number)
+        .filter(group -> status.stalledMillis(group) > 0)
+        .map(
+            group ->
+                "group "
+                    + group
+                    + " is stalled: its leader "
+                    + status.leader(group)
+                    + " has had writes to commit for "
+                    + upTime(status.stalledMillis(group))
+                    + " and has committed none; check the disks of its replicas, and that large"
+                    + " packets pass between them")
+        .toList();
   }
 
   private List<String> fullDisks() {
@@ -180,7 +198,7 @@ public final class StatusText {
       table.row(
           ShardText.group(group.number()),
           group.number() == map.meta().groupNumber() ? "(meta)" : shards.size(),
-          lead == null ? "none" : leader,
+          lead == null ? "none" : leader + (lead.getStalledMillis() > 0 ? ", stalled" : ""),
           lead == null ? "-" : lead.getTerm(),
           lead == null ? "-" : lead.getAppliedIndex(),
           lags(members, leader, status::lag),

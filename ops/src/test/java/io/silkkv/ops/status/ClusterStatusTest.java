@@ -160,6 +160,23 @@ class ClusterStatusTest {
   }
 
   @Test
+  void aGroupThatCommitsNothingIsNamedAndIsNotHealthy() {
+    ShardMap map = cluster(2, 1);
+    n2.getGroupsBuilder(1).setRole("LEADER").setStalledMillis(90_000);
+    n1.getGroupsBuilder(1).setTerm(1);
+    assertThat(status(map).healthy()).as("a deposed leader does not count").isTrue();
+
+    n1.getGroupsBuilder(1).setStalledMillis(12_300);
+
+    assertThat(status(map).healthy()).isFalse();
+    assertThat(lines(map, false))
+        .anyMatch(line -> line.startsWith("g2 2 n1, stalled 1 "))
+        .anyMatch(
+            line -> line.startsWith("group 2 is stalled: its leader n1") && line.contains("12s"));
+    assertThat(StatusJson.of(status(map))).contains("\"stalled_millis\": 12300");
+  }
+
+  @Test
   void garbageIsSummedByNode() {
     ShardMap map = cluster(2, 1);
     assertThat(StatusText.of(status(map), false)).doesNotContain("garbage");

@@ -346,6 +346,11 @@ public final class GroupReplica implements Group {
     return raft.stalled();
   }
 
+  @Override
+  public boolean hasJustFailedToReplicate() {
+    return raft.hasJustFailedToReplicate();
+  }
+
   /** What the replica knows of itself. Sequence and sessions belong to shards, and are 0. */
   @Override
   public ReplicaState state() {

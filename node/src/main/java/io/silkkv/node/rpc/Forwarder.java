@@ -74,7 +74,8 @@ final class Forwarder implements AutoCloseable {
       locator.moved(call, shard.shardId());
       return;
     }
-    if ((leader == null || isSilent(leader)) && goesRound(call, shard, leader)) {
+    boolean sendsBack = sendsBack(call, shard);
+    if (!sendsBack && (leader == null || isSilent(leader)) && goesRound(call, shard, leader)) {
       return;
     }
     if (leader == null) {
@@ -92,7 +93,7 @@ final class Forwarder implements AutoCloseable {
       locator.awaitLeader(call, Failures.noLeader(shard.shardId()));
       return;
     }
-    if (hops == 0 && call.header().getRedirect()) {
+    if (sendsBack || (hops == 0 && call.header().getRedirect())) {
       // A forwarded reply would tell it later, after all the calls that have piled up.
       call.answer(
           StreamReply.newBuilder()
@@ -101,6 +102,14 @@ final class Forwarder implements AutoCloseable {
       return;
     }
     send(call, leader, shard);
+  }
+
+  /**
+   * After an abdication, the retries of all held calls arrive at once, and would be lost on the way
+   * like the entries. A caller with a stream, and so with call ids, can go to the leader itself.
+   */
+  private boolean sendsBack(PendingCall call, Shard shard) {
+    return call.call().getCallId() != 0 && !call.isOwn() && leaders.hasJustFailedToReplicate(shard);
   }
 
   /**
@@ -147,7 +156,10 @@ final class Forwarder implements AutoCloseable {
     }
   }
 
-  /** Ends the calls that wait for an unreachable node, once a retry has a relay. Call it often. */
+  /**
+   * Ends the calls that wait for an unreachable node, once a retry has a relay or another leader.
+   * Call it often.
+   */
   void tick() {
     if (streams.isEmpty()) {
       return;
@@ -162,6 +174,10 @@ final class Forwarder implements AutoCloseable {
   }
 
   private boolean isBypassed(String peer, Shard shard) {
+    String leader = leaders.knows(shard) ? leaders.leaderOf(shard) : null;
+    if (leader != null && !leader.equals(peer) && !isSilent(leader)) {
+      return true;
+    }
     relays.probe(shard);
     return stream(peer, Link.SHORT).isUnreachable() && relayOf(shard) != null;
   }

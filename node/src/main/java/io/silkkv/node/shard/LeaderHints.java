@@ -47,6 +47,17 @@ public final class LeaderHints {
     return hint != null && shard.replicaOn(hint) != null ? hint : other(shard, 0);
   }
 
+  /** Whether this node has a replica of the shard, and so need not guess. */
+  public boolean knows(Shard shard) {
+    return replicas.replica(shard.shardId()) != null;
+  }
+
+  /** See {@link Group#hasJustFailedToReplicate}. */
+  public boolean hasJustFailedToReplicate(Shard shard) {
+    Group group = replicas.group(shard.groupNumber());
+    return group != null && group.hasJustFailedToReplicate();
+  }
+
   /** Another node said who leads. */
   public void learn(long group, String nodeId) {
     learned.put(group, nodeId);

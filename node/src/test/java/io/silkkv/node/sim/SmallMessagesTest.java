@@ -6,6 +6,7 @@ import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import java.time.Duration;
 import java.util.List;
@@ -96,6 +97,18 @@ class SmallMessagesTest extends TransactionFixture {
       assertThat(leader()).isNotEqualTo(old);
       assertThat(putLarge()).isLessThan(Duration.ofSeconds(1));
     }
+  }
+
+  @Test
+  void theOldLeaderSendsCallsBackThatItCouldNotForward() {
+    loseLargeMessagesOf(old);
+    var unused = putLarge();
+    contacts = List.of(old);
+
+    var reply = call(StreamCall.newBuilder().setCallId(1).setWrite(write(put("a", LARGE))));
+
+    assertThat(reply.getError().getReason()).isEqualTo(Reason.NOT_LEADER);
+    assertThat(reply.getLeaderNodeId()).isEqualTo(leader().name);
   }
 
   @Test

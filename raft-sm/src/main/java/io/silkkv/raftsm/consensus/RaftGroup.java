@@ -40,6 +40,9 @@ public interface RaftGroup extends ProposalSink {
   /** See {@link StallWatch#stalled}. */
   Duration stalled();
 
+  /** See {@link StallWatch#hasJustFailedToReplicate}. */
+  boolean hasJustFailedToReplicate();
+
   /** The first entry that is kept; -1 while there is none. */
   long firstIndex();
 

@@ -149,6 +149,11 @@ public final class StallWatch {
     return !diskStalled && ticksUntilTrusted == 0;
   }
 
+  /** True for two failovers after an abdication because of the replication. */
+  public boolean hasJustFailedToReplicate() {
+    return ticksUntilTrusted > Math.max(0, MEMORY_TICKS - 2 * failoverTicks);
+  }
+
   /**
    * For how long this leader has had entries and committed none, whatever the cause; zero until
    * that is longer than a failover.

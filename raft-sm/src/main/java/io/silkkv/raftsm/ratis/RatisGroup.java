@@ -82,6 +82,11 @@ record RatisGroup(
   }
 
   @Override
+  public boolean hasJustFailedToReplicate() {
+    return transport.hasJustFailedToReplicate(division.getMemberId().getGroupId());
+  }
+
+  @Override
   public long firstIndex() {
     return division.getRaftLog().getStartIndex();
   }

@@ -37,6 +37,11 @@ public interface Group {
     return Duration.ZERO;
   }
 
+  /** Whether this member gave up the lead some seconds ago, because its entries reached nobody. */
+  default boolean hasJustFailedToReplicate() {
+    return false;
+  }
+
   /** How commands wait for the log here. */
   WriteLanes lanes();
 

@@ -335,10 +335,12 @@ class StallWatchTest {
     followersPassTrialsIn(10);
     run(10, "a");
     assertThat(watch.maySucceed()).isFalse();
+    assertThat(watch.hasJustFailedToReplicate()).isTrue();
     leads = false;
     hearsLeader = true;
     run(1_000, "a");
     assertThat(watch.maySucceed()).isTrue();
+    assertThat(watch.hasJustFailedToReplicate()).isFalse();
 
     hearsLeader = false;
     run(29, "");

@@ -287,6 +287,11 @@ final class ModelGroup
   }
 
   @Override
+  public boolean hasJustFailedToReplicate() {
+    return stalls.hasJustFailedToReplicate();
+  }
+
+  @Override
   public Duration stalled() {
     return stalls.stalled();
   }

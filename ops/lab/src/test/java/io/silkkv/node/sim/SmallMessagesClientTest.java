@@ -37,7 +37,8 @@ class SmallMessagesClientTest extends TransactionFixture {
   void noCallFailsOrTakesThreeSeconds(boolean bothWays) {
     application = new Host(world, "outside", 1);
     var settings =
-        KvClient.builder().endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList());
+        KvClient.builder()
+            .endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList());
     AsyncKvClient client =
         new SimulatedClient(settings, application, to -> cluster.connect(application, to)).async();
     world.run(Duration.ofMinutes(1));
@@ -54,7 +55,11 @@ class SmallMessagesClientTest extends TransactionFixture {
     load(client, 200);
     world.run(Duration.ofSeconds(6));
 
-    assertThat(calls.stream().map(call -> call.getNow(Duration.ofDays(1))).max(Duration::compareTo).orElseThrow())
+    assertThat(
+            calls.stream()
+                .map(call -> call.getNow(Duration.ofDays(1)))
+                .max(Duration::compareTo)
+                .orElseThrow())
         .isLessThan(Duration.ofSeconds(3));
     assertThat(cluster.leaderOf(2).orElseThrow()).isNotEqualTo(old);
   }

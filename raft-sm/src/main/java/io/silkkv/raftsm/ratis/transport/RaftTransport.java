@@ -182,6 +182,11 @@ public final class RaftTransport {
     return ask(group, StallWatch::maySucceed);
   }
 
+  /** See {@link StallWatch#hasJustFailedToReplicate}. */
+  public boolean hasJustFailedToReplicate(RaftGroupId group) {
+    return ask(group, StallWatch::hasJustFailedToReplicate);
+  }
+
   /** See {@link StallWatch#stalled}. */
   public Duration stalled(RaftGroupId group) {
     return stallWatch(group).map(StallWatch::stalled).orElse(Duration.ZERO);

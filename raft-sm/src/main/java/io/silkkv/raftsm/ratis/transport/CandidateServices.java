@@ -59,7 +59,7 @@ final class CandidateServices implements GrpcServices {
       throw new IOException("this replica lost a part of its log and stands for no election");
     }
     if (transport.hasAbdicated(group)) {
-      throw new IOException("this replica stands for no election while its disk is stalled");
+      throw new IOException("this replica has abdicated, and leaves the election to the others");
     }
     transport.votes().begin(request, transport.blocking());
     try {

@@ -132,8 +132,10 @@ final class Attempt {
 
   private Draft draft(Map<String, Optional<KvEntry>> read) {
     Surroundings around = context.around();
+    // In this order, a pause in between makes no key expire early.
+    long now = around.clock().millis();
     draftedNanos = around.nanos();
-    return new Draft(read, around.clock().millis(), around.settings().databases().first());
+    return new Draft(read, now, around.settings().databases().first());
   }
 
   private List<Reply> play(Draft draft) {

@@ -265,11 +265,11 @@ public final class NodeCore implements AutoCloseable {
             disks::figures,
             () -> Traffic.diskBytes(volumes.io(), server),
             () -> resources.io().deviceRate());
-    var cpu = new Sensors.Cpu(machine.processCpu(), machine.idleCpu());
+    var cpu = new Sensors.Cpu(machine.processCpu(), machine.idleCpu(), () -> 0);
     return new HealthMonitor(
         nodeId,
         config.get(Setting.NODE_SLOW_MILLIS),
-        new Sensors(disk, cpu, config.capacity().processors()),
+        new Sensors(disk, cpu, config.capacity().processors(), () -> false),
         maps,
         client,
         (kind, details) -> events.add(kind, 0, details),

@@ -35,7 +35,12 @@ final class CpuAllowance {
   private final LongSupplier nanoTime;
   private final long onlineCpus;
 
+  /** The lines that name the cgroups of the process, which can be moved while it runs. */
+  @GuardedBy("this")
+  private List<String> membership = List.of();
+
   /** The cgroup of the process and its ancestors. */
+  @GuardedBy("this")
   private final List<Level> levels = new ArrayList<>();
 
   @GuardedBy("this")
@@ -69,6 +74,11 @@ final class CpuAllowance {
     this.nanoTime = nanoTime;
     this.refreshedAt = nanoTime.getAsLong() - REFRESH_NANOS;
     this.onlineCpus = lines("proc/stat").stream().filter(line -> line.matches("cpu\\d.*")).count();
+  }
+
+  @GuardedBy("this")
+  private void findLevels() {
+    levels.clear();
     for (Cgroup group : cgroups("")) {
       Path statistics = group.directory().resolve("cpu.stat");
       levels.add(new Level(group.directory(), () -> 1000 * number(statistics, 1)));
@@ -85,24 +95,35 @@ final class CpuAllowance {
     }
   }
 
-  /** The CPUs that the process can keep busy at most; 0 when unknown. */
+  /** The CPUs that the process can keep busy at most, as read lately; 0 when unknown. */
   synchronized double limit() {
     long now = nanoTime.getAsLong();
-    if (now - refreshedAt >= REFRESH_NANOS) {
-      refreshedAt = now;
-      Level before = limiting;
-      limit = (double) allowedCpus();
-      limiting = null;
-      for (Level level : levels) {
-        double quota = quota(level.directory());
-        if (quota < limit) {
-          limit = quota;
-          limiting = level;
-        }
+    if (now - refreshedAt < REFRESH_NANOS) {
+      return limit;
+    }
+    refreshedAt = now;
+    return readLimit();
+  }
+
+  /** As {@link #limit}, but of this moment. */
+  synchronized double readLimit() {
+    List<String> cgroups = lines("proc/self/cgroup");
+    if (!cgroups.equals(membership)) {
+      membership = cgroups;
+      findLevels();
+    }
+    Level before = limiting;
+    limit = (double) allowedCpus();
+    limiting = null;
+    for (Level level : levels) {
+      double quota = quota(level.directory());
+      if (quota < limit) {
+        limit = quota;
+        limiting = level;
       }
-      if (!Objects.equals(before, limiting)) {
-        lastReading = -1;
-      }
+    }
+    if (!Objects.equals(before, limiting)) {
+      lastReading = -1;
     }
     return limit;
   }
@@ -147,9 +168,10 @@ final class CpuAllowance {
    *
    * @param controller of version 1; empty for version 2
    */
+  @GuardedBy("this")
   private List<Cgroup> cgroups(String controller) {
     Optional<Path> own =
-        lines("proc/self/cgroup").stream()
+        membership.stream()
             .map(line -> line.split(":", 3))
             .filter(
                 fields ->

@@ -66,6 +66,11 @@ public record CpuClock(
     return new CpuClock(process, thread, waited, allowance::idle, allowance::limit);
   }
 
+  /** The CPUs that quota and affinity allow this process, read at each call; 0 when unknown. */
+  public static DoubleSupplier currentLimit() {
+    return new CpuAllowance(Path.of("/"), unknown(), () -> 0)::readLimit;
+  }
+
   /** The JDK's readers would allocate 8 to 24 KiB of buffers for each poll. */
   static String head(Path file) throws IOException {
     try (InputStream in = new FileInputStream(file.toFile())) {

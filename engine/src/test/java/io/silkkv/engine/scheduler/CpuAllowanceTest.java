@@ -94,6 +94,16 @@ class CpuAllowanceTest {
   }
 
   @Test
+  void aProcessThatIsMovedGetsTheQuotaOfItsNewCgroup() throws IOException {
+    CpuAllowance allowance = allowance();
+    write("cg/small/cpu.max", "3000 20000");
+    write("proc/self/cgroup", "0::/small");
+
+    assertThat(allowance.limit()).isEqualTo(8);
+    assertThat(allowance.readLimit()).isEqualTo(0.15);
+  }
+
+  @Test
   void affinityIsALimitAndOtherSystemsHaveNone() throws IOException {
     write("proc/self/status", "Cpus_allowed:\t1c");
     assertThat(allowance().limit()).isEqualTo(3);
@@ -150,6 +160,7 @@ class CpuAllowanceTest {
 
       assertThat(idleSeconds).isBetween(45.0, 49.75);
       assertThat(new CpuShare(clock, 1).look(0, 0, 0)).isEqualTo(0.45);
+      assertThat(CpuClock.currentLimit().getAsDouble()).isEqualTo(0.5);
     }
   }
 }

@@ -56,6 +56,11 @@ final class Delays {
     push(unexplained, Math.max(0, millis - explainedMillis));
   }
 
+  /** The samples so far no longer count against this node. */
+  void explainAll() {
+    Arrays.fill(unexplained, 0);
+  }
+
   private static void push(int[] samples, int value) {
     System.arraycopy(samples, 0, samples, 1, samples.length - 1);
     samples[0] = value;

@@ -17,13 +17,14 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>The node is an <em>outlier</em> while a delay exceeds the floor, and is over {@value
- *       #TIMES} times that of enough neighbours to form a majority without it.
+ *       #TIMES} times that of enough neighbours to form a majority without it. What its {@link
+ *       OwnLoad} explains does not count.
  *   <li>An outlier is <em>marked</em> slow until its {@link Probation} ends, unless a majority
  *       would then be marked. A node that has recovered leaves its mark to a new outlier.
  *   <li>A delay that arrives just after a neighbour was marked for it, and has left that neighbour,
  *       follows the lead. Another move would not help, so the delay is tolerated.
  *   <li>A link is <em>cut</em> when a neighbour is silent here, but answers another one. Neither
- *       end is marked, because neither is to blame.
+ *       end is marked, because neither is to blame. Silence at an overloaded end is no cut.
  * </ul>
  *
  * <p>Pure: time comes with each call, in nanoseconds. Not thread-safe.
@@ -34,16 +35,11 @@ final class Judge {
 
   private static final int TIMES = 4;
 
-  /** The first samples of a process, which loads classes and replays its logs, do not count. */
-  private static final int COLD_SAMPLES = 20;
+  /** A node that may use this many times the CPUs of another is clearly larger. */
+  private static final int LARGER = 2;
 
-  /** A disk's queue outlasts the writes that filled it by up to this many samples. */
-  private static final int DRAIN_SAMPLES = 4;
-
-  // What waiting for a processor, and in busy event loops and sockets, may add to a delay.
-  private static final int RUN_QUEUE_MILLIS = 80;
-  private static final int EVENT_LOOP_MILLIS = 200;
-  private static final int ALL = Integer.MAX_VALUE;
+  /** An overload may show in a node's delays this many samples before the node knows of it. */
+  private static final int ONSET_SAMPLES = 3;
 
   /** Quicker probes differ by chance. */
   private static final int PROBE_NOISE_MILLIS = 5;
@@ -73,12 +69,11 @@ final class Judge {
   private final Delays diskProbe = new Delays();
   private final Map<String, Neighbour> neighbours = new TreeMap<>();
   private final Map<String, Tolerance> toleratedByReason = new HashMap<>();
+  private final OwnLoad load = new OwnLoad();
   private final Probation slowness = new Probation();
   private final Probation stalls = new Probation();
 
-  private long samples;
-  private long diskLoadedUntil;
-  private int lastPause;
+  private int findingsInARow;
   private boolean suspect;
   private @Nullable Finding mark;
   private long markedAt;
@@ -122,7 +117,7 @@ final class Judge {
   DelayReport judge(long now, Sample sample, boolean asked) {
     add(sample, asked);
     suspect = sample.overLimit();
-    Finding finding = floorMillis == 0 ? null : find(now);
+    Finding finding = floorMillis == 0 ? null : confirmed(find(now));
     if (finding == null && sample.overLimit()) {
       finding = overLimit(sample.diskProbe());
     }
@@ -134,11 +129,18 @@ final class Judge {
       health.setSlow(mark.signal().reason).setDetail(mark.detail());
       report.setSlowMillis(TimeUnit.NANOSECONDS.toMillis(now - markedAt));
     }
+    if (load.isSwamped()) {
+      report.addOverloaded(nodeId);
+    }
     boolean probation = slowness.holds(now) || stalls.holds(now);
     for (Neighbour neighbour : neighbours.values()) {
       if (neighbour.answers()) {
         report.putRoundTrips(neighbour.nodeId, neighbour.roundTrips.peak());
-      } else if (answersOnlyOthers(neighbour)) {
+        if (neighbour.knowsOverloaded(neighbour.nodeId)) {
+          report.addOverloaded(neighbour.nodeId);
+        }
+      } else if (answersOnlyOthers(neighbour)
+          && (neighbour.isCut(now) || !hasOverloadedEnd(neighbour))) {
         neighbour.foundCut(now);
       }
       probation |= neighbour.wasCutLately(now);
@@ -149,6 +151,7 @@ final class Judge {
     suspect |= probation;
     return report
         .setHealth(health.setProbation(probation))
+        .setAllowedCpus(sample.load().allowedCpus())
         .setTimer(timer.peak())
         .setLogSync(logSync.peak())
         .setDiskProbe(diskProbe.peak())
@@ -156,33 +159,36 @@ final class Judge {
   }
 
   private void add(Sample sample, boolean asked) {
-    Sample.Load load = sample.load();
-    boolean cold = ++samples <= COLD_SAMPLES;
-    if (load.disk()) {
-      diskLoadedUntil = samples + DRAIN_SAMPLES;
-    }
-    // What a pause has held up may end in the next sample.
-    int pause = Math.max(lastPause, sample.pause());
-    lastPause = sample.pause();
+    double larger = LARGER * sample.load().allowedCpus();
+    long largerNodes = neighbours.values().stream().filter(n -> n.allowedCpus() >= larger).count();
+    load.add(sample, isMajority((int) largerNodes));
 
-    timer.add(sample.timer(), cold ? ALL : load.process() ? RUN_QUEUE_MILLIS : 0);
-    int ofDisk = cold || samples <= diskLoadedUntil ? ALL : pause;
-    diskProbe.add(sample.diskProbe(), ofDisk);
+    timer.add(sample.timer(), load.ofTimer());
+    diskProbe.add(sample.diskProbe(), load.ofDisk());
     if (sample.logSync() == Sample.NONE) {
       // A log that finishes no sync must not look quick to others.
-      logSync.add(sample.diskProbe(), ALL);
+      logSync.add(sample.diskProbe(), sample.diskProbe());
     } else {
-      logSync.add(sample.logSync(), ofDisk);
+      logSync.add(sample.logSync(), load.ofDisk());
     }
-    int queued =
-        load.process() || load.disk() ? EVENT_LOOP_MILLIS : load.machine() ? RUN_QUEUE_MILLIS : 0;
-    if (mark != null && mark.signal() == Signal.ROUND_TRIP) {
-      // A distant node must not seem to recover in every peak.
-      queued = 0;
-    }
+    boolean distant = mark != null && mark.signal() == Signal.ROUND_TRIP;
     for (Neighbour neighbour : neighbours.values()) {
-      neighbour.sample(asked, cold ? ALL : pause + queued);
+      neighbour.sample(asked, load.ofRoundTrips(distant));
     }
+    if (load.isSwamped() && mark == null) {
+      // The delays began before the overload was known.
+      neighbours.values().forEach(neighbour -> neighbour.roundTrips.explainAll());
+      if (load.isShortOfCpu()) {
+        timer.explainAll();
+      }
+    }
+  }
+
+  /** Holds a new finding back for as long as it may be the beginning of an overload. */
+  private @Nullable Finding confirmed(@Nullable Finding finding) {
+    findingsInARow = finding == null ? 0 : Math.min(findingsInARow, ONSET_SAMPLES) + 1;
+    boolean early = mark == null && findingsInARow <= ONSET_SAMPLES && load.couldBeSwamped();
+    return early ? null : finding;
   }
 
   private @Nullable Finding find(long now) {
@@ -286,10 +292,15 @@ final class Judge {
 
   private boolean answersOnlyOthers(Neighbour from) {
     return floorMillis > 0
-        && samples > COLD_SAMPLES
+        && !load.isCold()
         && from.isSilent()
         && neighbours.values().stream()
             .anyMatch(other -> other.answers() && other.report().containsRoundTrips(from.nodeId));
+  }
+
+  private boolean hasOverloadedEnd(Neighbour link) {
+    return load.isSwamped()
+        || neighbours.values().stream().anyMatch(other -> other.knowsOverloaded(link.nodeId));
   }
 
   private boolean isMajority(int nodes) {

@@ -18,6 +18,7 @@ final class Neighbour {
 
   private DelayReport report = DelayReport.getDefaultInstance();
   private int roundTrip = Sample.NONE;
+  private double allowedCpus;
   private long answered;
   private long silent;
   private boolean mended;
@@ -28,6 +29,7 @@ final class Neighbour {
 
   void heard(DelayReport answer, int millis) {
     report = answer;
+    allowedCpus = answer.getAllowedCpus();
     roundTrip = Math.max(roundTrip, millis);
   }
 
@@ -47,6 +49,16 @@ final class Neighbour {
   /** Empty unless it is fresh. */
   DelayReport report() {
     return report;
+  }
+
+  /** As of its last report, however old; 0 when unknown. */
+  double allowedCpus() {
+    return allowedCpus;
+  }
+
+  /** Whether it reports an overload of a node, which may be itself. */
+  boolean knowsOverloaded(String node) {
+    return report.getOverloadedList().contains(node);
   }
 
   boolean isMarked() {

@@ -18,8 +18,17 @@ record Sample(int timer, int pause, int logSync, int diskProbe, boolean overLimi
    * @param disk the node uses much of its disk's bandwidth
    * @param process it uses much of its processors
    * @param machine the machine has next to no idle CPU
+   * @param overloaded its calls have lately waited long or were shed
+   * @param usedCpus how many CPUs it has kept busy on average
+   * @param allowedCpus how many its quota and affinity allow
    */
-  record Load(boolean disk, boolean process, boolean machine) {
-    static final Load LIGHT = new Load(false, false, false);
+  record Load(
+      boolean disk,
+      boolean process,
+      boolean machine,
+      boolean overloaded,
+      double usedCpus,
+      double allowedCpus) {
+    static final Load LIGHT = new Load(false, false, false, false, 0, 1);
   }
 }

@@ -2,6 +2,8 @@ package io.silkkv.node.health;
 
 import io.silkkv.node.storage.DiskFigures;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -10,7 +12,7 @@ public final class Sensors {
   /** From this share of a disk or of the processors on, a node's own work causes delays. */
   private static final double LOADED = 0.25;
 
-  /** A quota below one core shows as one processor, and using it up is no excuse. */
+  /** A quota below one core shows as one processor. {@link OwnLoad} judges the use of that. */
   private static final double LEAST_CORES = 0.5;
 
   /** With a smaller idle share of the node's processors, threads queue for them. */
@@ -30,12 +32,19 @@ public final class Sensors {
   public record Disk(
       SyncTimes syncs, Supplier<DiskFigures> figures, LongSupplier bytes, LongSupplier bandwidth) {}
 
-  /** Nanoseconds of CPU that the process has used, and the machine left idle; below 0: unknown. */
-  public record Cpu(LongSupplier process, LongSupplier idle) {}
+  /**
+   * The node's CPUs.
+   *
+   * @param process nanoseconds that the process has used; below 0 when unknown
+   * @param idle nanoseconds that the machine has left idle; below 0 when unknown
+   * @param limit how many CPUs the process may use now; 0 when unknown
+   */
+  public record Cpu(LongSupplier process, LongSupplier idle, DoubleSupplier limit) {}
 
   private final Disk disk;
   private final Cpu cpu;
   private final int processors;
+  private final BooleanSupplier overloaded;
 
   // Of the sample under way.
   private long lateNanos;
@@ -46,12 +55,14 @@ public final class Sensors {
   private long bytes;
   private long usedNanos;
   private long idleNanos = -1;
+  private double allowedCpus;
   private double highestRate = LEAST_BANDWIDTH;
 
-  public Sensors(Disk disk, Cpu cpu, int processors) {
+  public Sensors(Disk disk, Cpu cpu, int processors, BooleanSupplier overloaded) {
     this.disk = disk;
     this.cpu = cpu;
     this.processors = processors;
+    this.overloaded = overloaded;
     this.bytes = disk.bytes().getAsLong();
   }
 
@@ -70,7 +81,8 @@ public final class Sensors {
    * Ends a sample.
    *
    * @param nanos its length
-   * @param withMachine whether to ask for the machine's idle time, which reads a file of the kernel
+   * @param withMachine whether to ask for the machine's idle time and the limit of CPUs, which
+   *     reads files of the kernel
    */
   Sample sample(long nanos, boolean withMachine) {
     DiskFigures figures = disk.figures().get();
@@ -93,6 +105,10 @@ public final class Sensors {
     long moved = disk.bytes().getAsLong();
     long used = cpu.process().getAsLong();
     long idle = withMachine ? cpu.idle().getAsLong() : -1;
+    if (withMachine || allowedCpus == 0) {
+      double limit = cpu.limit().getAsDouble();
+      allowedCpus = limit > 0 ? limit : processors;
+    }
     double rate = (moved - bytes) * 1e9 / nanos;
     highestRate = Math.max(highestRate, rate);
     double bandwidth = (double) disk.bandwidth().getAsLong();
@@ -100,7 +116,10 @@ public final class Sensors {
         new Sample.Load(
             rate >= LOADED * (bandwidth > 0 ? bandwidth : highestRate),
             used - usedNanos >= Math.max(LEAST_CORES, LOADED * processors) * nanos,
-            idle >= 0 && idleNanos >= 0 && idle - idleNanos < SATURATED * processors * nanos);
+            idle >= 0 && idleNanos >= 0 && idle - idleNanos < SATURATED * processors * nanos,
+            overloaded.getAsBoolean(),
+            (double) (used - usedNanos) / nanos,
+            allowedCpus);
     bytes = moved;
     usedNanos = used;
     idleNanos = idle;

@@ -39,6 +39,9 @@ class JudgeTest {
     DelayReport report = DelayReport.getDefaultInstance();
     int zone;
 
+    /** How long the node's own event loops hold up a round trip. */
+    int loopMillis;
+
     Node(String id, int floorMillis) {
       this.id = id;
       this.judge = new Judge(id, floorMillis);
@@ -53,12 +56,20 @@ class JudgeTest {
       for (Node other : nodes) {
         if (!unreachable.contains(other.id) && !other.unreachable.contains(id)) {
           int link = delay("network") + other.delay("network") + (zone == other.zone ? 0 : 60);
-          judge.heard(other.id, other.report, link + cpu + other.delay("cpu"));
+          judge.heard(
+              other.id,
+              other.report,
+              link + cpu + other.delay("cpu") + loopMillis + other.loopMillis);
         }
       }
       int disk = delay("disk") + cpu;
       int probe = disk + delay("probe");
       report = judge.judge(now, new Sample(cpu, 2 * cpu, disk, probe, probe > 2_000, load), true);
+    }
+
+    void uses(double cpus, double allowed, boolean overloaded) {
+      boolean process = cpus >= Math.max(0.5, allowed / 4);
+      load = new Sample.Load(false, process, false, overloaded, cpus, allowed);
     }
 
     HealthStatus health() {
@@ -149,9 +160,89 @@ class JudgeTest {
   @ParameterizedTest
   @CsvSource({"cpu,70", "disk,1000", "network,150"})
   void delaysThatANodesOwnLoadExplainsDoNotCount(String reason, int millis) {
-    a.load = new Sample.Load(true, true, true);
+    a.load = new Sample.Load(true, true, true, false, 0.5, 1);
     suffer(a, reason, millis, 60);
     assertThat(everMarked).isEmpty();
+  }
+
+  private void allowAll(double cpus) {
+    nodes.forEach(node -> node.uses(cpus / 20, cpus, false));
+    run(5);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.15,0.15,false", "0.15,0.05,true", "1,1,false", "8,2.5,true"})
+  void aNodeThatRunsOutOfTheCpusThatAllHaveIsNotMarked(
+      double allowed, double used, boolean overloaded) {
+    allowAll(allowed);
+    a.uses(used, allowed, overloaded);
+    a.loopMillis = 1_500;
+    a.delays.put("disk", 600);
+    suffer(a, "cpu", 150, 60);
+    a.uses(0, allowed, false);
+    run(1.5);
+    a.loopMillis = 0;
+    run(30);
+    assertThat(everMarked).isEmpty();
+    assertThat(nodes).noneMatch(node -> node.health().getProbation());
+  }
+
+  @Test
+  void aQuotaForAllMarksNobodyThoughItsNewsComesLate() {
+    allowAll(2);
+    a.uses(0.15, 0.15, false);
+    suffer(a, "cpu", 300, 1.5);
+    b.uses(0.05, 0.15, false);
+    c.uses(0.05, 0.15, false);
+    suffer(a, "cpu", 300, 60);
+    assertThat(everMarked).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0.15,0.15", "2,0.4", "64,12"})
+  void aNodeWithASmallerQuotaOrAStarvedOneIsMarkedEvenIfItIsOverloaded(
+      double allowed, double used) {
+    allowAll(Math.max(2, allowed));
+    a.uses(used, allowed, true);
+    suffer(a, "cpu", 150, 8);
+    assertThat(a.health().getSlow()).isEqualTo("cpu");
+  }
+
+  @Test
+  void busyEventLoopsOfALargeMachineMarkNobodyThoughTheOverloadIsKnownLate() {
+    allowAll(64);
+    a.uses(2, 64, false);
+    a.loopMillis = 400;
+    run(3);
+    a.uses(2, 64, true);
+    run(60);
+    assertThat(everMarked).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"disk,0.1", "disk,2", "network,0.1"})
+  void aFaultThatOverloadsANodeIsStillFound(String reason, double used) {
+    allowAll(2);
+    a.uses(used, 2, true);
+    suffer(a, reason, 300, 4);
+    assertThat(a.health().getSlow()).isEqualTo(reason);
+  }
+
+  @Test
+  void silenceBetweenAnOverloadedNodeAndAnotherIsACutOnlyIfItOutlastsTheOverload() {
+    a.uses(1, 1, true);
+    run(1);
+    a.unreachable.add(b.id);
+    run(30);
+    assertThat(nodes).noneMatch(node -> node.health().getProbation());
+
+    a.uses(0, 1, false);
+    run(4);
+    assertThat(b.health().getCutOffFromList()).containsExactly(a.id);
+    a.uses(1, 1, true);
+    run(60);
+    assertThat(a.health().getCutOffFromList()).containsExactly(b.id);
+    assertThat(b.health().getCutOffFromList()).containsExactly(a.id);
   }
 
   @ParameterizedTest

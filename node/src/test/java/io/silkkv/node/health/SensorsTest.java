@@ -12,11 +12,14 @@ class SensorsTest {
   private long bytes;
   private long used;
   private long idle;
+  private double limit;
+  private boolean overloaded;
   private final Sensors sensors =
       new Sensors(
           new Sensors.Disk(syncs, () -> DiskFigures.UNKNOWN, () -> bytes, () -> 100_000_000),
-          new Sensors.Cpu(() -> used, () -> idle),
-          4);
+          new Sensors.Cpu(() -> used, () -> idle, () -> limit),
+          4,
+          () -> overloaded);
 
   private Sample second() {
     return sensors.sample(1_000 * MILLI, true);
@@ -34,14 +37,24 @@ class SensorsTest {
 
   @Test
   void loadIsAShareOfWhatTheNodeHas() {
-    assertThat(second().load()).isEqualTo(Sample.Load.LIGHT);
+    assertThat(second().load()).isEqualTo(new Sample.Load(false, false, false, false, 0, 4));
     bytes += 30_000_000;
     used += 1_100 * MILLI;
     idle += 300 * MILLI;
-    assertThat(second().load()).isEqualTo(new Sample.Load(true, true, true));
+    assertThat(second().load()).isEqualTo(new Sample.Load(true, true, true, false, 1.1, 4));
     bytes += 20_000_000;
     used += 900 * MILLI;
     idle += 500 * MILLI;
-    assertThat(second().load()).isEqualTo(Sample.Load.LIGHT);
+    assertThat(second().load()).isEqualTo(new Sample.Load(false, false, false, false, 0.9, 4));
+  }
+
+  @Test
+  void aQuotaThatIsSetLaterIsReadOnceTheNodeHasWork() {
+    assertThat(sensors.sample(MILLI, false).load().allowedCpus()).isEqualTo(4);
+    limit = 0.15;
+    assertThat(sensors.sample(MILLI, false).load().allowedCpus()).isEqualTo(4);
+    used += 150 * MILLI;
+    overloaded = true;
+    assertThat(second().load()).isEqualTo(new Sample.Load(false, false, false, true, 0.15, 0.15));
   }
 }

@@ -1,0 +1,127 @@
+package io.silkkv.node.health;
+
+/**
+ * How much of a node's delays its own load explains, in milliseconds. Such delays would follow the
+ * lead to the next node, so they must not move it. Not thread-safe.
+ */
+final class OwnLoad {
+  /** The first samples of a process, which loads classes and replays its logs, do not count. */
+  private static final int COLD_SAMPLES = 20;
+
+  /** A queue outlasts the work that filled it by up to this many samples. */
+  private static final int DRAIN_SAMPLES = 4;
+
+  /** When all nodes get a new quota, the neighbours' reports show it within this many samples. */
+  private static final int NEWS_SAMPLES = 4;
+
+  // What waiting for a processor, and in busy event loops and sockets, may add to a delay.
+  private static final int RUN_QUEUE_MILLIS = 80;
+  private static final int EVENT_LOOP_MILLIS = 200;
+  private static final int ALL = Integer.MAX_VALUE;
+
+  /** A sync may wait this often for a processor, each time as long as the timer did. */
+  private static final int WAITS_PER_SYNC = 8;
+
+  // Shares of the allowed CPUs. A node that is starved from outside reaches neither.
+  private static final double FAIR_SHARE = 0.25;
+  private static final double MOST_SHARE = 2.0 / 3;
+
+  /** With this many CPUs in use, an event loop may be the bottleneck of a large machine. */
+  private static final double LOOP_CPUS = 0.5;
+
+  private Sample.Load load = Sample.Load.LIGHT;
+  private long samples;
+  private long outsizedSamples;
+  private int lastPause;
+  private int pause;
+
+  // The last sample that each state reaches.
+  private long diskLoadedUntil;
+  private long shortOfCpuUntil;
+  private long swampedUntil;
+
+  /**
+   * @param outsized whether a majority of the nodes may use clearly more CPUs, and so would do
+   *     better with the same load
+   */
+  void add(Sample sample, boolean outsized) {
+    samples++;
+    load = sample.load();
+    outsizedSamples = outsized ? outsizedSamples + 1 : 0;
+    // What a pause has held up may end in the next sample.
+    pause = Math.max(lastPause, sample.pause());
+    lastPause = sample.pause();
+    if (load.disk()) {
+      diskLoadedUntil = samples + DRAIN_SAMPLES;
+    }
+    if (uses(load.overloaded() ? FAIR_SHARE : MOST_SHARE)) {
+      shortOfCpuUntil = samples + DRAIN_SAMPLES;
+    }
+    if (load.overloaded() && couldBeSwamped()) {
+      swampedUntil = samples + DRAIN_SAMPLES;
+    }
+  }
+
+  boolean isCold() {
+    return samples <= COLD_SAMPLES;
+  }
+
+  /** Whether the node uses enough CPU for its calls to be the cause of an overload. */
+  boolean couldBeSwamped() {
+    return uses(FAIR_SHARE) || (!isOutsized() && load.usedCpus() >= LOOP_CPUS);
+  }
+
+  /** Whether the node is overloaded by its calls, and not by a slow disk, link or machine. */
+  boolean isSwamped() {
+    return samples <= swampedUntil;
+  }
+
+  /** Whether the node's own work leaves its threads waiting for a CPU. */
+  boolean isShortOfCpu() {
+    return samples <= shortOfCpuUntil;
+  }
+
+  int ofTimer() {
+    if (isCold() || isShortOfCpu()) {
+      return ALL;
+    }
+    return isBusy() ? RUN_QUEUE_MILLIS : 0;
+  }
+
+  int ofDisk() {
+    if (isCold() || samples <= diskLoadedUntil) {
+      return ALL;
+    }
+    return isShortOfCpu() ? WAITS_PER_SYNC * pause : pause;
+  }
+
+  /**
+   * @param distant whether the node is marked for its round trips: it must not seem to recover in
+   *     every peak
+   */
+  int ofRoundTrips(boolean distant) {
+    if (isCold()) {
+      return ALL;
+    }
+    if (distant) {
+      return pause;
+    }
+    if (isShortOfCpu() || isSwamped()) {
+      return ALL;
+    }
+    return pause
+        + (isBusy() || load.disk() ? EVENT_LOOP_MILLIS : load.machine() ? RUN_QUEUE_MILLIS : 0);
+  }
+
+  private boolean isBusy() {
+    return load.process() || uses(FAIR_SHARE);
+  }
+
+  private boolean uses(double share) {
+    return !isOutsized() && load.usedCpus() >= share * load.allowedCpus();
+  }
+
+  private boolean isOutsized() {
+    return outsizedSamples > NEWS_SAMPLES;
+  }
+}

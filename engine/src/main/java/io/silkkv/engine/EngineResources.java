@@ -383,6 +383,11 @@ public final class EngineResources implements AutoCloseable {
     return CpuClock.system().idle();
   }
 
+  /** The CPUs that quota and affinity allow this process, read at each call; 0 when unknown. */
+  public static DoubleSupplier cpuLimit() {
+    return CpuClock.currentLimit();
+  }
+
   /** Figures of this moment. */
   public Usage usage() {
     return new Usage(

@@ -265,7 +265,7 @@ public final class NodeCore implements AutoCloseable {
             disks::figures,
             () -> Traffic.diskBytes(volumes.io(), server),
             () -> resources.io().deviceRate());
-    var cpu = new Sensors.Cpu(machine.processCpu(), machine.idleCpu(), () -> 0);
+    var cpu = new Sensors.Cpu(machine.processCpu(), machine.idleCpu(), machine.cpuLimit());
     return new HealthMonitor(
         nodeId,
         config.get(Setting.NODE_SLOW_MILLIS),

@@ -27,6 +27,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -68,6 +69,11 @@ public final class LocalMachine implements Machine {
   @Override
   public LongSupplier idleCpu() {
     return EngineResources.idleCpuClock();
+  }
+
+  @Override
+  public DoubleSupplier cpuLimit() {
+    return EngineResources.cpuLimit();
   }
 
   @Override

@@ -17,6 +17,7 @@ import io.silkkv.router.tls.NodeTls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -33,6 +34,9 @@ public interface Machine {
 
   /** The idle time of the machine's CPUs, in nanoseconds; negative when unknown. */
   LongSupplier idleCpu();
+
+  /** How many CPUs this process may use at the moment, by quota and affinity; 0 when unknown. */
+  DoubleSupplier cpuLimit();
 
   /** Gives access to one volume, whose I/O is counted in the given counters. */
   Mount mount(IoCounters counters);

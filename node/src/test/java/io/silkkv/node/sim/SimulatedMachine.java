@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -59,6 +60,11 @@ final class SimulatedMachine implements Machine, EventLoops {
   @Override
   public LongSupplier idleCpu() {
     return () -> -1;
+  }
+
+  @Override
+  public DoubleSupplier cpuLimit() {
+    return () -> 0;
   }
 
   @Override

@@ -27,12 +27,14 @@ final class Warming {
     if (limitMillis == 0 || isTaken(config.listen().address()) || isTaken(config.listen().raft())) {
       return;
     }
+    // A node without a stored map has never served, so it ends no outage.
+    boolean urgent = maps.confirmed() && !config.get(Setting.NODE_WARM_UP_AFTER_OUTAGE);
     // Channels of its own: those that have failed for a while would be slow to connect again.
     try (GrpcThreads threads = new GrpcThreads(1);
         NodeChannels channels = new NodeChannels(maps, threads, tls, nanoTime)) {
       warmUp.run(
           limitMillis,
-          new Quorums(config.self().id(), maps.map(), new PeerClient(channels), nanoTime),
+          new Quorums(config.self().id(), maps.map(), urgent, new PeerClient(channels), nanoTime),
           (trial, faults) -> {
             KvNode node = KvNode.start(trial, faults, nanoTime);
             return new WarmUp.Started(node.ready(), node::map, node::close);

@@ -171,7 +171,10 @@ final class UpCommand implements Callable<Integer> {
 
   private void start(LocalCluster cluster) throws IOException, InterruptedException {
     boolean founding = !cluster.founded();
-    cluster.start(settings, START_LIMIT, node -> printWait(cluster, node));
+    List<String> all =
+        new ArrayList<>(warmUp ? List.of("node.warm-up-after-outage=true") : List.of());
+    all.addAll(settings);
+    cluster.start(all, START_LIMIT, node -> printWait(cluster, node));
     if (founding) {
       for (NodeProcess node : cluster.nodes()) {
         node.awaitFeatures(FEATURES_LIMIT);

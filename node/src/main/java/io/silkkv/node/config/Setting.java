@@ -233,6 +233,12 @@ public final class Setting<T> {
           config -> Sizing.warmUpMillis(config.capacity()),
           "Time limit for the JIT warm-up before the ports open. `auto`: 20s, or 0"
               + " below 256MiB of heap.");
+  public static final Setting<Boolean> NODE_WARM_UP_AFTER_OUTAGE =
+      of(
+          "node.warm-up-after-outage",
+          flag(),
+          "false",
+          "Warms up at a restart even if all other nodes are down, which prolongs the outage.");
   public static final Setting<Long> NODE_DISK_RESERVE_BYTES =
       auto(
           "node.disk-reserve-bytes",

@@ -13,8 +13,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a group has no majority without this node, while clients could reach it. When no other
- * node answers, the whole cluster is starting, and all rehearse until the first is up. For one
+ * Whether a group has no majority without this node, while clients may be waiting for it. For one
  * thread.
  */
 public final class Quorums implements BooleanSupplier {
@@ -22,6 +21,7 @@ public final class Quorums implements BooleanSupplier {
 
   private final String nodeId;
   private final ShardMap map;
+  private final boolean urgent;
   private final Peers peers;
   private final LongSupplier nanoTime;
 
@@ -30,9 +30,14 @@ public final class Quorums implements BooleanSupplier {
 
   private long askedAt;
 
-  public Quorums(String nodeId, ShardMap map, Peers peers, LongSupplier nanoTime) {
+  /**
+   * @param urgent whether clients wait even if no other node answers, as after an outage. Otherwise
+   *     all nodes rehearse until the first is up
+   */
+  public Quorums(String nodeId, ShardMap map, boolean urgent, Peers peers, LongSupplier nanoTime) {
     this.nodeId = nodeId;
     this.map = map;
+    this.urgent = urgent;
     this.peers = peers;
     this.nanoTime = nanoTime;
   }
@@ -67,7 +72,7 @@ public final class Quorums implements BooleanSupplier {
   }
 
   private boolean waits(List<NodeInfo> others, Set<String> up) {
-    return (others.isEmpty() || !up.isEmpty())
+    return (urgent || others.isEmpty() || !up.isEmpty())
         && map.groups().stream()
             .filter(group -> group.replicaOn(nodeId) != null)
             .anyMatch(group -> lacksMajority(group, up));

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 
 class QuorumsTest {
   private final FakePeers peers = new FakePeers();
+  private boolean urgent = true;
   private long now;
 
   @Test
@@ -33,11 +34,19 @@ class QuorumsTest {
 
   @Test
   void theClientsOfAnOnlyNodeWait() {
+    urgent = false;
     assertThat(quorums(1).getAsBoolean()).isTrue();
   }
 
   @Test
-  void aClusterThatStartsWarmsUpUntilItsFirstNodeIsUp() {
+  void afterAnOutageOfAllNodesTheirClientsWait() {
+    peers.down.addAll(List.of("n2", "n3"));
+    assertThat(quorums(3).getAsBoolean()).isTrue();
+  }
+
+  @Test
+  void aNewClusterWarmsUpUntilItsFirstNodeIsUp() {
+    urgent = false;
     peers.down.addAll(List.of("n2", "n3"));
     Quorums quorums = quorums(3);
     assertThat(quorums.getAsBoolean()).isFalse();
@@ -51,7 +60,8 @@ class QuorumsTest {
 
   private Quorums quorums(int nodes) {
     List<NodeInfo> all = IntStream.rangeClosed(1, nodes).mapToObj(QuorumsTest::node).toList();
-    return new Quorums("n1", ShardMap.initial(new UUID(1, 0), all, List.of()), peers, () -> now);
+    return new Quorums(
+        "n1", ShardMap.initial(new UUID(1, 0), all, List.of()), urgent, peers, () -> now);
   }
 
   private static NodeInfo node(int number) {

@@ -39,6 +39,12 @@ class WarmUpIT {
       cluster.local().restart("n1", WARM, TestCluster.START_LIMIT);
       assertThat(rehearsals(node)).isEqualTo(rehearsals);
 
+      node.kill();
+      cluster.node("n3").kill();
+      node.start(WARM);
+      cluster.local().restart("n3", WARM, TestCluster.START_LIMIT);
+      assertThat(rehearsals(node)).isEqualTo(rehearsals);
+
       try (KvScan all = cluster.client().scan(ScanOptions.all())) {
         assertThat(all.next().valueText()).isEqualTo("value");
         assertThat(all.hasNext()).isFalse();

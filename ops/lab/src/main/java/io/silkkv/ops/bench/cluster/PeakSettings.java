@@ -35,6 +35,10 @@ final class PeakSettings {
     set(settings, "engine.memtable-bytes=" + memtableBytes);
     // A node starts before its limit holds, so a probe would find the speed of memory.
     set(settings, "io.probe-millis=0");
+    // All nodes restart after the pre-fill. Another build may not know this setting.
+    if (plan.variants().libraries(system).isEmpty()) {
+      set(settings, "node.warm-up-after-outage=true");
+    }
     if (plan.fault() == Fault.CHECKPOINT) {
       set(settings, "raft.keep-log-millis=2s");
     }

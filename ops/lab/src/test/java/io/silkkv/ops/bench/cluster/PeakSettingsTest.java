@@ -42,7 +42,10 @@ class PeakSettingsTest {
 
     assertThat(PeakSettings.measured(plan, "silkkv-a"))
         .containsExactlyInAnyOrder(
-            "engine.memtable-bytes=8MiB", "io.policy=silk:budget=9MB", "io.probe-millis=0");
+            "engine.memtable-bytes=8MiB",
+            "io.policy=silk:budget=9MB",
+            "io.probe-millis=0",
+            "node.warm-up-after-outage=true");
     assertThat(PeakSettings.measured(plan, "silkkv-b"))
         .contains("io.device-rate=9MB")
         .doesNotContain(SILK);

@@ -135,11 +135,13 @@ groups:
           summary: "p99 of {{ $labels.class }} at {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           runbook: docs/runbooks.md#slowcalls
       - alert: Overloaded
-        expr: sum by (instance) (rate(silkkv_calls_failed_total{reason="overloaded"}[5m])) > 1
+        expr: >-
+          max by (instance) (max_over_time(silkkv_node_overloaded[1m])) == 1
+          or sum by (instance) (rate(silkkv_calls_failed_total{reason="overloaded"}[5m])) > 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses {{ $value | humanize }} calls per second"
+          summary: "{{ $labels.instance }} refuses calls, or lets them wait long"
           runbook: docs/runbooks.md#overloaded
       - alert: OldTransactionLock
         expr: silkkv_transactions_oldest_lock_seconds > 30

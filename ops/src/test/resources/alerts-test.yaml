@@ -33,3 +33,21 @@ tests:
             exp_annotations:
               summary: n1 cannot reach a node that others can reach
               runbook: docs/runbooks.md#linkcut
+  - name: overload that lasts, with or without refusals, but no burst
+    interval: 30s
+    input_series:
+      - {series: 'silkkv_node_overloaded{instance="n1"}', values: 1 1 1 0 1+0x16}
+      - {series: 'silkkv_node_overloaded{instance="n2"}', values: 0+0x16 1 1 1 1}
+      - {series: 'silkkv_calls_failed_total{instance="n3", reason="overloaded"}', values: 0+300x20}
+    alert_rule_test:
+      - alertname: Overloaded
+        eval_time: 9m
+        exp_alerts:
+          - exp_labels: {instance: n1, severity: warning}
+            exp_annotations:
+              summary: n1 refuses calls, or lets them wait long
+              runbook: docs/runbooks.md#overloaded
+          - exp_labels: {instance: n3, severity: warning}
+            exp_annotations:
+              summary: n3 refuses calls, or lets them wait long
+              runbook: docs/runbooks.md#overloaded

@@ -22,6 +22,7 @@ export function stateOf({ failure, answers, draining, status }) {
     [status?.health?.slow === "network", "warn", "Network slow"],
     [status?.health?.cutOffFrom?.length, "warn", "Link cut"],
     [!status?.ready, "warn", "Not ready"],
+    [status?.overloaded, "warn", "Overloaded"],
     [volume, "warn", `Volume ${words(volume?.state ?? "")}`],
     [draining, "accent", "Draining"],
     [true, "good", "Ready"],

@@ -266,10 +266,12 @@ public final class NodeCore implements AutoCloseable {
             () -> Traffic.diskBytes(volumes.io(), server),
             () -> resources.io().deviceRate());
     var cpu = new Sensors.Cpu(machine.processCpu(), machine.idleCpu(), machine.cpuLimit());
+    // The request path is made later, but before the first sample.
+    BooleanSupplier overloaded = () -> data().overload().isOverloaded();
     return new HealthMonitor(
         nodeId,
         config.get(Setting.NODE_SLOW_MILLIS),
-        new Sensors(disk, cpu, config.capacity().processors(), () -> false),
+        new Sensors(disk, cpu, config.capacity().processors(), overloaded),
         maps,
         client,
         (kind, details) -> events.add(kind, 0, details),

@@ -7,6 +7,7 @@ import io.silkkv.node.admin.NodeMetrics.Distribution;
 import io.silkkv.node.latency.SlowLog;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.Foreground;
+import io.silkkv.node.request.Overload;
 import io.silkkv.node.rpc.BackgroundCalls;
 import io.silkkv.node.rpc.CallCounters;
 import io.silkkv.node.rpc.CallKind;
@@ -40,6 +41,19 @@ final class CallMeters {
         "silkkv.calls.slow", "Calls that took requests.slow-millis or longer", slowLog::calls);
     metrics.counter(
         "silkkv.calls.slow.dropped", "Slow calls without a line in the slow log", slowLog::dropped);
+  }
+
+  static void add(NodeMetrics metrics, Overload overload) {
+    metrics.gauge(
+        "silkkv.node.overloaded",
+        "1 while many of the node's calls wait long or are shed",
+        () -> overload.isOverloaded() ? 1 : 0);
+    for (Overload.Shed reason : Overload.Shed.values()) {
+      FunctionCounter.builder("silkkv.calls.shed", overload, each -> each.shed(reason))
+          .description("Calls that were dropped or refused to protect the node, by reason")
+          .tag("reason", reason.label())
+          .register(metrics.registry());
+    }
   }
 
   static void add(NodeMetrics metrics, BackgroundCalls background) {

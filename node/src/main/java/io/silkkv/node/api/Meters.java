@@ -358,6 +358,7 @@ public final class Meters {
 
   public static void add(NodeMetrics metrics, DataPlane services) {
     CallMeters.add(metrics, services.counters());
+    CallMeters.add(metrics, services.overload());
     CallMeters.add(metrics, services.background());
     CallMeters.add(metrics, services.transactions());
     metrics.counter(

@@ -7,6 +7,7 @@ import io.silkkv.engine.api.EngineStats;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.volume.VolumeFigures;
 import io.silkkv.node.request.Foreground;
+import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.rpc.NodeHealth;
@@ -59,6 +60,7 @@ public final class StatusReport {
   private final NodeHealth health;
   private final Supplier<List<RequestFigures>> requests;
   private final Foreground foreground;
+  private final Overload overload;
   private final LongSupplier nanoTime;
   private final long startNanos;
 
@@ -75,6 +77,7 @@ public final class StatusReport {
     this.health = health;
     this.requests = data::requests;
     this.foreground = data.background().foreground();
+    this.overload = data.overload();
     this.nanoTime = nanoTime;
     this.startNanos = nanoTime.getAsLong();
   }
@@ -94,6 +97,7 @@ public final class StatusReport {
             .setShardMapVersion(maps.confirmed() ? map.version() : 0)
             .setFault(health.fault())
             .setHealth(health.verdict())
+            .setOverloaded(overload.isOverloaded())
             .setTurn(facts.turn().get())
             .setForegroundCallsPerSecond((int) foreground.rateHere())
             .setForegroundPressure(foreground.pressureHere())

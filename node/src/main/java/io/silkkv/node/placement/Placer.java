@@ -209,6 +209,7 @@ public final class Placer {
                     Verdicts.isSlowMachine(status),
                     seen.recovering.contains(nodeId)
                         || status.getHealth().getProbation()
+                        || status.getOverloaded()
                         || status.getDisk().getSlow(),
                     Successors.isCold(status),
                     status.getDisk().getTotalBytes() == 0

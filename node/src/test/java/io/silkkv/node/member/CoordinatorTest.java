@@ -145,6 +145,13 @@ class CoordinatorTest {
   }
 
   @Test
+  void noLeadMovesWhileAllNodesAreOverloaded() {
+    cluster.overloaded.addAll(List.of("n1", "n2", "n3"));
+    rounds(40);
+    assertThat(cluster.transfers).isEmpty();
+  }
+
+  @Test
   void aClusterThatHasJustStartedIsBalanced() {
     cluster.cold.addAll(List.of("n1", "n2", "n3", "n4"));
     rounds(40);

@@ -29,6 +29,7 @@ public final class FakePeers implements Peers {
   final List<String> transfers = new ArrayList<>();
   final Set<String> hinted = new TreeSet<>();
   final Set<String> slow = new TreeSet<>();
+  final Set<String> overloaded = new TreeSet<>();
   public final Set<String> full = new TreeSet<>();
   public final Set<String> old = new TreeSet<>();
 
@@ -60,6 +61,7 @@ public final class FakePeers implements Peers {
         NodeStatus.newBuilder()
             .setNodeId(node.nodeId())
             .setReady(true)
+            .setOverloaded(overloaded.contains(node.nodeId()))
             .setUptimeMillis(cold.contains(node.nodeId()) ? 5_000 : 3_600_000)
             .setTurn(turns.getOrDefault(node.nodeId(), TurnStatus::getDefaultInstance).get())
             .setShardMapVersion(mapVersion)

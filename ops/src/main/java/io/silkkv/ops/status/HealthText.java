@@ -7,13 +7,14 @@ import io.silkkv.v1.NodeStatus;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What {@code status} says of nodes that are slow or cut off from others. */
+/** What {@code status} says of nodes that are slow, overloaded or cut off from others. */
 final class HealthText {
   private HealthText() {}
 
   /** What follows a node's state in the table; empty for a healthy node. */
   static String marks(NodeStatus node) {
     return (reason(node).isEmpty() ? "" : ", slow " + reason(node))
+        + (node.getOverloaded() ? ", overloaded" : "")
         + (node.getHealth().getCutOffFromCount() == 0 ? "" : ", cut link");
   }
 
@@ -45,6 +46,9 @@ final class HealthText {
     if (!reason(node).isEmpty()) {
       item.addProperty("slow", reason(node));
       item.addProperty("slow_detail", node.getHealth().getDetail());
+    }
+    if (node.getOverloaded()) {
+      item.addProperty("overloaded", true);
     }
     if (node.getHealth().getCutOffFromCount() > 0) {
       JsonArray others = new JsonArray();

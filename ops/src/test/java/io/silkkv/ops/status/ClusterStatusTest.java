@@ -107,6 +107,16 @@ class ClusterStatusTest {
   }
 
   @Test
+  void anOverloadedNodeIsNamedWithoutChangingTheExitCode() {
+    ShardMap map = cluster(2, 1);
+    n1.setOverloaded(true);
+
+    assertThat(StatusText.of(status(map), false)).containsOnlyOnce("ready, overloaded");
+    assertThat(StatusJson.of(status(map))).containsOnlyOnce("\"overloaded\": true");
+    assertThat(status(map).healthy()).isTrue();
+  }
+
+  @Test
   void nodesThatReportNoGroupsLookTheSame() {
     ShardMap map = cluster(2, 2);
     List<String> expected = lines(map, false);

@@ -61,7 +61,7 @@ class ModelContractTest extends ConsensusContract {
             peer -> ports.connect(host, peer),
             () -> Long.MAX_VALUE,
             () -> Long.MAX_VALUE);
-    ports.listen(host, List.of(server.transferService()), () -> Context.ROOT);
+    ports.listen(host, List.of(server.transferService()), caller -> Context.ROOT);
     var unused = server.open(new GroupSpec(new UUID(1, GROUP), peers(members)));
     hosts.put(name, host);
     servers.put(name, server);

@@ -2,16 +2,22 @@ package io.silkkv.node.admission;
 
 import io.grpc.Context;
 import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
-import java.util.function.Supplier;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Function;
 
-/** What services expect around a call, for calls that come over no socket. */
-public final class CallContexts implements Supplier<Context> {
-  private final Connection connection =
-      new Connection(
-          new Connections(new ClientLimits(32, 1L << 30, 1L << 30)), new EmbeddedChannel());
+/**
+ * What services expect around a call, for calls that come over no socket. Each caller has a
+ * connection of its own, since connections take turns in queues.
+ */
+public final class CallContexts implements Function<String, Context> {
+  private final Connections all = new Connections(new ClientLimits(32, 1L << 30, 1L << 30));
+  private final Map<String, Connection> byCaller = new HashMap<>();
 
   @Override
-  public Context get() {
+  public Context apply(String caller) {
+    Connection connection =
+        byCaller.computeIfAbsent(caller, first -> new Connection(all, new EmbeddedChannel()));
     Context before = Context.ROOT.attach();
     try {
       return new InboundCall(connection).context();

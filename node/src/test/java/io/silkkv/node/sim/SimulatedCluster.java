@@ -15,6 +15,7 @@ import io.silkkv.raftsm.GroupReplica;
 import io.silkkv.raftsm.sim.Disk;
 import io.silkkv.raftsm.sim.Host;
 import io.silkkv.raftsm.sim.Ports;
+import io.silkkv.raftsm.sim.Processor;
 import io.silkkv.raftsm.sim.World;
 import io.silkkv.router.Feature;
 import io.silkkv.router.Group;
@@ -48,6 +49,9 @@ public final class SimulatedCluster {
 
   /** The machine of clients and operators. Nothing happens to it. */
   final Host outside;
+
+  /** Of the processes that start from now on. */
+  Processor.Costs costs = Processor.Costs.NONE;
 
   /** Each shard that a map has listed, as the first one did. */
   private final Map<Long, Shard> shards = new HashMap<>();

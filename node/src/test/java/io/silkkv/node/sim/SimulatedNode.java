@@ -122,6 +122,7 @@ final class SimulatedNode {
     if (host == null && world.now() >= downUntil) {
       Host process = new Host(world, name, clockRate);
       process.setWallClock(wallOffset);
+      process.processor().charge(cluster.costs);
       FaultInjectingFileSystem faulty = new FaultInjectingFileSystem(disk.files());
       Disk mounted = disk;
       process.diesWhen(faulty::crashed);
@@ -314,7 +315,7 @@ final class SimulatedNode {
       if (process.isAlive()) {
         running = new Running(process, core);
         cluster.started(running.peerId(), mounted);
-        cluster.ports.listen(process, guarded(core), new CallContexts());
+        cluster.ports.listen(process, guarded(core, process), new CallContexts());
         core.maps().onUpdate(cluster::learn);
         core.start();
       }
@@ -323,9 +324,11 @@ final class SimulatedNode {
     }
   }
 
-  private static List<BindableService> guarded(NodeCore core) {
+  private static List<BindableService> guarded(NodeCore core, Host process) {
+    CallCosts costs = new CallCosts(process.processor());
     return core.grpcServices().stream()
-        .<BindableService>map(service -> () -> ServerInterceptors.intercept(service, core.access()))
+        .<BindableService>map(
+            service -> () -> ServerInterceptors.intercept(service, core.access(), costs))
         .toList();
   }
 

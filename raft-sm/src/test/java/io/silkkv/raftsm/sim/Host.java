@@ -30,6 +30,7 @@ public final class Host implements Platform {
   private final World world;
   private final String name;
   private final double clockRate;
+  private final Processor processor = new Processor(this);
   private long nanoOrigin;
   private Duration wallOffset;
 
@@ -64,6 +65,10 @@ public final class Host implements Platform {
 
   public String name() {
     return name;
+  }
+
+  public Processor processor() {
+    return processor;
   }
 
   public boolean isAlive() {
@@ -198,7 +203,7 @@ public final class Host implements Platform {
 
   @Override
   public ScheduledExecutorService timer(String thread) {
-    return new SimulatedExecutor(this, this::run);
+    return new SimulatedExecutor(this, task -> processor.run(thread, Duration.ZERO, task));
   }
 
   @Override

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /** The gRPC ports of a {@link World}. Messages travel as objects. */
 public final class Ports {
-  private final Map<String, Port> byMachine = new HashMap<>();
+  private final Map<String, Function<String, Port>> byMachine = new HashMap<>();
   private final Set<String> slow = new HashSet<>();
   private Function<String, Peer> callers = machine -> new Peer.Plaintext();
 
@@ -30,12 +30,16 @@ public final class Ports {
   record Port(
       Host host, Map<String, ServerMethodDefinition<?, ?>> methods, Supplier<Context> context) {}
 
-  public void listen(Host host, List<BindableService> services, Supplier<Context> context) {
+  /**
+   * @param contexts makes that of a new call, from the name of the machine that calls
+   */
+  public void listen(
+      Host host, List<BindableService> services, Function<String, Context> contexts) {
     Map<String, ServerMethodDefinition<?, ?>> methods = new HashMap<>();
     services.stream()
         .flatMap(service -> service.bindService().getMethods().stream())
         .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
-    byMachine.put(host.name(), new Port(host, methods, context));
+    byMachine.put(host.name(), caller -> new Port(host, methods, () -> contexts.apply(caller)));
   }
 
   /** Stands in for TLS: tells servers who calls from a machine. */
@@ -59,8 +63,9 @@ public final class Ports {
         boolean crawls =
             slow.contains(from.name())
                 && method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING;
-        return new SimulatedCall<>(
-            from, callers.apply(from.name()), byMachine.get(machine), method, options, crawls);
+        Port port =
+            byMachine.containsKey(machine) ? byMachine.get(machine).apply(from.name()) : null;
+        return new SimulatedCall<>(from, callers.apply(from.name()), port, method, options, crawls);
       }
 
       @Override

@@ -32,16 +32,30 @@ final class Application {
   private boolean closed;
 
   Application(SimulatedCluster cluster, String name) {
+    this(cluster, name, true);
+  }
+
+  /** One whose client has the default options, and whose streams never stall. */
+  static Application withDefaults(SimulatedCluster cluster, String name) {
+    return new Application(cluster, name, false);
+  }
+
+  private Application(SimulatedCluster cluster, String name, boolean drawn) {
     this.cluster = cluster;
     this.world = cluster.world;
     this.host = new Host(world, name, 1);
     KvClientBuilder settings =
         KvClient.builder()
-            .endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList())
-            .attemptTimeout(world.between(200, 2_000))
-            .hedgePercent(world.any(List.of(0, 5, 20)))
-            .background(world.random().nextInt(4) == 0)
-            .bulkApart(world.random().nextBoolean());
+            .endpoints(cluster.map().nodes().stream().map(NodeInfo::address).toList());
+    if (!drawn) {
+      this.client = new SimulatedClient(settings, host, address -> cluster.connect(host, address));
+      return;
+    }
+    settings
+        .attemptTimeout(world.between(200, 2_000))
+        .hedgePercent(world.any(List.of(0, 5, 20)))
+        .background(world.random().nextInt(4) == 0)
+        .bulkApart(world.random().nextBoolean());
     int messagesPerStall = world.any(List.of(30, 300));
     BooleanSupplier stalls = () -> !calm && world.random().nextInt(messagesPerStall) == 0;
     this.client =

@@ -209,8 +209,9 @@ public final class GroupReplica implements Group {
     return result;
   }
 
-  CompletableFuture<CommandResult> propose(long shardId, Command command, @Nullable Object sender) {
-    return batcher.propose(shardId, command, sender);
+  CompletableFuture<CommandResult> propose(
+      long shardId, Command command, @Nullable Object sender, @Nullable Caller caller) {
+    return batcher.propose(shardId, command, sender, caller);
   }
 
   /**

@@ -124,8 +124,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
     if (timed == null) {
       return CompletableFuture.failedFuture(catchUp());
     }
-    CompletableFuture<CommandResult> result =
-        now.propose(shardId(), timed, caller == null ? sender : caller);
+    CompletableFuture<CommandResult> result = now.propose(shardId(), timed, sender, caller);
     if (!result.isCompletedExceptionally()) {
       proposedCommands.increment();
     }
@@ -459,7 +458,7 @@ public final class ShardReplica implements Replica, AutoCloseable {
     public CompletableFuture<?> propose(Command stamp) {
       // Followers count on from when they apply a stamp.
       return group
-          .propose(shardId(), stamp, null)
+          .propose(shardId(), stamp, null, null)
           .whenComplete((result, failure) -> tellCommitted());
     }
   }

@@ -91,9 +91,7 @@ public final class ProposalBatcher implements AutoCloseable {
    */
   public CompletableFuture<CommandResult> propose(
       long shardId, Command command, @Nullable Object sender) {
-    return sender instanceof Caller caller
-        ? propose(shardId, command, caller.sender(), caller)
-        : propose(shardId, command, sender, null);
+    return propose(shardId, command, sender, null);
   }
 
   /**

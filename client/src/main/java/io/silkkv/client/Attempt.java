@@ -89,7 +89,7 @@ final class Attempt {
   }
 
   CallWindow.Sample sample(long nowNanos) {
-    return new CallWindow.Sample(sinceNanos, waitedNanos(nowNanos), ahead);
+    return new CallWindow.Sample(sinceNanos, nowNanos - sinceNanos, ahead);
   }
 
   /**

@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
  * certain. The wanted latency is long, because nodes are efficient only with large batches. Each
  * quick reply raises the limit by one, which doubles it per round trip.
  *
+ * <p>The more calls wait here, the shorter is the wanted latency, down to half. So of clients that
+ * see the same latency, those with a flood give way.
+ *
  * <p>Pure: times come with each call. Confined to the I/O thread.
  */
 final class CallWindow {
@@ -19,8 +22,14 @@ final class CallWindow {
   /** Nodes take this long in a hiccup, and a short attempt timeout does not make them quicker. */
   private static final long LEAST_SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** What a refusal leaves of the calls in flight, and the wanted part of a slow call's latency. */
-  private static final double PART = 0.75;
+  /** The wanted latency of a flood, as a part of a slow call's. */
+  private static final double FLOOD_PART = 0.6;
+
+  /** With this many windows of calls waiting, the wanted latency is half way down to that. */
+  private static final double FLOOD_WINDOWS = 8;
+
+  /** What a refusal leaves of the calls in flight. */
+  private static final double AFTER_REFUSAL = 0.75;
 
   /** A latency says nothing after this many times that of a slow call. */
   private static final int MEMORY = 8;
@@ -72,7 +81,7 @@ final class CallWindow {
 
   void answered(Sample call, long nowNanos) {
     answeredNanos = nowNanos;
-    if (call.tookNanos() >= slowNanos) {
+    if (call.tookNanos() >= wantedNanos()) {
       timedOut(call, nowNanos);
       return;
     }
@@ -87,9 +96,9 @@ final class CallWindow {
 
   void timedOut(Sample call, long nowNanos) {
     // A call that others have overtaken waited for something of its own, such as a lock.
-    if (call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= slowNanos) {
+    if (call.sentNanos() - quickSentNanos >= 0 && call.tookNanos() >= wantedNanos()) {
       measure(call, nowNanos);
-      limit = Math.max(LEAST_CALLS, enough(call));
+      limit = enough(call);
     }
   }
 
@@ -97,7 +106,7 @@ final class CallWindow {
   void refused(Sample call, long nowNanos) {
     if (call.sentNanos() - refusedNanos >= 0) {
       refusedNanos = nowNanos;
-      limit = Math.max(LEAST_CALLS, (int) (PART * Math.min(limit, inFlight)));
+      limit = Math.max(LEAST_CALLS, (int) (AFTER_REFUSAL * Math.min(limit, inFlight)));
     }
   }
 
@@ -106,8 +115,14 @@ final class CallWindow {
     measuredNanos = nowNanos;
   }
 
+  private double wantedNanos() {
+    double flood = held.size() / (FLOOD_WINDOWS * (inFlight + 1));
+    return slowNanos * FLOOD_PART * (1 + 1 / (1 + flood));
+  }
+
   private int enough(Sample call) {
-    return (int) (call.ahead() * PART * slowNanos / Math.max(1, call.tookNanos()));
+    // The constant part evens out the windows of clients, whoever came first.
+    return (int) (LEAST_CALLS + call.ahead() * wantedNanos() / Math.max(1, call.tookNanos()));
   }
 
   /** How long a call takes now; 0 when that is unknown. */

@@ -257,10 +257,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     ShardMap map = routes.map();
     if (operation.isObsolete()) {
       finish(operation, () -> {});
-    } else if (remainingNanos(operation) <= 0
-        || (operation instanceof WriteOperation<?> write
-            && write.metContention()
-            && write.isTooLate(now()))) {
+    } else if (remainingNanos(operation) <= 0) {
       expire(operation);
     } else if (map == null) {
       awaitFirstMap(operation);
@@ -281,6 +278,12 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private void send(Operation<?> operation, ShardMap map) {
     Shard shard = operation.target(map);
     CallWindow window = windows.of(operation, shard);
+    if (operation instanceof WriteOperation<?> write
+        && write.metContention()
+        && write.isTooLate(now(), window.latencyNanos(now()))) {
+      expire(operation);
+      return;
+    }
     if (!budget.admits(operation) || !windows.admits(window, operation)) {
       return;
     }

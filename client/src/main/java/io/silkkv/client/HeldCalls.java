@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 /**
  * Calls that wait in the client because the cluster is busy. They go on in their order, so a burst
  * that can be finished in time is. Once one has run out of time, not all can be, and the newest go
- * first: in their old order, each call would be sent only when its deadline is near.
+ * first: in their old order, each call would be sent only when its deadline is near. Writes that
+ * may have been applied go before all others, since only a retry can end that doubt.
  *
  * <p>Bounded by the client's limit of calls in flight. Confined to the I/O thread.
  */
@@ -22,10 +23,15 @@ final class HeldCalls {
               + " capacity");
 
   private final ArrayDeque<Operation<?>> calls = new ArrayDeque<>();
+  private final ArrayDeque<Operation<?>> inDoubt = new ArrayDeque<>(0);
   private boolean newestFirst;
 
   boolean isEmpty() {
-    return calls.isEmpty();
+    return calls.isEmpty() && inDoubt.isEmpty();
+  }
+
+  int size() {
+    return calls.size() + inDoubt.size();
   }
 
   void add(Operation<?> operation) {
@@ -33,7 +39,7 @@ final class HeldCalls {
       operation.blocked(BUSY);
     }
     newestFirst &= !calls.isEmpty();
-    calls.add(operation);
+    (operation.maybeApplied() ? inDoubt : calls).add(operation);
   }
 
   /**
@@ -42,6 +48,9 @@ final class HeldCalls {
    * @param resume sends a call, or ends it
    */
   void release(BooleanSupplier hasRoom, Consumer<Operation<?>> resume) {
+    while (!inDoubt.isEmpty() && hasRoom.getAsBoolean()) {
+      resume.accept(inDoubt.remove());
+    }
     while (!calls.isEmpty() && hasRoom.getAsBoolean()) {
       Operation<?> next = newestFirst ? calls.removeLast() : calls.removeFirst();
       resume.accept(next);
@@ -51,6 +60,7 @@ final class HeldCalls {
 
   /** Forgets the calls that have ended meanwhile. */
   void dropEnded() {
+    inDoubt.removeIf(Operation::isObsolete);
     newestFirst |= calls.removeIf(Operation::isObsolete);
   }
 }

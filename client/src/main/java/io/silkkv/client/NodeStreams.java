@@ -6,11 +6,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The streams by node address, one for each link. Confined to the I/O thread. */
 final class NodeStreams {
+  /** A JVM keeps a resolved name for 30 s by default, and a tunnel may lead elsewhere for good. */
+  private static final long RECONNECT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
   private final Map<String, NodeStream> small = new HashMap<>();
   private final Map<String, NodeStream> bulk = new HashMap<>();
   private final List<Map<String, NodeStream>> all = List.of(small, bulk);
@@ -18,6 +22,9 @@ final class NodeStreams {
 
   /** Addresses that get a call only if no other can take it, until {@link Probes} reach them. */
   private final Set<String> unreachable = new HashSet<>();
+
+  /** When each address last led to the wrong node. */
+  private final Map<String, Long> reconnectedAt = new HashMap<>();
 
   NodeStreams(Function<String, NodeStream> opener) {
     this.opener = opener;
@@ -45,6 +52,22 @@ final class NodeStreams {
   void failed(NodeStream stream) {
     if (stream.failedToConnect() && established(stream.address()) == null) {
       markUnreachable(stream.address());
+    }
+  }
+
+  /** Another node answers there: the next call resolves the name again. */
+  void reconnect(String address, long nowNanos) {
+    Long last = reconnectedAt.get(address);
+    if (last != null && nowNanos - last < RECONNECT_NANOS) {
+      return;
+    }
+    reconnectedAt.put(address, nowNanos);
+    for (Map<String, NodeStream> streams : all) {
+      NodeStream stream = streams.get(address);
+      if (stream != null) {
+        stream.reset("another node answers there");
+        stream.channel().enterIdle();
+      }
     }
   }
 

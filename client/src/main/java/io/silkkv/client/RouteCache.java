@@ -341,6 +341,7 @@ final class RouteCache {
       throw new IllegalArgumentException("the answer has no shard map");
     }
     if (received != null && known != null && !received.clusterId().equals(known.clusterId())) {
+      streams.reconnect(address, nanoTime.getAsLong());
       throw new IllegalArgumentException(
           "node at "
               + address
@@ -361,8 +362,19 @@ final class RouteCache {
     } else if (known != null && addresses.isKnown(address)) {
       addresses.answered(address, known.findNode(response.getNodeId()));
     }
+    if (isAnotherNodes(address, response.getNodeId())) {
+      streams.reconnect(address, nanoTime.getAsLong());
+    }
     failedRefreshes = 0;
     identify(known == null);
+  }
+
+  /** Whether calls for a different node go to the address at which one has answered. */
+  private boolean isAnotherNodes(String address, String answered) {
+    return map != null
+        && map.findNode(answered) != null
+        && map.nodes().stream()
+            .anyMatch(node -> address(node).equals(address) && !node.nodeId().equals(answered));
   }
 
   private void use(ShardMap next) {

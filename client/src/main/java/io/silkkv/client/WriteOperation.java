@@ -152,7 +152,14 @@ final class WriteOperation<T> extends Operation<T> {
    * A renewal has nothing to lose.
    */
   boolean isTooLate(long nowNanos) {
-    return !isUrgent() && !maybeApplied() && deadlineNanos() - nowNanos < marginNanos;
+    return isTooLate(nowNanos, 0);
+  }
+
+  /** The same, where writes now take this long. */
+  boolean isTooLate(long nowNanos, long latencyNanos) {
+    return !isUrgent()
+        && !maybeApplied()
+        && deadlineNanos() - nowNanos < Math.max(marginNanos, latencyNanos + latencyNanos / 2);
   }
 
   /** Whether a node refused the last attempt because of other calls. */

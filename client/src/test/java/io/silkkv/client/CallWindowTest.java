@@ -43,11 +43,11 @@ class CallWindowTest {
   }
 
   @Test
-  void aFloodKeepsTheNodeBusyWithUnderASecondOfCalls() {
+  void aFloodKeepsTheNodeBusyWithAboutASecondOfCalls() {
     run(20_000, 10, 1);
 
     assertThat(run(10_000, 10, 1)).isEqualTo(10_000);
-    assertThat(atNode.size()).isBetween(500, 1_000);
+    assertThat(atNode.size()).isBetween(1_000, 1_300);
   }
 
   @Test

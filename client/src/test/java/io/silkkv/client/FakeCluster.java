@@ -127,6 +127,23 @@ final class FakeCluster implements AutoCloseable {
     map = new ShardMap(map.version() + 1, CLUSTER, map.meta(), map.shards(), infos);
   }
 
+  /** The address of one node leads to another, as a name does whose IP address has passed on. */
+  synchronized void misaddress(String nodeId, FakeNode answering) {
+    List<NodeInfo> infos =
+        nodes.stream()
+            .map(
+                node ->
+                    new NodeInfo(
+                        node.id(),
+                        node.id().equals(nodeId)
+                            ? answering.address().replace("127.0.0.1", "localhost")
+                            : node.address(),
+                        "",
+                        ""))
+            .toList();
+    map = new ShardMap(map.version() + 1, CLUSTER, map.meta(), map.shards(), infos);
+  }
+
   void script(Script given) {
     script = given;
   }

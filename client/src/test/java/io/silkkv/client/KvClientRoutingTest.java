@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,23 @@ class KvClientRoutingTest {
     assertThat(cluster.leaderOf("a").calls()).isEqualTo(10);
     assertThat(cluster.leaderOf("z").calls()).isEqualTo(10);
     assertThat(cluster.calls()).isEqualTo(20);
+  }
+
+  @Test
+  void aConnectionOnWhichAnotherNodeAnswersIsClosed() {
+    FakeNode leader = cluster.leaderOf("a");
+    FakeNode other = cluster.node(leader.id().equals("n1") ? "n2" : "n1");
+    cluster.misaddress(leader.id(), other);
+    cluster.forwarding(true);
+    AtomicLong now = new AtomicLong();
+    KvClientBuilder builder = KvClient.builder().hedgePercent(0).endpoint(other.address());
+    try (KvClient misled = cluster.client(builder, now::get)) {
+      while (other.opened() < 2) {
+        assertThat(misled.get("a")).isEmpty();
+        now.addAndGet(Duration.ofSeconds(1).toNanos());
+      }
+    }
+    assertThat(leader.calls()).isZero();
   }
 
   @Test

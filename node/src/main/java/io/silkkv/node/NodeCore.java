@@ -314,7 +314,8 @@ public final class NodeCore implements AutoCloseable {
         events::recent,
         turns::status,
         engine,
-        config.capacity().processors());
+        config.capacity().processors(),
+        health::isShortOfCpu);
   }
 
   private List<BindableService> allServices() throws IOException {

@@ -56,6 +56,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Whether the latest call of a spare connection is an operator's, which may take long. */
   private boolean operator;
 
+  private boolean ofNode;
   private int idleRounds;
 
   Connection(Connections all, Channel channel) {
@@ -77,6 +78,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   SocketWait socketWait() {
     return socketWait;
+  }
+
+  /** The most to read in one turn. Another node's connection carries the calls of many clients. */
+  int readBytes() {
+    return ofNode ? LoopLag.MOST_READ_BYTES : all.lagOf(channel.eventLoop()).readBytes();
   }
 
   @Override
@@ -106,11 +112,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Learns from the headers of a call who has connected. */
   void identify(Http2Headers headers) {
+    ofNode = startsWith(headers.get(USER_AGENT), Connections.NODE_AGENT);
     if (spare) {
       idleRounds = 0;
       operator = !startsWith(headers.path(), KV_PATH);
       spare =
-          !startsWith(headers.get(USER_AGENT), Connections.NODE_AGENT)
+          !ofNode
               && !all.seat(channel, Link.SHORT);
     }
   }

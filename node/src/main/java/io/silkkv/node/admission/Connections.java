@@ -146,7 +146,9 @@ public final class Connections {
         channel.unsafe().closeForcibly();
         return;
       }
-      channel.pipeline().addLast(new Connection(Connections.this, channel));
+      Connection connection = new Connection(Connections.this, channel);
+      channel.config().setRecvByteBufAllocator(new ReadSizes(connection::readBytes));
+      channel.pipeline().addLast(connection);
       context.fireChannelRead(channel);
     }
   }

@@ -94,7 +94,7 @@ public final class InboundCall {
     return connection.calls();
   }
 
-  /** How long the latest message may have waited in the socket. Only for the event loop. */
+  /** How long the latest message may have waited in the socket. */
   public long socketNanos() {
     return connection.socketWait().nanos();
   }
@@ -110,6 +110,11 @@ public final class InboundCall {
    */
   public @Nullable ErrorDetail refusal() {
     return refusal;
+  }
+
+  /** Whether the client expects messages without replies. */
+  public boolean takesNews() {
+    return asksReceiving;
   }
 
   /** If the client has asked for it, tells on the event loop how long its messages take to come. */

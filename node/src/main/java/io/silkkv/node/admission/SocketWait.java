@@ -9,7 +9,8 @@ import java.util.Queue;
  * empty. While it never is, the node sends HTTP/2 pings: what follows the answer to a ping was sent
  * after that ping.
  *
- * <p>Pure: times come with each call, in nanoseconds. Confined to the connection's event loop.
+ * <p>Pure: times come with each call, in nanoseconds. Confined to the connection's event loop, but
+ * for {@link #nanos}.
  */
 final class SocketWait {
   /** With one per period, the bound is close for waits of up to 6 s. */
@@ -22,6 +23,9 @@ final class SocketWait {
   private long readNanos;
   private long sentAfterNanos;
   private long pingedNanos;
+
+  /** Written by the loop. */
+  private volatile long waitNanos;
 
   /**
    * Bytes have been read.
@@ -37,6 +41,7 @@ final class SocketWait {
     }
     backlog = more;
     readNanos = now;
+    waitNanos = now - sentAfterNanos;
   }
 
   /** Whether to send a ping now. */
@@ -53,11 +58,12 @@ final class SocketWait {
     Long sent = pings.poll();
     if (sent != null && sent - sentAfterNanos > 0) {
       sentAfterNanos = sent;
+      waitNanos = readNanos - sent;
     }
   }
 
-  /** Of the bytes that were read last, until they were. */
+  /** Of the bytes that were read last, until they were. For any thread. */
   long nanos() {
-    return readNanos - sentAfterNanos;
+    return waitNanos;
   }
 }

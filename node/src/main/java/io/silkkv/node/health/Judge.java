@@ -104,6 +104,10 @@ final class Judge {
     stalls.fault(now);
   }
 
+  boolean isShortOfCpu() {
+    return load.isShortOfCpu();
+  }
+
   /** Whether the next verdict needs the neighbours' reports, even if the node is idle. */
   boolean isSuspect() {
     return suspect;

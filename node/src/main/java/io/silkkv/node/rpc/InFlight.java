@@ -2,7 +2,9 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.v1.ErrorDetail;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -83,15 +85,21 @@ final class InFlight {
     waiting.remove(call);
   }
 
-  /** Ends the calls whose deadline has passed, the oldest first. */
+  /** Ends the calls whose deadline has passed, the oldest first, and reassures those who wait. */
   void expire(long nowNanos) {
     if (waiting.isEmpty()) {
       return;
     }
-    waiting.stream()
-        .filter(call -> call.deadlineNanos() - nowNanos <= 0)
-        .sorted(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos))
-        .forEach(call -> tell(call, () -> expire(call)));
+    List<PendingCall> late = new ArrayList<>();
+    for (PendingCall call : waiting) {
+      if (call.deadlineNanos() - nowNanos <= 0) {
+        late.add(call);
+      } else if (nowNanos - call.arrivalNanos() + call.socketNanos() >= PendingCall.QUIET_NANOS) {
+        call.showLife(nowNanos);
+      }
+    }
+    late.sort(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos));
+    late.forEach(call -> tell(call, () -> expire(call)));
   }
 
   private static void expire(PendingCall call) {

@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
  * first answer wins; later ones (a result after the deadline passed) are dropped. Thread-safe.
  */
 abstract class PendingCall implements Caller {
+  /** A quarter of the time after which a client takes a silent node for dead. */
+  static final long QUIET_NANOS = 500_000_000L;
+
   private static final AtomicIntegerFieldUpdater<PendingCall> ANSWERED =
       AtomicIntegerFieldUpdater.newUpdater(PendingCall.class, "answered");
 
@@ -315,6 +318,12 @@ abstract class PendingCall implements Caller {
   boolean isAbandoned() {
     return whole != null && whole.isAbandoned();
   }
+
+  /**
+   * It has waited for {@link #QUIET_NANOS} or longer. A client that heard nothing would reconnect
+   * and send all its calls again, which keeps a busy node busy. Called often, by one thread.
+   */
+  void showLife(long nowNanos) {}
 
   /** Its command is about to wait for a log entry. For the one thread that works on the call. */
   final void awaitsEntry() {

@@ -12,6 +12,7 @@ import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.StreamResponse;
 import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,12 @@ final class StreamSession
   /** Set while no message is asked for because of {@link #outboundBytes}. */
   private final AtomicBoolean paused = new AtomicBoolean();
 
+  /** When {@link Call#showLife} last had an effect. Confined to the thread that ends deadlines. */
+  private long shownNanos;
+
+  /** Whether replies have been sent since then. */
+  private volatile boolean replied;
+
   /** The client will send nothing more. */
   private volatile boolean halfClosed;
 
@@ -71,6 +78,7 @@ final class StreamSession
     this.out = out;
     this.memory = memory;
     this.inbound = inbound;
+    this.shownNanos = clock.nanoTime().getAsLong() - PendingCall.QUIET_NANOS;
     this.callsPerStream = options.callsPerStream();
     this.outboundBytes = options.outboundBytesPerStream();
     this.outbox =
@@ -180,6 +188,7 @@ final class StreamSession
       StreamResponse.Builder message = StreamResponse.newBuilder();
       replies.forEach(reserved -> message.addReplies(reserved.reply()));
       out.onNext(message.build());
+      replied = true;
       unsent.addAndGet(-replies.size());
       resumeWhenDrained();
       completeIfDone();
@@ -231,6 +240,23 @@ final class StreamSession
           now,
           clock.deadlineAfter(now, PendingCall.header(message).getTimeoutMillis()),
           inbound.socketNanos());
+    }
+
+    @Override
+    void showLife(long nowNanos) {
+      if (nowNanos - shownNanos < QUIET_NANOS || !inbound.takesNews()) {
+        return;
+      }
+      shownNanos = nowNanos;
+      if (replied) {
+        replied = false;
+        return;
+      }
+      try {
+        memory.loop().execute(() -> sendReceiving(0));
+      } catch (RejectedExecutionException stopping) {
+        LOG.debug("a call still waited after the node's connections had ended", stopping);
+      }
     }
 
     @Override

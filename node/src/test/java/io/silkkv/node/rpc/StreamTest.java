@@ -1,5 +1,9 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.v1.KvGrpc;
+import io.silkkv.router.Link;
+import io.grpc.stub.MetadataUtils;
+import io.grpc.Metadata;
 import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.getCall;
 import static io.silkkv.node.rpc.Requests.scan;
@@ -58,6 +62,24 @@ class StreamTest {
   @AfterEach
   void stop() {
     cluster.close();
+  }
+
+  @Test
+  void aClientThatAskedForNewsHearsFromTheNodeWhileItsCallWaits() throws Exception {
+    CompletableFuture<CommandResult> log = new CompletableFuture<>();
+    cluster.shard(2).proposals = command -> log;
+    Metadata headers = new Metadata();
+    headers.put(Link.TELL_RECEIVING, "1");
+    TestStream stream =
+        new TestStream(
+            KvGrpc.newStub(node.kv().getChannel())
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers)));
+
+    stream.send(StreamCall.newBuilder().setWrite(Requests.write("a", "1")).build());
+
+    assertThat(stream.next()).isEmpty();
+    log.complete(new CommandResult.Applied(1));
+    assertThat(stream.next(1).get(0).hasWrite()).isTrue();
   }
 
   @Test

@@ -557,8 +557,16 @@ final class ModelGroup
     committed = Math.max(committed, index);
     if (applied < committed && !applying) {
       applying = true;
-      applier.execute(this::applyNext);
+      Duration cost = cost(log.get(applied + 1));
+      applier.execute(() -> node.host.processor().run("apply-" + number, cost, this::applyNext));
     }
+  }
+
+  private Duration cost(ModelLog.Entry entry) {
+    Duration each = node.host.processor().costs().perCommand();
+    return !each.isZero() && content(entry) instanceof LogEntry.Commands batch
+        ? each.multipliedBy(batch.commands().size())
+        : Duration.ZERO;
   }
 
   private void applyNext() {

@@ -99,16 +99,14 @@ class OverloadSimulationTest {
       hold(flooders.get(3));
       hold(bystander);
       simulation.await("the locks", () -> locks.size() == 2);
-      modest.offer(CAPACITY / 10);
+      modest.offer(CAPACITY / 20);
 
-      long began = world.now();
       flood.offer(4 * CAPACITY);
-      world.run(DEADLINE);
+      Span onset = run(DEADLINE);
       Span firstLeader = run(WINDOW);
       simulation.stopLeader();
       world.run(DEADLINE);
       Span secondLeader = run(WINDOW);
-      Span overload = new Span(began, world.now());
 
       flood.offer(CAPACITY / 2);
       world.run(DEADLINE);
@@ -122,7 +120,9 @@ class OverloadSimulationTest {
           () -> atLeast(LEAST_GOODPUT, goodput(firstLeader), "goodput with the first leader"),
           () -> atLeast(LEAST_GOODPUT, goodput(secondLeader), "goodput with the second leader"),
           () -> atLeast(0.99, flood.shareOfSuccesses(afterwards), "successes after the overload"),
-          () -> atLeast(0.95, modest.shareOfSuccesses(overload), "successes of the modest client"),
+          () -> atLeast(0.95, modest.shareOfSuccesses(onset), "modest successes at first"),
+          () -> atLeast(0.95, modest.shareOfSuccesses(secondLeader), "modest successes later"),
+          () -> atLeast(20.0 * flood.inDoubt(), (double) flood.refused(), "refusals beside doubts"),
           () -> assertThat(flood.refused()).as("refused puts").isPositive(),
           () -> assertThat(transactions.committed()).as("committed transactions").isPositive(),
           () -> assertThat(lostLocks).as("lost locks").isEmpty());

@@ -191,8 +191,11 @@ final class CatalogCommands {
       int last = 1;
       long seconds = 0;
       for (String rule : keep) {
-        OptionalLong age = Units.duration(rule, TimeUnit.SECONDS);
-        if (age.isPresent() && !MAYBE_MONTHS.matcher(rule).matches()) {
+        OptionalLong age =
+            MAYBE_MONTHS.matcher(rule).matches()
+                ? OptionalLong.empty()
+                : Units.duration(rule, TimeUnit.SECONDS);
+        if (age.isPresent()) {
           seconds = Math.max(seconds, Math.min(age.getAsLong(), LONGEST_AGE_SECONDS));
         } else if (rule.matches("[1-9][0-9]{0,8}")) {
           last = Math.max(last, Integer.parseInt(rule));

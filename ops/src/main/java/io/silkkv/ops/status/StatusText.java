@@ -67,6 +67,7 @@ public final class StatusText {
                 regrowth(),
                 groupChanges(),
                 shardChanges(shown),
+                new ChangeWaits(status).notes(),
                 outdated(),
                 lacking(),
                 damage(shown))

@@ -101,6 +101,7 @@ class ChaosIT {
         "delay",
         "loss",
         "thin-links",
+        "small-packets",
         "resets",
         "late-answers",
         "corrupt-table",

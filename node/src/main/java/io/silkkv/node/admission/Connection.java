@@ -116,9 +116,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (spare) {
       idleRounds = 0;
       operator = !startsWith(headers.path(), KV_PATH);
-      spare =
-          !ofNode
-              && !all.seat(channel, Link.SHORT);
+      spare = !ofNode && !all.seat(channel, Link.SHORT);
     }
   }
 

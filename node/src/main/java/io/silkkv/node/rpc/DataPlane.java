@@ -271,13 +271,14 @@ public final class DataPlane implements AutoCloseable {
           background.foreground().tick(nanoTime.getAsLong());
           overload().tick(nanoTime.getAsLong());
         };
-    new PeriodicTask("expiring calls and views", sweep)
-        .repeat(timer, this::sweepMillis);
+    new PeriodicTask("expiring calls and views", sweep).repeat(timer, this::sweepMillis);
   }
 
   /** Under overload the queues shed calls before their deadlines, and each sweep is long. */
   private long sweepMillis() {
-    return inFlight.count() > FEW_CALLS && !overload().isOverloaded() ? SWEEP_MILLIS : QUIET_SWEEP_MILLIS;
+    return inFlight.count() > FEW_CALLS && !overload().isOverloaded()
+        ? SWEEP_MILLIS
+        : QUIET_SWEEP_MILLIS;
   }
 
   /** Whether the shard map came from the meta shard; calls are refused before that. */

@@ -1,9 +1,5 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.v1.KvGrpc;
-import io.silkkv.router.Link;
-import io.grpc.stub.MetadataUtils;
-import io.grpc.Metadata;
 import static io.silkkv.node.rpc.Requests.bytes;
 import static io.silkkv.node.rpc.Requests.getCall;
 import static io.silkkv.node.rpc.Requests.scan;
@@ -12,10 +8,14 @@ import static io.silkkv.node.rpc.Requests.writeCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.silkkv.raftsm.command.CommandResult;
+import io.silkkv.router.Link;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.BatchGetRequest;
 import io.silkkv.v1.GetRequest;
+import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;

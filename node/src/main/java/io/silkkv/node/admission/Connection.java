@@ -56,7 +56,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
   /** Whether the latest call of a spare connection is an operator's, which may take long. */
   private boolean operator;
 
-  private boolean ofNode;
   private int idleRounds;
 
   Connection(Connections all, Channel channel) {
@@ -78,11 +77,6 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   SocketWait socketWait() {
     return socketWait;
-  }
-
-  /** The most to read in one turn. Another node's connection carries the calls of many clients. */
-  int readBytes() {
-    return ofNode ? LoopLag.MOST_READ_BYTES : all.lagOf(channel.eventLoop()).readBytes();
   }
 
   @Override
@@ -112,11 +106,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
   /** Learns from the headers of a call who has connected. */
   void identify(Http2Headers headers) {
-    ofNode = startsWith(headers.get(USER_AGENT), Connections.NODE_AGENT);
     if (spare) {
       idleRounds = 0;
       operator = !startsWith(headers.path(), KV_PATH);
-      spare = !ofNode && !all.seat(channel, Link.SHORT);
+      spare =
+          !startsWith(headers.get(USER_AGENT), Connections.NODE_AGENT)
+              && !all.seat(channel, Link.SHORT);
     }
   }
 

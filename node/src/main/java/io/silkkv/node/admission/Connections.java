@@ -146,9 +146,7 @@ public final class Connections {
         channel.unsafe().closeForcibly();
         return;
       }
-      Connection connection = new Connection(Connections.this, channel);
-      channel.config().setRecvByteBufAllocator(new ReadSizes(connection::readBytes));
-      channel.pipeline().addLast(connection);
+      channel.pipeline().addLast(new Connection(Connections.this, channel));
       context.fireChannelRead(channel);
     }
   }

@@ -16,10 +16,6 @@ final class LoopLag {
 
   private static final long PUNCTUAL_NANOS = PERIOD_NANOS / 10;
 
-  static final int MOST_READ_BYTES = 64 << 10;
-  private static final int LEAST_READ_BYTES = 4 << 10;
-
-  private int readBytes = MOST_READ_BYTES;
   private long dueNanos;
 
   /** When the timer was due the last time, if it was late; else when it is due next. */
@@ -34,20 +30,10 @@ final class LoopLag {
   long fired(long nowNanos) {
     // What arrived during a long turn is read only in the next one.
     boolean late = nowNanos - dueNanos > PUNCTUAL_NANOS;
-    if (nowNanos - dueNanos > PERIOD_NANOS) {
-      readBytes = Math.max(LEAST_READ_BYTES, readBytes / 4);
-    } else if (!late) {
-      readBytes = Math.min(MOST_READ_BYTES, readBytes * 2);
-    }
     long pause = late ? NEXT_TURN_NANOS : PERIOD_NANOS;
     behindNanos = late ? dueNanos : nowNanos + pause;
     dueNanos = nowNanos + pause;
     return pause;
-  }
-
-  /** The most to read of one connection, so that a turn takes about a period at worst. */
-  int readBytes() {
-    return readBytes;
   }
 
   long nanos(long nowNanos) {

@@ -7,6 +7,8 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.silkkv.node.admission.Connections;
 import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.node.tls.ClientPortTls;
@@ -62,6 +64,11 @@ public final class GrpcEndpoint implements AutoCloseable {
         NettyServerBuilder.forAddress(address)
             .bossEventLoopGroup(threads.loops())
             .workerEventLoopGroup(threads.loops())
+            // Replies are flushed between a loop's turns. With Netty's 16 reads per turn, a node
+            // with a backlog falls silent, and its clients send that backlog again.
+            .withChildOption(
+                ChannelOption.RECVBUF_ALLOCATOR,
+                new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1))
             // Not gRPC's own direct executor: with that one the choice below is ignored.
             .executor(Runnable::run)
             .callExecutor(new ByService(otherCalls))

@@ -68,19 +68,6 @@ class SocketWaitTest {
   }
 
   @Test
-  void longTurnsShrinkTheReadsUntilTheLoopKeepsUpAgain() {
-    for (int turn = 0; turn < 3; turn++) {
-      now += 500 * MILLI;
-      timerDue = now + lag.fired(now);
-    }
-    assertThat(lag.readBytes()).isEqualTo(4 << 10);
-
-    run(500);
-
-    assertThat(lag.readBytes()).isEqualTo(LoopLag.MOST_READ_BYTES);
-  }
-
-  @Test
   void aClientThatAnswersNoPingGetsALimitedNumber() {
     int pings = 0;
     for (int turn = 0; turn < 10_000; turn++) {

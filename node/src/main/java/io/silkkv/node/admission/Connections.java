@@ -1,5 +1,8 @@
 package io.silkkv.node.admission;
 
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.BindableService;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -32,6 +35,12 @@ public final class Connections {
   /** How the gRPC user agent of a node begins. */
   public static final String NODE_AGENT = "silkkv-node";
 
+  /** Linux' number for the state of a socket that neither side has closed. */
+  private static final int TCP_ESTABLISHED = 1;
+
+  /** With Netty's 16, a loop with slow turns accepts fewer sockets than impatient clients open. */
+  private static final int ACCEPTS_PER_TURN = 256;
+
   private final ClientLimits limits;
   private final MemoryPool calls;
   private final MemoryPool receive;
@@ -63,6 +72,9 @@ public final class Connections {
           listening.pipeline().addLast(new Acceptor());
           return listening;
         });
+    server.withOption(
+        ChannelOption.RECVBUF_ALLOCATOR,
+        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN));
     server.addStreamTracerFactory(InboundCall.INTO_CONTEXT);
     services.forEach(service -> server.addService(GuardedMethod.allOf(service.bindService())));
   }
@@ -140,14 +152,29 @@ public final class Connections {
     @Override
     public void channelRead(ChannelHandlerContext context, Object accepted) {
       Channel channel = (Channel) accepted;
-      if (!take(sockets, channel)) {
+      if (isGivenUp(channel)) {
+        drop(channel);
+      } else if (take(sockets, channel)) {
+        channel.pipeline().addLast(new Connection(Connections.this, channel));
+        context.fireChannelRead(channel);
+      } else {
         countRefused();
-        // It has no event loop yet, which close() needs.
-        channel.unsafe().closeForcibly();
-        return;
+        drop(channel);
       }
-      channel.pipeline().addLast(new Connection(Connections.this, channel));
-      context.fireChannelRead(channel);
+    }
+
+    /**
+     * Clients that wait too long connect again. A node that began handshakes with the sockets that
+     * they left behind would never get to the one that a client still waits on.
+     */
+    private static boolean isGivenUp(Channel channel) {
+      return channel instanceof EpollSocketChannel socket
+          && socket.tcpInfo().state() != TCP_ESTABLISHED;
+    }
+
+    private static void drop(Channel channel) {
+      // It has no event loop yet, which close() needs.
+      channel.unsafe().closeForcibly();
     }
   }
 }

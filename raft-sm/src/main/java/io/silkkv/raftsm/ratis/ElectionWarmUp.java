@@ -1,5 +1,7 @@
 package io.silkkv.raftsm.ratis;
 
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.util.ProtoUtils;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.raftsm.command.RosterChange;
 import io.silkkv.raftsm.command.Split;
@@ -91,6 +93,8 @@ final class ElectionWarmUp {
       }
     }
     rehearseChanges();
+    // A follower formats its last reply when its leader hangs up, which parses Ratis' whole schema.
+    String unusedText = ProtoUtils.shortDebugString(AppendEntriesReplyProto.getDefaultInstance());
     int answered = 0;
     for (RaftPeer peer : division.getRaftConf().getCurrentPeers()) {
       if (!peer.getId().equals(server.getId())) {

@@ -125,6 +125,7 @@ public final class RaftTransport {
                 this::votesForbidden,
                 group -> ask(group, StallWatch::isDiskStalled),
                 this::ledTerm,
+                this::isTakingOffice,
                 this::watch,
                 this::yieldIfInvited,
                 group -> stallWatch(group).ifPresent(StallWatch::invited)),
@@ -165,6 +166,11 @@ public final class RaftTransport {
     gate(group).endLease(term);
     streams.execute(() -> LeaseNotice.send(division, term, target));
     return true;
+  }
+
+  private boolean isTakingOffice(RaftGroupId group) {
+    RaftServer.Division division = division(group);
+    return division != null && division.getInfo().isLeader() && !division.getInfo().isLeaderReady();
   }
 
   /** From now until {@link #beginClose}, a leader that cannot commit abdicates. */

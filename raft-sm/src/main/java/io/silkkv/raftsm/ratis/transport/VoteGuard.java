@@ -92,6 +92,7 @@ final class VoteGuard implements ServerInterceptor {
    * @param stalled whether this node has given up the lead, and its disk is still stalled. Ratis
    *     would block under its lock on any request, in order to store the new term
    * @param ledTerm the term in which this node leads a group now; -1 when it does not
+   * @param takingOffice whether this node is elected, and has not applied its first entry yet
    * @param watch has the leader's last request. The library's own time of last contact does not
    *     serve: it also moves when a trial vote is given, and a candidate that keeps trying would
    *     then be refused for ever
@@ -104,6 +105,7 @@ final class VoteGuard implements ServerInterceptor {
       Predicate<RaftGroupId> forbidden,
       Predicate<RaftGroupId> stalled,
       ToLongFunction<RaftGroupId> ledTerm,
+      Predicate<RaftGroupId> takingOffice,
       Function<RaftGroupId, LeaderWatch> watch,
       BiPredicate<RaftGroupId, RequestVoteRequestProto> invited,
       Consumer<RaftGroupId> ordered) {}
@@ -319,7 +321,11 @@ final class VoteGuard implements ServerInterceptor {
       return "this voter lost a part of its log and waits until it has caught up";
     }
     if (request.getPreVote()) {
-      return null;
+      // Ratis would count its followers first, and step down because none has answered yet. Where
+      // CPU is so short that the first heartbeat is late, every leader would end that way.
+      return groups.takingOffice().test(group) && !LeaseNotice.is(request)
+          ? "this voter has just been elected"
+          : null;
     }
     LeaderWatch watch = groups.watch().apply(group);
     LeaderWatch.Heard last = watch.last();

@@ -61,6 +61,7 @@ class VoteGuardTest {
   private volatile boolean absent;
   private volatile boolean invited;
   private volatile boolean abdicated;
+  private volatile boolean takingOffice;
   private volatile long ledTerm = -1;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
   private final LeaderWatch watch = new LeaderWatch(2, new Outsider(), PROMISE, clock::get, timer);
@@ -94,6 +95,7 @@ class VoteGuardTest {
                 group -> forbidden,
                 group -> abdicated,
                 group -> ledTerm,
+                group -> takingOffice,
                 group -> watch,
                 (group, vote) -> invited,
                 group -> {}),
@@ -238,6 +240,17 @@ class VoteGuardTest {
   void aNodeThatHasAbdicatedLetsNoRequestWaitForItsDisk() {
     abdicated = true;
     assertThatThrownBy(() -> vote("c", false)).hasMessageContaining("stalled");
+  }
+
+  @Test
+  void aTrialVoteCannotDeposeALeaderThatIsTakingOffice() {
+    takingOffice = true;
+    assertThatThrownBy(() -> vote("c", true)).hasMessageContaining("just been elected");
+    assertThat(ask(VoteGuard.withLeaseEnded(ballot("l", true)))).isEqualTo(LeaseNotice.UNDERSTOOD);
+    assertThat(vote("c", false).getTerm()).isEqualTo(9);
+
+    takingOffice = false;
+    assertThat(vote("c", true).getTerm()).isEqualTo(9);
   }
 
   @Test

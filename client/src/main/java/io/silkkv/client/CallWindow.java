@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
  * certain. The wanted latency is long, because nodes are efficient only with large batches. Each
  * quick reply raises the limit by one, which doubles it per round trip.
  *
+ * <p>If even a few calls take longer than that, holding more back would only waste the node's
+ * batches. Then the wanted latency is half as much again as theirs, up to a bound.
+ *
  * <p>The more calls wait here, the shorter is the wanted latency, down to half. So of clients that
  * see the same latency, those with a flood give way.
  *
@@ -28,6 +31,12 @@ final class CallWindow {
   /** With this many windows of calls waiting, the wanted latency is half way down to that. */
   private static final double FLOOD_WINDOWS = 8;
 
+  /** So many calls in flight are not the cause of their latency. */
+  private static final int FEW_CALLS = 2 * LEAST_CALLS;
+
+  /** The bound of the wanted latency, in slow calls. With the defaults it is 3 s of a call's 5. */
+  private static final int LONGEST_WANTED = 3;
+
   /** What a refusal leaves of the calls in flight. */
   private static final double AFTER_REFUSAL = 0.75;
 
@@ -39,6 +48,10 @@ final class CallWindow {
   private int limit = Integer.MAX_VALUE;
   private int inFlight;
   private long latencyNanos;
+
+  /** What a call takes with few others ahead of it. */
+  private long baseNanos;
+
   private long measuredNanos;
   private long answeredNanos;
 
@@ -81,6 +94,7 @@ final class CallWindow {
 
   void answered(Sample call, long nowNanos) {
     answeredNanos = nowNanos;
+    baseNanos = call.ahead() <= FEW_CALLS ? call.tookNanos() : Math.min(baseNanos, call.tookNanos());
     if (call.tookNanos() >= wantedNanos()) {
       timedOut(call, nowNanos);
       return;
@@ -117,7 +131,9 @@ final class CallWindow {
 
   private double wantedNanos() {
     double flood = held.size() / (FLOOD_WINDOWS * (inFlight + 1));
-    return slowNanos * FLOOD_PART * (1 + 1 / (1 + flood));
+    return Math.max(
+        slowNanos * FLOOD_PART * (1 + 1 / (1 + flood)),
+        Math.min(LONGEST_WANTED * slowNanos, baseNanos + baseNanos / 2));
   }
 
   private int enough(Sample call) {

@@ -69,7 +69,7 @@ final class LateAttempts {
       // At most half a timeout: no election ends sooner.
       long doubt = Math.max(usual / DOUBT_PART, Math.min(usual / 2, 2 * latency));
       if (waited >= doubt && !attempt.window().answeredSince(now - doubt)) {
-        routes.refreshIfOlderThan(usual / DOUBT_PART);
+        routes.poll(usual / DOUBT_PART);
       }
     }
     return Verdict.WAIT;

@@ -70,7 +70,7 @@ final class Retries {
       case OTHER_NODE -> {
         if (attempt.isAbandoned()) {
           // A late leader still leads. Other nodes would only forward its calls to it.
-          routes.refresh();
+          routes.poll(0);
         } else {
           routes.suspect(attempt.nodeId());
         }
@@ -92,7 +92,7 @@ final class Retries {
       case LATER -> {
         if (failure.getReason() == Reason.NO_LEADER) {
           // The node may be cut off from those that know one.
-          routes.refresh();
+          routes.poll(0);
         }
         if (failure.getReason() == Reason.OVERLOADED
             || failure.getReason() == Reason.DEADLINE_EXCEEDED) {

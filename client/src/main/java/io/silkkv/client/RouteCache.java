@@ -42,6 +42,11 @@ final class RouteCache {
   private static final long LEAST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+  /** A poll follows a pause of this many times what the last request for the map took. */
+  private static final int POLL_PAUSE_TIMES = 3;
+
+  private static final long LONGEST_POLL_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /** Without calls. Else a client would know no node once all of its map's were replaced. */
   private static final long IDLE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -76,6 +81,8 @@ final class RouteCache {
   private boolean refreshScheduled;
   private int failedRefreshes;
   private long refreshedAtNanos;
+  private long askedNanos;
+  private long lastRequestNanos;
   private boolean closed;
   private int turn;
 
@@ -156,7 +163,16 @@ final class RouteCache {
     refreshIfOlderThan(PERIOD_NANOS);
   }
 
-  void refreshIfOlderThan(long nanos) {
+  /**
+   * Reads the map again in case a leader has changed. The longer nodes take to answer, the rarer
+   * that is: such polls take the CPU that the calls of a busy node lack.
+   */
+  void poll(long leastPauseNanos) {
+    long pause = Math.min(LONGEST_POLL_PAUSE_NANOS, POLL_PAUSE_TIMES * lastRequestNanos);
+    refreshIfOlderThan(Math.max(leastPauseNanos, pause > LEAST_INTERVAL_NANOS ? pause : 0));
+  }
+
+  private void refreshIfOlderThan(long nanos) {
     if (nanoTime.getAsLong() - refreshedAtNanos >= nanos) {
       refresh();
     }
@@ -288,6 +304,7 @@ final class RouteCache {
       failed(verdict(failures));
       return;
     }
+    askedNanos = nanoTime.getAsLong();
     requestMap(
         address,
         fetched,
@@ -494,6 +511,8 @@ final class RouteCache {
   private void ended() {
     refreshing = false;
     refreshedAtNanos = nanoTime.getAsLong();
+    // The first request also loads classes and shakes hands.
+    lastRequestNanos = loaded.isDone() ? refreshedAtNanos - askedNanos : 0;
   }
 
   /** A shard that was split off into a new group begins with its parent's leader. */

@@ -60,6 +60,22 @@ class CallWindowTest {
   }
 
   @Test
+  void aNodeThatIsSlowEvenForFewCallsStillGetsLargeBatches() {
+    window.timedOut(new Sample(0, 2_000 * MILLI, 1), 2_000 * MILLI);
+
+    int calls = 0;
+    for (int round = 1; round <= 8; round++) {
+      calls = room();
+      for (int ahead = 1; ahead <= calls; ahead++) {
+        now = (round + 1) * 2_000 * MILLI;
+        window.answered(new Sample(now - 2_000 * MILLI, 2_000 * MILLI, ahead), now);
+      }
+    }
+
+    assertThat(calls).isGreaterThan(100);
+  }
+
+  @Test
   void aSlowCallThatOthersHaveOvertakenLimitsNothing() {
     window.answered(new Sample(10 * MILLI, MILLI, 2), 11 * MILLI);
 

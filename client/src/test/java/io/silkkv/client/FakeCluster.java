@@ -59,6 +59,10 @@ final class FakeCluster implements AutoCloseable {
   private final List<Session> sessions = new ArrayList<>();
   private final Map<Long, String> leaders = new HashMap<>();
   private final List<CloseSession> closes = new ArrayList<>();
+
+  /** Set by the test's thread. */
+  volatile Runnable onMapRequest = () -> {};
+
   private ShardMap map;
   private long version;
   private MapHistory history = MapHistory.NONE;
@@ -225,6 +229,7 @@ final class FakeCluster implements AutoCloseable {
   }
 
   synchronized GetShardMapResponse shardMap(FakeNode node, GetShardMapRequest request) {
+    onMapRequest.run();
     history = history.with(map);
     GetShardMapResponse.Builder response = history.answer(request, map).setNodeId(node.id());
     leaders.forEach(

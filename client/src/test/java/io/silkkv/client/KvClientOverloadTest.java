@@ -98,6 +98,22 @@ class KvClientOverloadTest {
   }
 
   @Test
+  void nodesThatAreSlowToAnswerPollsGetFewOfThem() {
+    AtomicInteger polls = new AtomicInteger();
+    cluster.onMapRequest =
+        () -> {
+          polls.incrementAndGet();
+          pass(500);
+        };
+    StreamReply.Builder none = FakeCluster.error(KvErrors.refused(Reason.NO_LEADER, "none"));
+    cluster.script((node, call) -> call.hasWrite() && writes.incrementAndGet() <= 12 ? none : null);
+
+    client.put("a", "1");
+
+    assertThat(polls).hasValueLessThanOrEqualTo(1);
+  }
+
+  @Test
   void writesOverTheLimitWaitInTheClientAndHoldUpNoRead() {
     shedWrites(1);
     client.put("a", "1");

@@ -314,8 +314,7 @@ public final class NodeCore implements AutoCloseable {
         events::recent,
         turns::status,
         engine,
-        config.capacity().processors(),
-        health::isShortOfCpu);
+        config.capacity().processors());
   }
 
   private List<BindableService> allServices() throws IOException {

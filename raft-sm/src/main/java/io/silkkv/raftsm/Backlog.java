@@ -68,9 +68,11 @@ public final class Backlog {
     if (caller.isUrgent()) {
       return left <= 0;
     }
+    // A call that might just make it gives way only while others wait for its place.
+    long service = measuring ? serviceNanos + serviceNanos / 4 : 0;
     // At most half, or one stall would keep all later calls from showing that it is over.
     long timeout = caller.timeoutNanos();
-    long margin = Math.min(timeout / 2, serviceNanos + serviceNanos / 4 + timeout / REPLY_PART);
+    long margin = Math.min(timeout / 2, service + timeout / REPLY_PART);
     return left - (long) (costAhead * nanosPerCost) < margin;
   }
 

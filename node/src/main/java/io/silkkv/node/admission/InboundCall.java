@@ -1,5 +1,7 @@
 package io.silkkv.node.admission;
 
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
@@ -35,7 +37,7 @@ public final class InboundCall {
   /** The objects around a buffered frame. */
   private static final int FRAME_BYTES = 256;
 
-  private static final int PREFIX_BYTES = 5;
+  private static final int PREFIX_BYTES = StaleCalls.PREFIX_BYTES;
   private static final Context.Key<InboundCall> CURRENT = Context.key("silkkv-inbound-call");
 
   /** Carries the call from the context that opens it into the one that gRPC serves it in. */
@@ -75,6 +77,7 @@ public final class InboundCall {
   // Set while the call opens.
   private volatile boolean asksReceiving;
   private volatile @Nullable ReceivingTime receiving;
+  private volatile @Nullable StaleCalls stale;
 
   /** Confined to the serving thread. */
   private @Nullable ErrorDetail refusal;
@@ -122,6 +125,31 @@ public final class InboundCall {
     if (asksReceiving) {
       receiving = new ReceivingTime(nanoTime, millis);
     }
+  }
+
+  /** For a {@code Kv.Stream}: lets messages that waited too long be refused undecoded. */
+  public void refuseStale(StaleCalls.Session session) {
+    stale = new StaleCalls(session, connection.socketWait());
+  }
+
+  /** A frame that has arrived, without the stale messages in it. The result needs no release. */
+  ByteBuf sift(ByteBuf frame) {
+    StaleCalls calls = stale;
+    if (calls == null
+        || !calls.areLikely()
+        || (arriving != null && prefixRead < PREFIX_BYTES)) {
+      return frame;
+    }
+    int first = arriving == null ? 0 : missing;
+    return first >= frame.readableBytes()
+        ? frame
+        : Unpooled.wrappedBuffer(calls.sift(ByteBufUtil.getBytes(frame), first));
+  }
+
+  /** Whether a message of several frames was stale, and has been refused. */
+  boolean refusesStale(byte[] message, int length) {
+    StaleCalls calls = stale;
+    return calls != null && calls.areLikely() && calls.refuses(message, length);
   }
 
   Connection connection() {

@@ -110,19 +110,21 @@ final class InboundFrames extends Http2FrameListenerDecorator {
     }
     int bytes = data.readableBytes();
     InboundCall call = calls.get(id);
-    if (call == null || (bytes == 0 && !last)) {
+    ByteBuf fresh = call == null ? data : call.sift(data);
+    int kept = fresh.readableBytes();
+    if (call == null || (kept == 0 && !last)) {
       return bytes + padding;
     }
-    if (!call.receive(data)) {
+    if (!call.receive(fresh)) {
       // To gRPC the client has cancelled, so it drops what it has of the call.
       super.onRstStreamRead(context, id, Http2Error.CANCEL.code());
       refuse(context, id, call.overloaded());
       return bytes + padding;
     }
     // A slice would keep the socket's whole read buffer alive.
-    ByteBuf copy = context.alloc().buffer(bytes, bytes).writeBytes(data);
+    ByteBuf copy = context.alloc().buffer(kept, kept).writeBytes(fresh);
     try {
-      return super.onDataRead(context, id, copy, padding, last);
+      return bytes - kept + super.onDataRead(context, id, copy, padding, last);
     } finally {
       copy.release();
     }

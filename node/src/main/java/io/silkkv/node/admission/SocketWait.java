@@ -44,6 +44,11 @@ final class SocketWait {
     waitNanos = now - sentAfterNanos;
   }
 
+  /** Whether the socket had more than was read last. */
+  boolean hasBacklog() {
+    return backlog;
+  }
+
   /** Whether to send a ping now. */
   boolean pings() {
     if (!backlog || readNanos - pingedNanos < LoopLag.PERIOD_NANOS || pings.size() == MOST_PINGS) {

@@ -5,7 +5,6 @@ import io.silkkv.engine.api.IoFigures;
 import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.TurnStatus;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -16,7 +15,6 @@ import java.util.function.Supplier;
  * @param events what has happened to its replicas lately
  * @param turn its part in staggered compaction
  * @param processors how many it may use
- * @param shortOfCpu whether its own work leaves its threads waiting for one
  */
 public record NodeFacts(
     String nodeId,
@@ -26,5 +24,4 @@ public record NodeFacts(
     Supplier<GetEventsResponse> events,
     Supplier<TurnStatus> turn,
     EngineSettings engine,
-    int processors,
-    BooleanSupplier shortOfCpu) {}
+    int processors) {}

@@ -48,9 +48,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   /** Written by the thread. */
   private volatile DelayReport report = DelayReport.getDefaultInstance();
 
-  /** Written by the thread. */
-  private volatile boolean shortOfCpu;
-
   /** Until when a neighbour wants this node's round trips; written by event loops. */
   private volatile long wantedUntil;
 
@@ -109,11 +106,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     return report.getHealth();
   }
 
-  /** Whether the node's own work leaves its threads waiting for a CPU. */
-  public boolean isShortOfCpu() {
-    return shortOfCpu;
-  }
-
   /** A leader here gave up because its log stalled. Returns at once. */
   public void abdicated() {
     thread.execute(() -> judge.abdicated(nanoTime.getAsLong()));
@@ -147,7 +139,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     followMap();
     HealthStatus before = verdict();
     report = judge.judge(now, sample, asked);
-    shortOfCpu = judge.isShortOfCpu();
     if (Evacuation.isDue(verdict())) {
       whenUnfit.run();
     }

@@ -104,10 +104,6 @@ final class Judge {
     stalls.fault(now);
   }
 
-  boolean isShortOfCpu() {
-    return load.isShortOfCpu();
-  }
-
   /** Whether the next verdict needs the neighbours' reports, even if the node is idle. */
   boolean isSuspect() {
     return suspect;

@@ -1,5 +1,7 @@
 package io.silkkv.node.request;
 
+import io.silkkv.raftsm.Backlog;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -25,6 +27,12 @@ public final class Overload {
   /** This many crowded periods begin an overload, and as many others in a row end it. */
   private static final int PERIODS = 4;
 
+  /** A call is stale if it has left less than this part of its timeout. */
+  private static final int LAST_PART = 9;
+
+  /** In an overload, it gives way after this part to newer calls, which have a better chance. */
+  private static final int FIRST_PART = 3;
+
   /** Why a call was not served. */
   public enum Shed {
     /** Its deadline passed before its turn. */
@@ -47,6 +55,11 @@ public final class Overload {
   private final LongAdder[] shed = new LongAdder[Shed.values().length];
   private final LongAdder prompt = new LongAdder();
   private final LongAdder heldUp = new LongAdder();
+  private final LongAdder served = new LongAdder();
+
+  /** The calls in the node's sockets, each at a cost of 1. */
+  @GuardedBy("sockets")
+  private final Backlog sockets = new Backlog();
 
   // Below: confined to the thread that ticks.
   private long periodBeganNanos;
@@ -64,6 +77,14 @@ public final class Overload {
   /** A foreground call has been served after it had waited this long for its turn. */
   public void served(long waitedNanos) {
     (waitedNanos < LONG_WAIT_NANOS ? prompt : heldUp).increment();
+    served.increment();
+  }
+
+  /** A foreground call has failed for another reason than overload, such as an election. */
+  public void failed(long socketNanos) {
+    if (socketNanos >= LONG_WAIT_NANOS) {
+      heldUp.increment();
+    }
   }
 
   /** A call has been shed. */
@@ -71,6 +92,24 @@ public final class Overload {
     shed[reason.ordinal()].increment();
     if (foreground && reason != Shed.CLOSED) {
       heldUp.increment();
+    }
+  }
+
+  /**
+   * Whether a call has waited so long in its socket that it is to be refused.
+   *
+   * @param backlog whether newer calls wait behind it there
+   */
+  public boolean isStale(long timeoutNanos, long socketNanos, boolean backlog) {
+    return overloaded && backlog
+        ? socketNanos > timeoutNanos / FIRST_PART
+        : socketNanos > timeoutNanos - timeoutNanos / LAST_PART;
+  }
+
+  /** When stale calls should come back. After a mere pause that is at once. */
+  public long retryMillis(int calls, long nowNanos) {
+    synchronized (sockets) {
+      return sockets.retryMillis(calls, nowNanos);
     }
   }
 
@@ -93,6 +132,14 @@ public final class Overload {
       }
     }
     overloaded = crowded == PERIODS;
+    long calls = Math.max(1, served.sumThenReset());
+    synchronized (sockets) {
+      if (overloaded) {
+        sockets.served(calls, nowNanos);
+      } else {
+        sockets.drained();
+      }
+    }
   }
 
   public boolean isOverloaded() {

@@ -1,5 +1,7 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.v1.ErrorDetail;
+import java.util.Objects;
 import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.Overload.Shed;
@@ -91,7 +93,18 @@ public final class CallCounters {
     Shed shed = call.shedFor();
     if (shed != null || (reason == Reason.OVERLOADED && call.kind() != CallKind.FORWARDED)) {
       overload.count(shed == null ? Shed.LIMIT : shed, isForeground(call));
+    } else if (isForeground(call)) {
+      overload.failed(call.socketNanos());
     }
+  }
+
+  /** Counts calls that were refused undecoded, and returns their error. */
+  ErrorDetail countStale(int calls) {
+    Objects.requireNonNull(failed.get(Reason.OVERLOADED)).add(calls);
+    for (int i = 0; i < calls; i++) {
+      overload.count(Shed.WAITING, true);
+    }
+    return Failures.stale(overload.retryMillis(calls, nanoTime.getAsLong()));
   }
 
   private static boolean isForeground(PendingCall call) {

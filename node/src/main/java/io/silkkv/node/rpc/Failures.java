@@ -73,6 +73,10 @@ public final class Failures {
     return KvErrors.refused(Reason.UNAVAILABLE, "the caller had gone when the call was looked at");
   }
 
+  static ErrorDetail stale(long retryMillis) {
+    return shed(retryMillis, "the call waited too long to be read");
+  }
+
   /** The node has no time for the call. */
   static ErrorDetail shed(long retryMillis, String why) {
     return KvErrors.retryLater(

@@ -4,7 +4,6 @@ import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.v1.ErrorDetail;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -13,9 +12,6 @@ import org.slf4j.LoggerFactory;
 /** The door of the request path: every call of every kind enters here. Thread-safe. */
 final class RequestPath {
   private static final Logger LOG = LoggerFactory.getLogger(RequestPath.class);
-
-  /** A call is refused if it has waited in sockets for over this many times what it has left. */
-  private static final int SOCKET_TIMES = 8;
 
   private static final long BACKGROUND_RETRY_MILLIS = 1_000;
 
@@ -74,10 +70,8 @@ final class RequestPath {
   /** Whether it has refused the call for lack of time. The queues behind it do the like. */
   private boolean sheds(PendingCall call, long now) {
     long waited = call.socketNanos();
-    if (waited > 0 && waited / SOCKET_TIMES > call.deadlineNanos() - now && !call.isUrgent()) {
-      // After a mere pause, the sockets are empty at once.
-      long retryMillis = overload.isOverloaded() ? TimeUnit.NANOSECONDS.toMillis(waited) : 0;
-      call.shed(Shed.WAITING, Failures.shed(retryMillis, "the call waited too long to be read"));
+    if (waited > 0 && overload.isStale(call.timeoutNanos(), waited, false) && !call.isUrgent()) {
+      call.shed(Shed.WAITING, Failures.stale(overload.retryMillis(1, now)));
       return true;
     }
     if (overload.isOverloaded()

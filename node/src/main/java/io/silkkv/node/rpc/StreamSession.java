@@ -1,5 +1,8 @@
 package io.silkkv.node.rpc;
 
+import com.google.common.collect.Lists;
+import java.util.ArrayList;
+import io.silkkv.node.admission.StaleCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admission.InboundCall;
@@ -30,8 +33,11 @@ import org.slf4j.LoggerFactory;
  * replies are gone. The same holds while its connection has used up its share of memory.
  */
 final class StreamSession
-    implements StreamObserver<StreamRequest>, Outbox.Transport<ReplyMemory.Reserved> {
+    implements StreamObserver<StreamRequest>, Outbox.Transport<ReplyMemory.Reserved>, StaleCalls.Session {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSession.class);
+
+  /** Well within {@link Limits#PACKED_BYTES}. */
+  private static final int REFUSALS_PER_MESSAGE = 4096;
 
   private final RequestPath path;
   private final CallClock clock;
@@ -39,6 +45,7 @@ final class StreamSession
   private final ServerCallStreamObserver<StreamResponse> out;
   private final Outbox<ReplyMemory.Reserved> outbox;
   private final ReplyMemory memory;
+  private final CallCounters counters;
   private final InboundCall inbound;
   private final int callsPerStream;
   private final long outboundBytes;
@@ -48,6 +55,9 @@ final class StreamSession
 
   /** Calls whose answer has not been given to gRPC. */
   private final AtomicInteger unsent = new AtomicInteger();
+
+  /** Ids of calls that were refused undecoded in this turn of the loop. Confined to the loop. */
+  private final List<Long> stale = new ArrayList<>();
 
   /** Set while no message is asked for because of {@link #outboundBytes}. */
   private final AtomicBoolean paused = new AtomicBoolean();
@@ -71,12 +81,14 @@ final class StreamSession
       RequestPathOptions options,
       ServerCallStreamObserver<StreamResponse> out,
       ReplyMemory memory,
+      CallCounters counters,
       InboundCall inbound) {
     this.path = path;
     this.clock = clock;
     this.guard = guard;
     this.out = out;
     this.memory = memory;
+    this.counters = counters;
     this.inbound = inbound;
     this.shownNanos = clock.nanoTime().getAsLong() - PendingCall.QUIET_NANOS;
     this.callsPerStream = options.callsPerStream();
@@ -96,6 +108,7 @@ final class StreamSession
     out.setOnReadyHandler(outbox::wake);
     out.setOnCancelHandler(this::end);
     inbound.tellReceiving(clock.nanoTime(), this::sendReceiving);
+    inbound.refuseStale(this);
     out.request(1);
     return this;
   }
@@ -119,6 +132,29 @@ final class StreamSession
       outbox.letGo(held);
     }
     readOnUnlessFull();
+  }
+
+  /** Only the usual way limits the replies to a client that does not read them. */
+  @Override
+  public boolean isStale(int timeoutMillis, long waitedNanos, boolean backlog) {
+    return counters.overload().isStale(clock.deadlineAfter(0, timeoutMillis), waitedNanos, backlog)
+        && out.isReady();
+  }
+
+  @Override
+  public void refuse(List<Long> callIds) {
+    if (stale.isEmpty()) {
+      memory.loop().execute(this::answerStale);
+    }
+    unsent.addAndGet(callIds.size());
+    stale.addAll(callIds);
+  }
+
+  private void answerStale() {
+    StreamReply.Builder reply = StreamReply.newBuilder().setError(counters.countStale(stale.size()));
+    List<StreamReply> replies = stale.stream().map(id -> reply.setCallId(id).build()).toList();
+    stale.clear();
+    Lists.partition(replies, REFUSALS_PER_MESSAGE).forEach(this::write);
   }
 
   /** On the loop, which also sends. A client that does not read needs no news. */
@@ -182,12 +218,18 @@ final class StreamSession
   @Override
   public void send(List<ReplyMemory.Reserved> replies) {
     try {
+      write(Lists.transform(replies, ReplyMemory.Reserved::reply));
+    } finally {
+      memory.sent(replies);
+    }
+  }
+
+  private void write(List<StreamReply> replies) {
+    try {
       if (ended) {
         return;
       }
-      StreamResponse.Builder message = StreamResponse.newBuilder();
-      replies.forEach(reserved -> message.addReplies(reserved.reply()));
-      out.onNext(message.build());
+      out.onNext(StreamResponse.newBuilder().addAllReplies(replies).build());
       replied = true;
       unsent.addAndGet(-replies.size());
       resumeWhenDrained();
@@ -196,8 +238,6 @@ final class StreamSession
       // The client went away between the check and the send; nobody waits for these replies.
       LOG.debug("a stream ended while replies were sent", e);
       ended = true;
-    } finally {
-      memory.sent(replies);
     }
   }
 

@@ -236,8 +236,9 @@ final class WritePath {
 
   private void atOnce(PendingCall call, Shard shard, Replica replica, Command command) {
     CompletableFuture<CommandResult> outcome = log(call, replica, command);
+    // Not whenComplete: it would wrap each refusal of an overload, with a stack trace.
     var unused =
-        outcome.whenComplete(
+        outcome.<@Nullable Void>handle(
             (result, failure) -> {
               noteTimes(call, outcome);
               if (result instanceof CommandResult.Locked && !call.call().hasPart()) {
@@ -245,6 +246,7 @@ final class WritePath {
               } else {
                 end(call, shard, replica, result, failure);
               }
+              return null;
             });
   }
 

@@ -42,6 +42,28 @@ class OverloadTest {
   }
 
   @Test
+  void aCallGivesWayEarlyOnlyInAnOverloadAndToNewerCalls() {
+    assertThat(overload.isStale(900, 800, true)).isFalse();
+    assertThat(overload.isStale(900, 801, false)).isTrue();
+
+    periods(4, () -> overload.failed(Duration.ofSeconds(1).toNanos()));
+
+    assertThat(overload.isStale(900, 301, true)).isTrue();
+    assertThat(overload.isStale(900, 800, false)).isFalse();
+  }
+
+  @Test
+  void staleCallsAreToComeBackAsTheNodeHasTimeForThem() {
+    assertThat(overload.retryMillis(1_000, now)).isZero();
+
+    periods(6, this::heldUp);
+
+    assertThat(overload.retryMillis(200, now)).isEqualTo(1_000);
+    assertThat(overload.retryMillis(200, now)).isEqualTo(2_000);
+    assertThat(overload.retryMillis(2_000, now)).isEqualTo(5_000);
+  }
+
+  @Test
   void repeatedStallsAreNone() {
     for (int stall = 0; stall < 10; stall++) {
       periods(2, this::heldUp);

@@ -118,6 +118,19 @@ class SheddingTest extends BatcherFixture {
   }
 
   @Test
+  void aCommandThatMightJustMakeItIsLoggedIfNoOtherWantsItsPlace() {
+    occupyLog();
+    nanos += TIMEOUT.toNanos();
+    drainLog();
+    TestCaller late = caller(TIMEOUT);
+    nanos += TIMEOUT.toNanos() * 3 / 4;
+
+    var unused = propose(command("late", 10), late);
+
+    assertThat(keys(log)).containsExactly(List.of("late"));
+  }
+
+  @Test
   void aRetryKeepsItsCommandAliveAndTakesTheCertaintyFromBothAttempts() {
     occupyLog();
     TestCaller first = caller(TIMEOUT);

@@ -47,6 +47,7 @@ final class BenchClusterCommand extends BenchmarkCommand {
   static final int MOST_KEYS = 10_000_000;
   private static final int MOST_LARGE_KEYS = 10_000;
   private static final int MOST_SHARDS = 1_000;
+  private static final int MOST_GROUPS = 256;
   private static final int MOST_SCAN_LENGTH = 10_000;
   static final int MOST_ROUNDS = 100;
   private static final double MOST_SECONDS = 3600;
@@ -61,7 +62,6 @@ final class BenchClusterCommand extends BenchmarkCommand {
           "--inflight",
           "--keys",
           "--scan-length",
-          "--shards",
           "--seconds",
           "--large-keys",
           "--large-share",
@@ -110,7 +110,8 @@ final class BenchClusterCommand extends BenchmarkCommand {
               + " silkkv-none (no I/O scheduler), silkkv-weight0 (one that ignores bytes sent to followers),"
               + " silkkv-uncounted (one that ignores the Raft log too),"
               + " silkkv-floor (no compaction; with --workload),"
-              + " silkkv-resp (through the Redis gateway), those of --variant and --build, etcd, rheakv,"
+              + " silkkv-resp (through the Redis gateway), those of --variant and --build, etcd,"
+              + " etcd-uncompacted (keeps its history; with --workload), rheakv,"
               + " redis (one server with appendfsync always) (default ${DEFAULT-VALUE}).")
   private List<String> systems = List.of();
 
@@ -382,9 +383,13 @@ final class BenchClusterCommand extends BenchmarkCommand {
     int value = typed.hasMatchedOption("--value") ? valueBytes : 16 << 10;
     within("--value", value, 1, MOST_VALUE_BYTES);
     double warmUp = typed.hasMatchedOption("--warm-up-seconds") ? warmUpSeconds : 60;
+    if (shards.size() != 1) {
+      throw bad("--shards is " + shards + ", but --workload takes one number");
+    }
+    within("--shards", shards.get(0), 1, MOST_GROUPS);
     double peakRate = rate == null ? 500 : openRate();
     return peaks.plan(
-        systems, silk, peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds), value, fault());
+        systems, silk, peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds), value, shards.get(0), fault());
   }
 
   private EventfulBench eventful(ParseResult typed, SilkVariants silk) {

@@ -18,6 +18,8 @@ final class PeakOptions {
   /** Those that mean nothing without {@code --workload}. */
   static final List<String> OWN =
       List.of(
+          "--batch",
+          "--climb",
           "--device-limit",
           "--device-iops",
           "--device-size",
@@ -34,7 +36,10 @@ final class PeakOptions {
 
   private static final String BURST = "burst";
   private static final int MOST_SECONDS = 3600;
+  private static final int MOST_BATCH_BYTES = 1 << 20;
   private static final int MOST_VOLUMES = 16;
+  private static final double LEAST_CLIMB = 1.1;
+  private static final double MOST_CLIMB = 10;
   private static final double PEAK_TO_VALLEY = 20;
 
   @Option(
@@ -47,6 +52,23 @@ final class PeakOptions {
               + " --value 16384 and --warm-up-seconds 60. Or eventful, which needs no root: a steady"
               + " load meets --events in turn, with the defaults --rate 500 and --keys 100000.")
   private @Nullable String workload;
+
+  @Option(
+      names = "--batch",
+      paramLabel = "N",
+      defaultValue = "1",
+      description =
+          "Each put writes N scattered keys at once, so that the disk is the limit before the CPU"
+              + " is (default ${DEFAULT-VALUE}).")
+  private int batch;
+
+  @Option(
+      names = "--climb",
+      paramLabel = "FACTOR",
+      description =
+          "After its rounds, each cluster goes on at FACTOR times the rate, until a call fails or"
+              + " ten seconds have a p99 above 100 ms.")
+  private @Nullable Double climb;
 
   @Option(
       names = "--device-limit",
@@ -114,7 +136,9 @@ final class PeakOptions {
       names = "--memtable",
       paramLabel = "SIZE",
       defaultValue = "32MiB",
-      description = "Size of SilkKV's memtables in peaks (default ${DEFAULT-VALUE}).")
+      description = 
+          "Size of the memtables of SilkKV and RheaKV in peaks. Levels and files scale with it"
+              + " (default ${DEFAULT-VALUE}).")
   private String memtable = "";
 
   @Option(
@@ -127,7 +151,7 @@ final class PeakOptions {
       names = "--max-rounds",
       paramLabel = "N",
       description =
-          "Go on after --rounds while the compaction backlog rises, up to N rounds. Later systems"
+          "Go on after --rounds while backlog or space rises, up to N rounds. Later systems"
               + " run at least as long (default: --rounds).")
   private @Nullable Integer maxRounds;
 
@@ -160,7 +184,11 @@ final class PeakOptions {
             Objects.requireNonNullElse(valleySeconds, burst ? 10 : 0),
             warmUpSeconds,
             rounds,
-            Objects.requireNonNullElse(maxRounds, rounds));
+            Objects.requireNonNullElse(maxRounds, rounds),
+            Objects.requireNonNullElse(climb, 1.0));
+    if (climb != null) {
+      Flags.within("--climb", climb, LEAST_CLIMB, MOST_CLIMB);
+    }
     Flags.within("--max-rounds", peaks.mostRounds(), rounds, BenchClusterCommand.MOST_ROUNDS);
     Flags.within("--peak-seconds", peaks.peakSeconds(), 1, MOST_SECONDS);
     Flags.within("--valley-seconds", peaks.valleySeconds(), 0, MOST_SECONDS);
@@ -172,18 +200,26 @@ final class PeakOptions {
    * @throws OpsException naming the options that do not fit together
    */
   PeakPlan plan(
-      List<String> systems, SilkVariants variants, Peaks peaks, int valueBytes, Fault fault) {
+      List<String> systems, SilkVariants variants, Peaks peaks, int valueBytes, int shards, Fault fault) {
     long prefillBytes = ByteSize.parse("--prefill", prefill);
-    long keys = prefillBytes / valueBytes;
+    Flags.within("--batch", batch, 1, PeakPlan.MOST_BATCH_KEYS);
+    if ((long) batch * valueBytes > MOST_BATCH_BYTES) {
+      throw Flags.bad(
+          "--batch " + batch + " of --value " + valueBytes + " is over 1MiB: lower one of them");
+    }
+    long keys = prefillBytes / valueBytes / batch;
     if (keys < 1 || keys > BenchClusterCommand.MOST_KEYS) {
       throw Flags.bad(
           "--prefill is "
               + prefill
-              + ", but must be 1 to 10,000,000 values of "
-              + valueBytes
+              + ", but must be 1 to 10,000,000 " + (batch == 1 ? "values" : "batches") + " of "
+              + valueBytes * batch
               + " bytes");
     }
     checkFault(systems, peaks, fault);
+    if (fault != Fault.NONE && shards > 1) {
+      throw Flags.bad("--fault " + fault.optionName() + " watches one shard: leave out --shards");
+    }
     Flags.atLeast("--device-iops", iops, 0);
     Flags.within("--volumes", volumes, 1, MOST_VOLUMES);
     if (volumes > 1 && !systems.stream().allMatch(SilkVariants::isSilkKv)) {
@@ -194,6 +230,8 @@ final class PeakOptions {
         variants,
         peaks,
         valueBytes,
+        batch,
+        shards,
         prefillBytes,
         ControlGroup.rate("--device-limit", limit),
         iops,

@@ -24,9 +24,16 @@ import java.util.Locale;
  * @param rate calls per second of an open loop; 0 for a closed one
  * @param large keys and share of large values beside the small ones; of {@link
  *     ClusterOp#MIXED_SIZE}
+ * @param batch stored keys for each of the keys, see {@link Batches}
  */
 public record ClusterLoad(
-    int inFlight, int valueBytes, int keys, int scanLength, int shards, double rate, Large large) {
+    int inFlight, int valueBytes, int keys, int scanLength, int shards, double rate, Large large, int batch) {
+
+  /** Without batches. */
+  public ClusterLoad(
+      int inFlight, int valueBytes, int keys, int scanLength, int shards, double rate, Large large) {
+    this(inFlight, valueBytes, keys, scanLength, shards, rate, large, 1);
+  }
 
   /**
    * What there is beside small operations. Small values have 100 to 1024 bytes then.
@@ -106,7 +113,12 @@ public record ClusterLoad(
 
   /** The same load with at most so many calls under way. */
   ClusterLoad with(int calls) {
-    return new ClusterLoad(calls, valueBytes, keys, scanLength, shards, rate, large);
+    return new ClusterLoad(calls, valueBytes, keys, scanLength, shards, rate, large, batch);
+  }
+
+  /** Of the values of one put. */
+  long putBytes() {
+    return (long) batch * valueBytes;
   }
 
   boolean isOpen() {

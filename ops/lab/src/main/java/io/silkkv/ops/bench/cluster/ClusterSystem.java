@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  */
 public interface ClusterSystem extends AutoCloseable {
   /** The systems beside SilkKV. */
-  List<String> PEERS = List.of("etcd", "rheakv", RedisSystem.NAME);
+  List<String> PEERS = List.of("etcd", EtcdSystem.UNCOMPACTED, "rheakv", RedisSystem.NAME);
 
   /** The systems that are reached by Redis' protocol. */
   List<String> OVER_RESP = List.of(SilkVariants.RESP, RedisSystem.NAME);
@@ -49,7 +49,7 @@ public interface ClusterSystem extends AutoCloseable {
       Site site, String name, SilkVariants variants, List<String> settings, List<String> splitAt)
       throws IOException {
     return switch (name) {
-      case "etcd" -> new EtcdSystem(site, freePorts());
+      case "etcd", EtcdSystem.UNCOMPACTED -> new EtcdSystem(site, name, freePorts());
       case "rheakv" -> new RheaSystem(site, freePorts(), splitAt);
       case RedisSystem.NAME -> new RedisSystem(site, freePorts());
       default -> new SilkSystem(site, name, variants, settings, splitAt);
@@ -72,7 +72,7 @@ public interface ClusterSystem extends AutoCloseable {
       }
     }
     for (PeerProgram program : List.of(PeerProgram.ETCD, PeerProgram.REDIS)) {
-      if (names.contains(program.system())) {
+      if (names.stream().anyMatch(name -> name.startsWith(program.system()))) {
         Path unused = program.find(console.environment());
       }
     }
@@ -87,10 +87,27 @@ public interface ClusterSystem extends AutoCloseable {
   }
 
   /**
-   * Before the start: sizes a peer's buffers for this much memory per member, as its operator
-   * would.
+   * The size of a run of peaks, which is far smaller and shorter than production.
+   *
+   * @param memoryBytes of each member; 0 for no limit
+   * @param memtableBytes with which the levels of a tree scale; 0 for the defaults
+   * @param upkeepSeconds how often old versions or log entries are dropped; 0 for the default
    */
-  default void fitInto(long memoryBytes) {}
+  record Scale(long memoryBytes, long memtableBytes, int upkeepSeconds) {
+    static final Scale DEFAULTS = new Scale(0, 0, 0);
+
+    /** Like SilkKV's defaults, as is the next. */
+    long levelBaseBytes() {
+      return 4 * memtableBytes;
+    }
+
+    long fileBytes() {
+      return memtableBytes / 2;
+    }
+  }
+
+  /** Before the start: sets a peer up for this scale, as its operator would. */
+  default void fitInto(Scale scale) {}
 
   /**
    * What a proxy needs to know of the members, beside their end points.

@@ -1,5 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.Settling;
 import java.util.Optional;
@@ -16,6 +18,15 @@ interface ClusterTarget extends AsyncLoadTarget {
   static String awaitLeader(Supplier<Optional<String>> leader, LongSupplier nanoClock)
       throws InterruptedException {
     return Settling.find("a leader", leader, nanoClock, 30);
+  }
+
+  /** A part of a batch. */
+  @SuppressWarnings("ArrayRecordComponent") // Never compared.
+  record Put(byte[] key, byte[] value) {}
+
+  /** Writes keys of one shard atomically. */
+  default CompletableFuture<Void> putAll(List<Put> puts) {
+    throw new UnsupportedOperationException("batches");
   }
 
   /** What the client really does, for the report. */

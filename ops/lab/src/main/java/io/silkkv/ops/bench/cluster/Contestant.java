@@ -57,7 +57,7 @@ public final class Contestant {
     this.load = load;
     Worker.Launch launch =
         new Worker.Launch(
-            system instanceof SilkSystem ? "silkkv" : system.name(),
+            system.name().replaceFirst("-.*", ""),
             system.clientEnvironment(),
             site.directory().resolve(system.name() + "-load.log"),
             bench.progress(),
@@ -96,11 +96,11 @@ public final class Contestant {
 
   /** The same with more puts in flight, if the values are small. */
   void fillQuickly() throws IOException, InterruptedException {
-    fill(load.valueBytes() <= 2048 ? 8 * FILL_IN_FLIGHT : FILL_IN_FLIGHT);
+    fill(load.putBytes() <= 2048 ? 8 * FILL_IN_FLIGHT : FILL_IN_FLIGHT);
   }
 
   private void fill(int inFlight) throws IOException, InterruptedException {
-    bench.note("putting %d keys into %s", load.allKeys(), system.name());
+    bench.note("putting %d keys into %s", (long) load.allKeys() * load.batch(), system.name());
     generator.fill(inFlight);
   }
 
@@ -193,7 +193,7 @@ public final class Contestant {
             .filter(kind -> kind.op() == OpKind.PUT)
             .mapToLong(OpFigures::count)
             .sum();
-    double put = (double) puts * load.valueBytes() * system.members();
+    double put = (double) puts * load.putBytes() * system.members();
     return put > 0 && load.large().keys() == 0 ? written / put : Double.NaN;
   }
 }

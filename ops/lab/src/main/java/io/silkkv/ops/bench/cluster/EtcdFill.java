@@ -17,9 +17,6 @@ import java.util.function.Function;
  * themselves. The caller's limit on calls in flight bounds the queue. Thread-safe.
  */
 final class EtcdFill implements AsyncLoadTarget.Puts {
-  /** etcd's default limit for a transaction. */
-  private static final int MOST_PUTS = 128;
-
   /** etcd keeps thousands of log entries in memory, whatever their size. */
   private static final int MOST_BYTES = 16 << 10;
 
@@ -39,9 +36,13 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
     this.commit = commit;
   }
 
+  static Op op(byte[] key, byte[] value) {
+    return Op.put(ByteSequence.from(key), ByteSequence.from(value), PutOption.DEFAULT);
+  }
+
   @Override
   public synchronized CompletableFuture<Void> put(byte[] key, byte[] value) {
-    Op put = Op.put(ByteSequence.from(key), ByteSequence.from(value), PutOption.DEFAULT);
+    Op put = op(key, value);
     CompletableFuture<Void> done = new CompletableFuture<>();
     queue.add(new Waiting(put, key.length + value.length, done));
     if (open < MOST_OPEN) {
@@ -62,7 +63,7 @@ final class EtcdFill implements AsyncLoadTarget.Puts {
       bytes += queue.element().bytes();
       batch.add(queue.remove());
     } while (!queue.isEmpty()
-        && batch.size() < MOST_PUTS
+        && batch.size() < Batches.MOST_KEYS
         && bytes + queue.element().bytes() <= MOST_BYTES);
     var unused =
         commit

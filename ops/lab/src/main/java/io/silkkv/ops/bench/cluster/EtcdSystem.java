@@ -30,10 +30,16 @@ import java.util.stream.IntStream;
  * key, and would refuse writes in the middle of a long run.
  */
 public final class EtcdSystem implements ClusterSystem {
+  /** Under peaks, this one does not compact its history. */
+  static final String UNCOMPACTED = "etcd-uncompacted";
+
+  static final List<String> NAMES = List.of("etcd", UNCOMPACTED);
+
   private static final String HOST = "127.0.0.1";
   private static final int PORTS_PER_MEMBER = 10;
   private static final long QUOTA_BYTES = 8L << 30;
 
+  private final String name;
   private final Path binary;
   private final int basePort;
   private final LongSupplier nanoClock;
@@ -43,14 +49,13 @@ public final class EtcdSystem implements ClusterSystem {
   /** By number; read by whoever closes. */
   private final Map<Integer, Process> members = new ConcurrentHashMap<>();
 
-  /** Of each member; 0 for no limit. */
-  private long memoryBytes;
-
+  private Scale scale = Scale.DEFAULTS;
   private String listenHost = HOST;
 
-  EtcdSystem(Site site, int basePort) {
+  EtcdSystem(Site site, String name, int basePort) {
+    this.name = name;
     this.binary = PeerProgram.ETCD.find(site.bench().console().environment());
-    this.root = site.directory().resolve(name());
+    this.root = site.directory().resolve(name);
     this.basePort = basePort;
     this.nanoClock = site.bench().console().nanoClock();
     this.version = PeerProgram.version(binary);
@@ -58,12 +63,12 @@ public final class EtcdSystem implements ClusterSystem {
 
   @Override
   public String name() {
-    return "etcd";
+    return name;
   }
 
   @Override
-  public void fitInto(long bytes) {
-    memoryBytes = bytes;
+  public void fitInto(Scale run) {
+    scale = run;
   }
 
   @Override
@@ -74,10 +79,16 @@ public final class EtcdSystem implements ClusterSystem {
         () -> members.keySet().stream().collect(Collectors.toMap(this::client, this::pid)));
   }
 
-  /** By default, up to 100,000 log entries stay in the heap, which grows to twice its live size. */
   private SortedMap<String, String> tuning() {
-    return new TreeMap<>(
-        memoryBytes == 0 ? Map.of() : Map.of("ETCD_SNAPSHOT_COUNT", "2500", "GOGC", "50"));
+    SortedMap<String, String> tuning = new TreeMap<>();
+    if (scale.memoryBytes() > 0) {
+      // By default, up to 100,000 log entries stay in the heap, which grows to twice its live size.
+      tuning.putAll(Map.of("ETCD_SNAPSHOT_COUNT", "2500", "GOGC", "50"));
+    }
+    if (scale.upkeepSeconds() > 0 && !name.equals(UNCOMPACTED)) {
+      tuning.put("ETCD_AUTO_COMPACTION_RETENTION", scale.upkeepSeconds() + "s");
+    }
+    return tuning;
   }
 
   @Override
@@ -193,7 +204,7 @@ public final class EtcdSystem implements ClusterSystem {
     facts.put("members", String.valueOf(MEMBERS));
     facts.put("shards", "1 (etcd has no others)");
     facts.put("quota_backend_bytes", String.valueOf(QUOTA_BYTES));
-    facts.put("settings", "defaults but the quota" + (memoryBytes == 0 ? "" : " and " + tuning()));
+    facts.put("settings", "defaults but the quota" + (tuning().isEmpty() ? "" : " and " + tuning()));
     facts.put("log_fsync", "true");
     return facts;
   }

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.etcd.jetcd.op.Op;
 import com.google.common.util.concurrent.Futures;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -125,12 +126,23 @@ final class EtcdTarget implements ClusterTarget {
 
   @Override
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
+    return write(kv -> kv.put(ByteSequence.from(key), ByteSequence.from(value)));
+  }
+
+  @Override
+  public CompletableFuture<Void> putAll(List<Put> puts) {
+    Op[] all = puts.stream().map(put -> EtcdFill.op(put.key(), put.value())).toArray(Op[]::new);
+    return write(kv -> kv.txn().Then(all).commit());
+  }
+
+  private <T extends Response> CompletableFuture<Void> write(
+      Function<KV, CompletableFuture<T>> request) {
     AtomicBoolean sent = new AtomicBoolean();
     return call(kv -> {
           if (sent.getAndSet(true)) {
             writeRepeated.run();
           }
-          return kv.put(ByteSequence.from(key), ByteSequence.from(value));
+          return request.apply(kv);
         })
         .thenAccept(written -> {});
   }

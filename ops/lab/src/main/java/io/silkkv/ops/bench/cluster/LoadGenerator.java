@@ -93,7 +93,7 @@ public final class LoadGenerator {
   private final ClusterLoad load;
   private final Oracle oracle;
 
-  /** Takes the load: {@link #target}, or a group of clients that includes it. */
+  /** Takes the load: {@link #target}, its batches, or a group of clients that includes it. */
   private AsyncLoadTarget clients;
 
   private long nextOperation;
@@ -116,11 +116,11 @@ public final class LoadGenerator {
     this.system = client.system();
     this.endpoints = endpoints;
     this.target = connect();
-    this.clients = target;
+    this.clients = load.batch() == 1 ? target : new Batches(target, client.keyPrefix(), load);
   }
 
   private ClusterTarget connect() throws IOException, InterruptedException {
-    if (system.equals("etcd")) {
+    if (EtcdSystem.NAMES.contains(system)) {
       return new EtcdTarget(endpoints, parent.nanoClock(), oracle::allowOldValues);
     } else if (system.equals("rheakv")) {
       return new RheaTarget(endpoints, load.splitAt(), load.inFlight());
@@ -151,7 +151,7 @@ public final class LoadGenerator {
                 Double.POSITIVE_INFINITY,
                 load.allKeys(),
                 load.fill(),
-                Driver.async(target.forFilling(), Math.min(load.inFlight(), inFlight)),
+                Driver.async(load.batch() == 1 ? target.forFilling() : clients, Math.min(load.inFlight(), inFlight)),
                 oracle,
                 Progress.Listener.none());
     if (!filled.firstErrors().isEmpty()) {

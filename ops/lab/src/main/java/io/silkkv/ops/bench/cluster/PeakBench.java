@@ -31,6 +31,9 @@ import java.util.stream.Stream;
 public record PeakBench(PeakPlan plan) implements Benchmark {
   private static final String JAVA_OPTIONS = "SILKKV_JAVA_OPTS";
 
+  /** For what the servers take during the rounds: page cache, memtables and native memory. */
+  private static final long WARM_BYTES = 2L << 30;
+
   @Override
   public Verdict run(Bench bench) throws IOException, InterruptedException {
     var device =
@@ -59,7 +62,7 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
     RunReport report = bench.report(device, rounds);
     return Verdict.of(
         passes.stream()
-            .map(pass -> PeakReport.text(report, plan.workload() + pass, bench.width()))
+            .map(pass -> text(report, pass, bench.width()))
             .collect(Collectors.joining("\nIn reverse order\n\n", heading, "")));
   }
 
@@ -68,7 +71,7 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
     try (Site site = bench.siteNamed(pass.replace("-", ""))) {
       ClusterSystem system =
           ClusterSystem.of(
-              site, name, plan.variants(), PeakSettings.filling(plan, name), List.of());
+              site, name, plan.variants(), PeakSettings.filling(plan, name), plan.load().splitAt());
       long bytes = plan.deviceBytes(name);
       bench.note("%s: devices of %s in memory", name, ByteSize.rounded(bytes));
       List<List<ControlGroup>> groups = new ArrayList<>();
@@ -81,10 +84,12 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
         silk.setEnvironment(Map.of(JAVA_OPTIONS, own + " -XX:TieredStopAtLevel=1"));
       }
       MemoryBudget memory = new MemoryBudget(site, system, plan.resources().memoryBytes());
-      system.fitInto(plan.resources().memoryBytes());
+      system.fitInto(plan.scale());
       Contestant contestant = new Contestant(site, system, plan.load());
       memory.join();
       prefill(contestant);
+      // Or only the later systems would find the memory that the one before them has freed.
+      site.warmMemory(Math.min(WARM_BYTES, ClusterSystem.MEMBERS * bytes));
       // SilkKV's processes are new.
       memory.join();
       for (int member = 0; member < ClusterSystem.MEMBERS; member++) {
@@ -98,17 +103,32 @@ public record PeakBench(PeakPlan plan) implements Benchmark {
       if (plan.resources().busyThreads() > 0) {
         crowd(site, contestant);
       }
-      // A peer does not tell its backlog, so it runs as long as the systems before it.
-      int least =
-          rounds.stream()
-              .filter(round -> round.workload().equals(plan.workload()))
-              .map(Measurement::round)
-              .reduce(plan.peaks().rounds(), Math::max);
-      try (PeakRun run =
-          new PeakRun(plan, plan.workload() + pass, site, contestant, memory, rounds::add)) {
-        run.all(least);
+      try (PeakRun run = new PeakRun(plan, pass, site, contestant, memory, rounds::add)) {
+        run.all(step -> roundsSoFar(rounds, plan.workload(step)));
       }
     }
+  }
+
+  /** A peer does not tell its backlog, so it runs as long as the systems before it. */
+  private int roundsSoFar(List<Measurement> rounds, String workload) {
+    return rounds.stream()
+        .filter(round -> round.workload().equals(workload))
+        .map(Measurement::round)
+        .reduce(plan.peaks().rounds(), Math::max);
+  }
+
+  /** The tables of all rates that any system has reached in a pass. */
+  private String text(RunReport report, String pass, int width) {
+    StringBuilder text = new StringBuilder(PeakReport.text(report, plan.workload() + pass, width));
+    for (Peaks step = plan.peaks().higher(); step.climb() > 1; step = step.higher()) {
+      String workload = plan.workload(step) + pass;
+      if (report.rows().stream().noneMatch(row -> row.workload().equals(workload))) {
+        break;
+      }
+      text.append("\n").append(step.text()).append("\n\n");
+      text.append(PeakReport.text(report, workload, width));
+    }
+    return text.toString();
   }
 
   /**

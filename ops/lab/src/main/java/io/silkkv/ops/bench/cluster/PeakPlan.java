@@ -7,6 +7,8 @@ import java.util.Locale;
  * What {@link PeakBench} measures.
  *
  * @param systems names out of the variants and {@link ClusterSystem#PEERS}
+ * @param batch keys in each put
+ * @param shards of SilkKV and RheaKV, each a Raft group
  * @param prefillBytes of values that are there before the load, which overwrites them
  * @param limit bytes per second that each node may read, and may write
  * @param iops requests per second, likewise; 0 for no limit
@@ -20,6 +22,8 @@ public record PeakPlan(
     SilkVariants variants,
     Peaks peaks,
     int valueBytes,
+    int batch,
+    int shards,
     long prefillBytes,
     long limit,
     long iops,
@@ -28,6 +32,9 @@ public record PeakPlan(
     Fault fault,
     Resources resources,
     boolean bothOrders) {
+  /** The most keys in a batch. */
+  public static final int MOST_BATCH_KEYS = Batches.MOST_KEYS;
+
   /** Follows the name of the workload in the second pass of {@link #bothOrders}. */
   public static final String REVERSED = "-reversed";
 
@@ -39,6 +46,9 @@ public record PeakPlan(
 
   private static final long SPARE_BYTES = 512L << 20;
 
+  /** A climb is taken to leave this many times the data of its first rate. */
+  private static final int CLIMB_TIMES = 2;
+
   /** A node skips its warm-up on a disk with less than 1 GiB free. */
   private static final long WARM_UP_BYTES = 1280L << 20;
 
@@ -46,7 +56,7 @@ public record PeakPlan(
    * What the nodes have beside their devices.
    *
    * @param memoryBytes of each node, page cache included; 0 for no limit
-   * @param memtableBytes of SilkKV
+   * @param memtableBytes of SilkKV and RheaKV
    * @param busyThreads that compete with the nodes for CPU
    */
   public record Resources(long memoryBytes, long memtableBytes, int busyThreads) {}
@@ -56,12 +66,26 @@ public record PeakPlan(
   }
 
   ClusterLoad load() {
-    return ClusterLoad.plain(Math.toIntExact(prefillBytes / valueBytes), valueBytes);
+    int keys = Math.toIntExact(prefillBytes / valueBytes / batch);
+    return new ClusterLoad(
+        Drive.OPEN_IN_FLIGHT, valueBytes, keys, 1, shards, 0, ClusterLoad.Large.NONE, batch);
+  }
+
+  ClusterSystem.Scale scale() {
+    return new ClusterSystem.Scale(
+        resources.memoryBytes(), resources.memtableBytes(), peaks.round().seconds());
   }
 
   /** Names the load in a report: figures of different loads must not be compared. */
   public String workload() {
-    return String.format(Locale.ROOT, "%s-%.0f/s-%dB", peaks.name(), peaks.rate(), valueBytes)
+    return workload(peaks);
+  }
+
+  /** The same for a step of a climb. */
+  String workload(Peaks step) {
+    return String.format(Locale.ROOT, "%s-%.0f/s-%dB", step.name(), step.rate(), valueBytes)
+        + (batch == 1 ? "" : "-batch" + batch)
+        + (shards == 1 ? "" : "-" + shards + "shards")
         + (iops == 0 ? "" : "-" + iops + "iops")
         + (volumes == 1 ? "" : "-" + volumes + "volumes")
         + (resources.memoryBytes() == 0 ? "" : "-" + (resources.memoryBytes() >> 20) + "MiB")
@@ -77,7 +101,7 @@ public record PeakPlan(
     if (deviceBytes > 0) {
       return deviceBytes;
     }
-    double put = peaks.puts() * valueBytes;
+    double put = peaks.puts() * valueBytes * batch * (peaks.climb() > 1 ? CLIMB_TIMES : 1);
     double bytes =
         SilkVariants.isSilkKv(system) && fault == Fault.NONE
             ? 2.0 * prefillBytes + 1.25 * put

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import java.util.function.ToIntFunction;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Sampler;
 import io.silkkv.ops.bench.frame.Site;
@@ -29,7 +30,7 @@ final class PeakRun implements AutoCloseable {
   private static final int MOST_GRACES = 24;
 
   private final PeakPlan plan;
-  private final String workload;
+  private final String pass;
   private final MemoryBudget memory;
   private final Bench bench;
   private final Contestant contestant;
@@ -39,18 +40,22 @@ final class PeakRun implements AutoCloseable {
   private final ScheduledThreads senders;
   private final @Nullable SilkReplicas replicas;
 
+  /** The present step of a climb. */
+  private Peaks peaks;
+
   /** What one stretch of load found. */
   private record Driven(Measurement round, ReplicaLooks looks) {}
 
   PeakRun(
       PeakPlan plan,
-      String workload,
+      String pass,
       Site site,
       Contestant contestant,
       MemoryBudget memory,
       Consumer<Measurement> measured) {
     this.plan = plan;
-    this.workload = workload;
+    this.pass = pass;
+    this.peaks = plan.peaks();
     this.memory = memory;
     this.bench = site.bench();
     this.contestant = contestant;
@@ -61,38 +66,60 @@ final class PeakRun implements AutoCloseable {
     this.replicas = contestant.system() instanceof SilkSystem silk ? silk.replicas() : null;
   }
 
-  /** Runs this many rounds, and more while the backlog rises. */
-  void all(int leastRounds) throws IOException, InterruptedException {
+  /**
+   * Runs all rates.
+   *
+   * @param leastRounds of a rate; more follow while backlog or space rises
+   */
+  void all(ToIntFunction<Peaks> leastRounds) throws IOException, InterruptedException {
     int part = 0;
-    Optional<Stretch> start = plan.peaks().start();
+    Optional<Stretch> start = peaks.start();
     if (start.isPresent()) {
       // Peers have been running since before the pre-fill.
       measured.accept(
           drive(start.get(), replicas == null ? "-warm-up" : PeakPlan.START, ++part).round());
     }
-    for (Stretch stretch : plan.peaks().warmUp()) {
+    for (Stretch stretch : peaks.warmUp()) {
       measured.accept(drive(stretch, "-warm-up", ++part).round());
     }
     scrape("metrics-warm.txt");
-    Reruns reruns = new Reruns(plan.peaks().rounds());
-    List<Backlog> backlogs = new ArrayList<>();
-    int number = 1;
-    while (number <= leastRounds
-        || (number <= plan.peaks().mostRounds() && Backlog.isRising(backlogs))) {
+    while (holds(leastRounds.applyAsInt(peaks)) && peaks.climb() > 1) {
+      peaks = peaks.higher();
+    }
+    scrape("metrics.txt");
+  }
+
+  /** Runs the rounds of the present rate; whether all of them kept the limit of the tail. */
+  private boolean holds(int leastRounds) throws IOException, InterruptedException {
+    Reruns reruns = new Reruns(peaks.rounds());
+    List<Measurement> rounds = new ArrayList<>();
+    while (rounds.size() < leastRounds || (rounds.size() < peaks.mostRounds() && isRising(rounds))) {
+      int number = rounds.size() + 1;
       Measurement round =
           plan.fault().isReturn()
               ? withReturn(Objects.requireNonNull(replicas), number)
-              : doubted(drive(plan.peaks().round(), "", number), new ArrayList<>());
+              : doubted(drive(peaks.round(), "", number), new ArrayList<>());
       double stolen = round.figures().getOrDefault(Metric.CPU_STOLEN_PERCENT, 0.0);
       if (reruns.replaces(round.load(), stolen)) {
-        measured.accept(round.withWorkload(workload + PeakPlan.DROPPED));
-      } else {
-        measured.accept(round);
-        backlogs.add(round.seconds().backlog());
-        number++;
+        measured.accept(round.withWorkload(round.workload() + PeakPlan.DROPPED));
+        continue;
+      }
+      measured.accept(round);
+      rounds.add(round);
+      if (peaks.climb() > 1 && !PeakReport.keepsLimit(round.load())) {
+        return false;
       }
     }
-    scrape("metrics.txt");
+    return true;
+  }
+
+  /** Whether the backlog or the space in use is not level yet. */
+  private static boolean isRising(List<Measurement> rounds) {
+    return Backlog.isRising(rounds.stream().map(round -> round.seconds().backlog()).toList())
+        || Backlog.endsHigher(
+            rounds.stream()
+                .map(round -> round.figures().getOrDefault(Metric.SPACE_AMP, Double.NaN))
+                .toList());
   }
 
   private void scrape(String file) throws IOException, InterruptedException {
@@ -106,9 +133,9 @@ final class PeakRun implements AutoCloseable {
       throws IOException, InterruptedException {
     ReplicaLooks before = new ReplicaLooks(List.of(silk.look()));
     String follower = silk.stopFollower();
-    measured.accept(drive(plan.peaks().absence(), "-away", round).round());
+    measured.accept(drive(peaks.absence(), "-away", round).round());
     silk.resumeFollower();
-    Driven back = drive(plan.peaks().afterAbsence(), "", round);
+    Driven back = drive(peaks.afterAbsence(), "", round);
     ReplicaLooks looks = back.looks();
     for (int i = 0; i < MOST_GRACES && Double.isNaN(looks.secondsToCatchUp(follower)); i++) {
       looks = looks.then(drive(GRACE, "-waiting", round).looks());
@@ -128,7 +155,7 @@ final class PeakRun implements AutoCloseable {
 
   /** With the reasons why its figures must not be quoted. */
   private Measurement doubted(Driven driven, List<String> doubts) {
-    Measurement round = ClusterBench.quotable(driven.round(), plan.peaks().rounds());
+    Measurement round = ClusterBench.quotable(driven.round(), peaks.rounds());
     if (round.system().equals(SilkVariants.FLOOR) && round.seconds().io().containsKey("l0")) {
       doubts.add("the floor compacted, as an idle tree does: shorten --valley-seconds");
     }
@@ -146,9 +173,9 @@ final class PeakRun implements AutoCloseable {
         var watch = replicas == null ? null : new Sampler<>(1, replicas::look)) {
       Measurement round =
           contestant.drive(
-              workload + suffix,
+              plan.workload(peaks) + pass + suffix,
               number,
-              stretch.drive(plan.peaks().rate(), plan.peaks().valleyRate()));
+              stretch.drive(peaks.rate(), peaks.valleyRate()));
       ReplicaLooks looks =
           watch == null ? ReplicaLooks.NONE : new ReplicaLooks(watch.end(stretch.seconds() + 1));
       List<CpuTicks> ticks = cpu.end(stretch.peakSeconds() + 1);
@@ -172,8 +199,8 @@ final class PeakRun implements AutoCloseable {
                       looks.leaderChanges(),
                       Metric.BACKGROUND_BYTES_PER_S,
                       looks.backgroundBytes() / stretch.seconds()))
-              .withOption("round", plan.peaks().text())
-              .withOption("warm_up_seconds", plan.peaks().warmUpSeconds())
+              .withOption("round", peaks.text())
+              .withOption("warm_up_seconds", peaks.warmUpSeconds())
               .withOption("device_threads_run", loops.state())
               .withOption("generator_sender_threads_run", senders.state())
               .withOption("generator_compiler_threads_run", compiler.state()),

@@ -33,6 +33,12 @@ final class PeakSettings {
       PeakPlan plan, String system, long memtableBytes) {
     Map<String, String> settings = new LinkedHashMap<>();
     set(settings, "engine.memtable-bytes=" + memtableBytes);
+    ClusterSystem.Scale scale = plan.scale();
+    set(settings, OPTIONS + "=level-base-bytes=" + scale.levelBaseBytes());
+    set(settings, OPTIONS + "=target-file-bytes=" + scale.fileBytes());
+    if (plan.shards() > 1) {
+      set(settings, "cluster.groups=" + plan.shards());
+    }
     // A node starts before its limit holds, so a probe would find the speed of memory.
     set(settings, "io.probe-millis=0");
     // All nodes restart after the pre-fill. Another build may not know this setting.

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param valleySeconds 0 makes all rounds one peak
  * @param warmUpSeconds of the same load before the rounds
  * @param mostRounds further rounds follow while the backlog rises, up to this many in all
+ * @param climb while the system holds a rate, the next rounds have this many times that; 1 for none
  */
 public record Peaks(
     String name,
@@ -25,8 +26,15 @@ public record Peaks(
     int valleySeconds,
     int warmUpSeconds,
     int rounds,
-    int mostRounds) {
+    int mostRounds,
+    double climb) {
   private static final int START_SECONDS = 30;
+
+  /** The next step of a climb. */
+  Peaks higher() {
+    return new Peaks(
+        name, Math.ceil(rate * climb), peakSeconds, valleyRate * climb, valleySeconds, warmUpSeconds, rounds, mostRounds, climb);
+  }
 
   Stretch round() {
     return new Stretch(peakSeconds, valleySeconds);
@@ -67,7 +75,7 @@ public record Peaks(
     return new Stretch(peakSeconds - absence().peakSeconds(), valleySeconds);
   }
 
-  /** Of the warm-up and all rounds, at most. */
+  /** Of the warm-up and all rounds of the first rate, at most. */
   double puts() {
     return Stream.of(
                 start().stream().toList(),

@@ -13,7 +13,7 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 
 /**
- * What SilkKV's nodes said about their replicas of the one data shard, a second apart.
+ * What SilkKV's nodes said about their replicas of the data shards, a second apart.
  *
  * @param looks the first is from the beginning of a load; each by node, of those that answered
  */

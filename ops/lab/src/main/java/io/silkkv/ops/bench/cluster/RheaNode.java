@@ -16,7 +16,6 @@ public final class RheaNode {
   /**
    * @param members host:port of all servers, this one included
    * @param splitAt first keys of all regions but the first
-   * @param memoryBytes of this server; 0 keeps the default buffers
    */
   public RheaNode(
       WorkerLoop.Parent parent,
@@ -24,14 +23,12 @@ public final class RheaNode {
       String address,
       List<String> members,
       List<String> splitAt,
-      long memoryBytes,
+      ClusterSystem.Scale scale,
       String listenHost) {
     System.setProperty(RheaLoopbackRpc.HOST_PROPERTY, listenHost);
-    if (memoryBytes > 0) {
-      sizeMemtables(memoryBytes / 16);
-    }
+    fit(scale);
     DefaultRheaKVStore store = new DefaultRheaKVStore();
-    if (!store.init(RheaOptions.server(dir, address, members, splitAt))) {
+    if (!store.init(RheaOptions.server(dir, address, members, splitAt, scale.upkeepSeconds()))) {
       throw new OpsException(
           ExitCode.FAULT,
           "RheaKV did not start in "
@@ -43,14 +40,22 @@ public final class RheaNode {
     parent.note("RheaKV listens at %s", address);
   }
 
-  /** Sizes the memtables of both RocksDB instances, the log's and the store's. */
-  private static void sizeMemtables(long bytes) {
+  /** The log and the store each have a RocksDB. */
+  private static void fit(ClusterSystem.Scale scale) {
     RocksDB.loadLibrary();
-
-    for (Class<?> owner : List.of(RocksDBLogStorage.class, RocksRawKVStore.class)) {
+    if (scale.memoryBytes() > 0) {
       StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
-          owner,
-          StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions().setWriteBufferSize(bytes));
+          RocksDBLogStorage.class,
+          StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions()
+              .setWriteBufferSize(scale.memoryBytes() / 16));
+    }
+    if (scale.memtableBytes() > 0) {
+      StorageOptionsFactory.registerRocksDBColumnFamilyOptions(
+          RocksRawKVStore.class,
+          StorageOptionsFactory.getDefaultRocksDBColumnFamilyOptions()
+              .setWriteBufferSize(scale.memtableBytes())
+              .setMaxBytesForLevelBase(scale.levelBaseBytes())
+              .setTargetFileSizeBase(scale.fileBytes()));
     }
   }
 }

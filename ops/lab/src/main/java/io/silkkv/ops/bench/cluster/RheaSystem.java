@@ -25,9 +25,7 @@ final class RheaSystem implements ClusterSystem {
   private final List<String> splitAt;
   private final Map<Integer, Worker> members = new ConcurrentHashMap<>();
 
-  /** Of each member; 0 for no limit. */
-  private long memoryBytes;
-
+  private Scale scale = Scale.DEFAULTS;
   private String listenHost = "127.0.0.1";
 
   /**
@@ -45,8 +43,8 @@ final class RheaSystem implements ClusterSystem {
   }
 
   @Override
-  public void fitInto(long bytes) {
-    memoryBytes = bytes;
+  public void fitInto(Scale run) {
+    scale = run;
   }
 
   @Override
@@ -81,7 +79,7 @@ final class RheaSystem implements ClusterSystem {
             endpoints().get(index),
             endpoints(),
             splitAt,
-            memoryBytes,
+            scale,
             listenHost));
   }
 
@@ -123,6 +121,10 @@ final class RheaSystem implements ClusterSystem {
     facts.put("version", "jraft-rheakv-core 1.3.14");
     facts.put("members", String.valueOf(MEMBERS));
     facts.put("shards", String.valueOf(splitAt.size() + 1));
+    if (!scale.equals(Scale.DEFAULTS)) {
+      facts.put("memtable_bytes", String.valueOf(scale.memtableBytes()));
+      facts.put("snapshot_seconds", String.valueOf(scale.upkeepSeconds()));
+    }
     return facts;
   }
 

@@ -58,6 +58,12 @@ final class RheaTarget implements ClusterTarget {
   }
 
   @Override
+  public CompletableFuture<Void> putAll(List<Put> puts) {
+    List<KVEntry> entries = puts.stream().map(put -> new KVEntry(put.key(), put.value())).toList();
+    return retried(() -> store.put(entries)).thenAccept(RheaTarget::check);
+  }
+
+  @Override
   public CompletableFuture<byte @Nullable []> get(byte[] key) {
     boolean readOnlySafe = true;
     return retried(() -> store.get(key, readOnlySafe));

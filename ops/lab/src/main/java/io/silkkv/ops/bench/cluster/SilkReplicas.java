@@ -1,5 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
+import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
@@ -22,8 +24,8 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * The replicas of a SilkKV with one data shard, seen through the nodes' admin service. For one
- * thread.
+ * SilkKV's replicas, seen through the nodes' admin service. Figures are the sums of a node's data
+ * shards, and all else is about the first of them. For one thread.
  */
 public final class SilkReplicas implements AutoCloseable {
   /** Three nodes that do not answer must not take longer than the second between two looks. */
@@ -57,14 +59,14 @@ public final class SilkReplicas implements AutoCloseable {
     List<String> nodes = cluster.spec().endpoints();
     await(
         "apply the pre-fill",
-        () -> nodes.stream().map(node -> replica(node).getAppliedIndex()).distinct().count() == 1);
+        () -> nodes.stream().map(node -> sum(admin.status(node), ReplicaStatus::getAppliedIndex)).distinct().count() == 1);
     for (String node : nodes) {
       admin.flush(node);
       admin.changeEngineOptions(node, Map.of("l0-compaction-trigger", "1"));
     }
     await(
         "compact the pre-fill",
-        () -> nodes.stream().allMatch(node -> levelZero(replica(node)) == 0));
+        () -> nodes.stream().allMatch(node -> sum(admin.status(node), SilkReplicas::levelZero) == 0));
   }
 
   private void await(String what, Settling.Look look) throws InterruptedException {
@@ -82,14 +84,17 @@ public final class SilkReplicas implements AutoCloseable {
     }
   }
 
-  private ReplicaStatus replica(String address) {
-    return replica(admin.status(address)).orElse(ReplicaStatus.getDefaultInstance());
+  private static Stream<ReplicaStatus> replicas(NodeStatus status) {
+    return status.getReplicasList().stream()
+        .filter(replica -> replica.getShardId() != ShardMap.META_SHARD_ID);
   }
 
   private static Optional<ReplicaStatus> replica(NodeStatus status) {
-    return status.getReplicasList().stream()
-        .filter(replica -> replica.getShardId() != ShardMap.META_SHARD_ID)
-        .findFirst();
+    return replicas(status).findFirst();
+  }
+
+  private static long sum(NodeStatus status, ToLongFunction<ReplicaStatus> figure) {
+    return replicas(status).mapToLong(figure).sum();
   }
 
   private static long levelZero(ReplicaStatus replica) {
@@ -173,13 +178,13 @@ public final class SilkReplicas implements AutoCloseable {
   private static Optional<ReplicaLooks.Replica> figures(NodeStatus status) {
     return replica(status)
         .map(
-            replica ->
+            any ->
                 new ReplicaLooks.Replica(
-                    replica.getTerm(),
-                    replica.getAppliedIndex(),
-                    replica.getDebtBytes(),
-                    levelZero(replica),
-                    replica.getInstalledCheckpoints(),
+                    sum(status, ReplicaStatus::getTerm),
+                    sum(status, ReplicaStatus::getAppliedIndex),
+                    sum(status, ReplicaStatus::getDebtBytes),
+                    sum(status, SilkReplicas::levelZero),
+                    sum(status, ReplicaStatus::getInstalledCheckpoints),
                     moved(status.getIo()),
                     bandwidths(status.getIo())));
   }

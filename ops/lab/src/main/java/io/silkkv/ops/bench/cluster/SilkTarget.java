@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.cluster;
 
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.AsyncKvClient;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
@@ -82,6 +83,13 @@ final class SilkTarget implements ClusterTarget {
   @Override
   public CompletableFuture<Void> put(byte[] key, byte[] value) {
     return async.put(key, value).thenAccept(version -> {});
+  }
+
+  @Override
+  public CompletableFuture<Void> putAll(List<Put> puts) {
+    KvBatch batch = KvBatch.create();
+    puts.forEach(put -> batch.put(put.key(), put.value()));
+    return async.write(batch).thenAccept(result -> {});
   }
 
   @Override

@@ -64,7 +64,15 @@ public final class Site implements AutoCloseable {
     return disk(RamDisk::measured, mountPoint, bytes).directory();
   }
 
-  /** The same with a journal, for faults. */
+  /**
+   * Uses this much memory and frees it again. A virtual machine has to ask its host for a page that
+   * it has not used lately, which takes several times as long as a page that a process just freed.
+   */
+  public void warmMemory(long bytes) throws IOException, InterruptedException {
+    disk(RamDisk::measured, directory.resolve("ballast").resolve("data"), bytes).remove();
+  }
+
+  /** A disk in memory with a journal, for faults. */
   public RamDisk journaledDisk(Path mountPoint, long bytes)
       throws IOException, InterruptedException {
     return disk(RamDisk::journaled, mountPoint, bytes);

@@ -39,17 +39,19 @@ public record Backlog(
    * is a sawtooth, so only its tops compare.
    */
   public static boolean isRising(List<Backlog> rounds) {
-    int last = rounds.size() - 1;
-    return last > 0
-        && highest(rounds.subList(last, last + 1))
-            > LEVEL_FACTOR * highest(rounds.subList(0, last));
+    return endsHigher(rounds.stream().map(Backlog::highest).toList());
   }
 
-  private static double highest(List<Backlog> rounds) {
-    return rounds.stream()
-        .flatMap(round -> round.debt.values().stream())
-        .flatMap(List::stream)
-        .reduce(Double.NaN, Seconds::larger);
+  /** Whether the last figure is clearly above all before it. */
+  public static boolean endsHigher(List<Double> figures) {
+    int last = figures.size() - 1;
+    return last > 0
+        && figures.get(last)
+            > LEVEL_FACTOR * figures.subList(0, last).stream().reduce(Double.NaN, Seconds::larger);
+  }
+
+  private double highest() {
+    return debt.values().stream().flatMap(List::stream).reduce(Double.NaN, Seconds::larger);
   }
 
   boolean isKnown() {

@@ -1,5 +1,6 @@
 package io.silkkv.ops.bench.report;
 
+import io.silkkv.ops.bench.load.figures.LoadResult;
 import io.silkkv.ops.bench.load.figures.OpFigures;
 import io.silkkv.ops.page.Figure;
 import io.silkkv.ops.page.Unit;
@@ -22,7 +23,25 @@ public final class PeakReport {
           Metric.SPACE_AMP,
           Metric.BACKGROUND_BYTES_PER_S);
 
+  /** The worst window of a rate that a system holds. */
+  public static final double LIMIT_MILLIS = 100;
+
+  /** With less of the disk's limit in flushes and compactions, there is little to schedule. */
+  private static final double BUSY_SHARE = 0.25;
+
   private PeakReport() {}
+
+  public static boolean keepsLimit(LoadResult round) {
+    return round.failed() == 0 && round.worstMillis(OpFigures::worstP99) <= LIMIT_MILLIS;
+  }
+
+  /** Whether flushes and compactions used too little of the disk for a scheduler to matter. */
+  public static boolean saysNothingAboutScheduler(RunReport report, Row run) {
+    MachineFacts.DeviceFacts device = report.machine().device();
+    return device != null
+        && run.figure(Metric.BACKGROUND_BYTES_PER_S).value()
+            < BUSY_SHARE * device.limitBytesPerSecond();
+  }
 
   /** One line for people. */
   public static String line(Measurement round) {
@@ -30,6 +49,7 @@ public final class PeakReport {
     for (OpFigures op : round.load().operations()) {
       parts.add(op.op().jsonName() + " p99 " + Unit.MICROS.text(op.p99() / 1e3));
     }
+    parts.add("worst window " + Unit.digits(round.load().worstMillis(OpFigures::worstP99)) + " ms");
     parts.add(round.load().failed() + " failed");
     round.figures().entrySet().stream()
         .filter(figure -> !figure.getValue().isNaN())
@@ -66,7 +86,23 @@ public final class PeakReport {
             ? ""
             : "\nThe largest replica at the end of each peak and each valley\n\n"
                 + backlogs(told, width))
+        + idleDisks(report, rows)
         + ResultTable.complaints(rows);
+  }
+
+  private static String idleDisks(RunReport report, List<Row> rows) {
+    List<String> idle =
+        rows.stream()
+            .filter(row -> saysNothingAboutScheduler(report, row))
+            .map(Row::system)
+            .distinct()
+            .toList();
+    return idle.isEmpty()
+        ? ""
+        : "\nFlushes and compactions used under a quarter of the disk, so this run says nothing\n"
+            + "about the scheduler: "
+            + String.join(", ", idle)
+            + ". Raise --batch or --rate, or lower --device-limit.\n";
   }
 
   private static String tails(List<Row> rows, int width) {

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class PeaksTest {
   private static Peaks burst(int warmUpSeconds) {
-    return new Peaks("burst", 500, 50, 25, 10, warmUpSeconds, 3, 3);
+    return new Peaks("burst", 500, 50, 25, 10, warmUpSeconds, 3, 3, 1);
   }
 
   @Test

@@ -94,7 +94,8 @@ final class CallWindow {
 
   void answered(Sample call, long nowNanos) {
     answeredNanos = nowNanos;
-    baseNanos = call.ahead() <= FEW_CALLS ? call.tookNanos() : Math.min(baseNanos, call.tookNanos());
+    baseNanos =
+        call.ahead() <= FEW_CALLS ? call.tookNanos() : Math.min(baseNanos, call.tookNanos());
     if (call.tookNanos() >= wantedNanos()) {
       timedOut(call, nowNanos);
       return;
@@ -133,7 +134,7 @@ final class CallWindow {
     double flood = held.size() / (FLOOD_WINDOWS * (inFlight + 1));
     return Math.max(
         slowNanos * FLOOD_PART * (1 + 1 / (1 + flood)),
-        Math.min(LONGEST_WANTED * slowNanos, baseNanos + baseNanos / 2));
+        (double) Math.min(LONGEST_WANTED * slowNanos, baseNanos + baseNanos / 2));
   }
 
   private int enough(Sample call) {

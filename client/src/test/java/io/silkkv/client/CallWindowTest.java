@@ -67,7 +67,7 @@ class CallWindowTest {
     for (int round = 1; round <= 8; round++) {
       calls = room();
       for (int ahead = 1; ahead <= calls; ahead++) {
-        now = (round + 1) * 2_000 * MILLI;
+        now = (round + 1) * 2_000L * MILLI;
         window.answered(new Sample(now - 2_000 * MILLI, 2_000 * MILLI, ahead), now);
       }
     }

@@ -3,7 +3,6 @@ package io.silkkv.engine;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
-import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.Strain;
 import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.cache.BlockCache;
@@ -16,7 +15,6 @@ import io.silkkv.engine.scheduler.EngineIo;
 import io.silkkv.engine.scheduler.EngineLoad;
 import io.silkkv.engine.scheduler.IoScheduler;
 import io.silkkv.engine.scheduler.Lane;
-import io.silkkv.engine.scheduler.ProcessorTurns;
 import io.silkkv.engine.volume.Space;
 import io.silkkv.engine.volume.TableRoom;
 import io.silkkv.engine.volume.Volumes;
@@ -24,7 +22,6 @@ import java.time.InstantSource;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -64,7 +61,7 @@ public final class EngineResources implements AutoCloseable {
   /** Heap bytes that open tables hold; they add and take away their own. */
   private final AtomicLong tableMemory = new AtomicLong();
 
-  /** Written by whoever gives turns. */
+  /** Written by the owner. */
   private volatile double firstMemtableShare = 1;
 
   /** Set before the first engine opens. */
@@ -170,8 +167,7 @@ public final class EngineResources implements AutoCloseable {
             scheduler(files, counters, options.ioPolicy(), nanoTime, seed),
             new SlabPool(options.memtableBudgetBytes(), SLAB_BYTES),
             new BlockCache(options.blockCacheBytes()),
-            BackgroundJobs.forProcessors(
-                Runtime.getRuntime().availableProcessors(), turns(options.ioPolicy())),
+            BackgroundJobs.forProcessors(Runtime.getRuntime().availableProcessors()),
             nanoTime,
             InstantSource.system(),
             seed);
@@ -181,13 +177,6 @@ public final class EngineResources implements AutoCloseable {
     long ahead = options.memtableBudgetBytes() / 2;
     resources.jobs.slot(Lane.CLEANUP, () -> resources.slabs.fill(ahead)).request();
     return resources;
-  }
-
-  /** How threads of internal work share processors with requests. */
-  private static Consumer<Lane> turns(IoPolicy policy) {
-    boolean givesWay =
-        policy instanceof IoPolicy.Silk silk && silk.settings().parts() == SilkOptions.Parts.ALL;
-    return givesWay ? new ProcessorTurns()::giveWay : lane -> {};
   }
 
   IoScheduler firstScheduler() {
@@ -268,13 +257,12 @@ public final class EngineResources implements AutoCloseable {
   }
 
   /**
-   * Makes the CPU time of background work follow the delay of clients.
+   * Has no effect.
    *
-   * @param pressure how far that work must give way, up to 1; 0 while no delay is measured
+   * @deprecated background work gets half of the CPU time that clients leave
    */
-  public void watchPressure(DoubleSupplier pressure) {
-    io.watchPressure(pressure);
-  }
+  @Deprecated
+  public void watchPressure(DoubleSupplier pressure) {}
 
   /**
    * Tells the I/O scheduler what the volume can do, as was measured. Holds soon, and takes the
@@ -292,21 +280,26 @@ public final class EngineResources implements AutoCloseable {
   }
 
   /**
-   * Tells the I/O scheduler how long a log on this volume took to write and fsync, so that it can
-   * hold back what delays the log. Neither waits nor allocates.
+   * Tells the I/O scheduler that a log on this volume was fsynced, so clients are active. Never
+   * waits.
+   *
+   * @param nanos has no effect
    */
   public void logSynced(long nanos) {
-    io.logSynced(nanos);
+    io.logSynced();
   }
 
-  /** Tells the I/O scheduler this node's turn, see {@link Turns}. Holds for five seconds. */
-  public void take(Turn turn) {
-    io.take(turn);
-  }
+  /**
+   * Has no effect.
+   *
+   * @deprecated replicas take no turns to compact
+   */
+  @Deprecated
+  public void take(Turn turn) {}
 
   /** What compactions are due. */
   public Strain strain() {
-    return io.strain();
+    return new Strain(false, 0, io.dueBytes(), 0, 0);
   }
 
   /**

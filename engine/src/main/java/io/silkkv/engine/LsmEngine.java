@@ -556,24 +556,14 @@ public final class LsmEngine implements StorageEngine {
   /** For the I/O scheduler; takes no lock. */
   private EngineLoad load() {
     Levels levels = versions.durable().version().levels();
+    EngineOptions now = options.get();
     return new EngineLoad(
         writer.writtenBytes(),
         flushQueue.waitingBytes(),
-        Math.max(0, options.get().memtableBytes() - writer.active().sizeBytes()),
-        l0Fill(),
-        deferredFill(levels),
+        Math.max(0, now.memtableBytes() - writer.active().sizeBytes()),
+        l0Fill() * now.l0CompactionTrigger() / now.l0StopWrites(),
         compactions.debtBytes(levels),
         compactions.isTrimming() || isPurging());
-  }
-
-  /**
-   * Deferring ends well before any backpressure, and before the debt is that of a whole rewrite.
-   */
-  private double deferredFill(Levels levels) {
-    EngineOptions now = options.get();
-    double tables = Math.min(4.0 * now.l0CompactionTrigger(), now.l0StopWrites() / 2.0);
-    double bytes = Math.max((double) compactions.treeBytes(levels), 4.0 * now.levelBaseBytes());
-    return Math.max(levels.tables(0).size() / tables, compactions.debtBytes(levels) / bytes);
   }
 
   private double l0Fill() {

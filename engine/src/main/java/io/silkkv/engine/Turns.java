@@ -6,10 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rule by which replicas take turns to compact. Each node applies it to what its neighbours,
- * the nodes that share a group with it, said a moment ago. Nobody coordinates: when two take the
- * turn at once, one gives it back at its next look. Pure functions.
+ * A rule by which replicas could take turns to compact. Each node applies it to what its
+ * neighbours, the nodes that share a group with it, said a moment ago. Nobody coordinates: when two
+ * take the turn at once, one gives it back at its next look. Pure functions.
+ *
+ * @deprecated a turn has no effect on the scheduler
  */
+@Deprecated
 public final class Turns {
   /** How long a node keeps its turn while another waits. */
   private static final long TURN_MILLIS = 30_000;

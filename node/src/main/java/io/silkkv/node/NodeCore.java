@@ -6,7 +6,6 @@ import com.google.protobuf.util.JsonFormat;
 import io.grpc.BindableService;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.EngineSettings;
-import io.silkkv.engine.IoPolicy;
 import io.silkkv.node.access.AccessControl;
 import io.silkkv.node.access.RulesStore;
 import io.silkkv.node.admin.AdminHttp;
@@ -51,13 +50,13 @@ import io.silkkv.node.health.HealthMonitor;
 import io.silkkv.node.health.Sensors;
 import io.silkkv.node.ingest.IngestService;
 import io.silkkv.node.member.Coordinator;
+import io.silkkv.node.member.FlushStagger;
 import io.silkkv.node.member.ForegroundPolls;
 import io.silkkv.node.member.GroupChanger;
 import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
 import io.silkkv.node.member.SoloSplitter;
-import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.placement.Journal;
 import io.silkkv.node.placement.PlacementMeters;
 import io.silkkv.node.placement.Placer;
@@ -131,7 +130,6 @@ public final class NodeCore implements AutoCloseable {
   private final ClusterView peers;
   private final ReplicaKeeper keeper;
   private final DiskRoom room;
-  private final TurnTaker turns;
   private final HealthMonitor health;
   private final NodeState state;
   private final Readiness readiness;
@@ -191,7 +189,6 @@ public final class NodeCore implements AutoCloseable {
     var catchUp = new CatchUp(peerId, maps, replicas, CatchUp.asking(peers, maps), nanoTime);
     room =
         new DiskRoom(nodeId, disks::figures, peers::recent, maps, replicas, loop.lane(), nanoTime);
-    turns = turnTaker();
     health = closers.add("health monitor", healthMonitor());
     state = new NodeState(faults, maps, catchUp, replicas, room, disks.volumes(), health::verdict);
     readiness = new Readiness(peerId, maps, catchUp, state);
@@ -251,13 +248,6 @@ public final class NodeCore implements AutoCloseable {
     }
   }
 
-  private TurnTaker turnTaker() {
-    var scheduler =
-        new TurnTaker.Scheduler(resources::strain, resources::take, resources::staggerFlushes);
-    boolean on = config.get(Setting.IO_TURNS) && config.ioPolicy() instanceof IoPolicy.Silk;
-    return new TurnTaker(peerId, maps, peers::recent, scheduler, on, nanoTime);
-  }
-
   private HealthMonitor healthMonitor() {
     var disk =
         new Sensors.Disk(
@@ -283,7 +273,6 @@ public final class NodeCore implements AutoCloseable {
     var made = new DataPlane(self, replicas, maps, channels, Options.rpc(config), state, loop);
     Foreground foreground = made.background().foreground();
     resources.countCalls(foreground::calls);
-    resources.watchPressure(foreground::pressureHere);
     return made;
   }
 
@@ -312,7 +301,7 @@ public final class NodeCore implements AutoCloseable {
         resources::io,
         () -> Traffic.of(volumes.io(), server),
         events::recent,
-        turns::status,
+        () -> resources.strain().dueBytes(),
         engine,
         config.capacity().processors());
   }
@@ -387,7 +376,7 @@ public final class NodeCore implements AutoCloseable {
         soon -> new RosterChanger(maps, replicas, hasRoom, data::refreshMap, soon),
         new SoloSplitter(maps, replicas, hasRoom),
         new Coordinator(maps, writer, peers, placer, loop.lane(), nanoTime),
-        turns,
+        () -> resources.staggerFlushes(FlushStagger.share(maps.map(), peerId)),
         room);
   }
 
@@ -420,7 +409,6 @@ public final class NodeCore implements AutoCloseable {
     Meters.add(metrics, volumes.io(), server);
     Meters.add(metrics, server);
     Meters.add(metrics, data);
-    Meters.add(metrics, turns);
     Meters.add(metrics, state, List.of(volumes.data().root(), volumes.logs().root()));
     VolumeMeters.add(metrics, state.volumes());
     access.bindTo(metrics.registry());

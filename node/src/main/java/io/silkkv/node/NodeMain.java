@@ -1,6 +1,5 @@
 package io.silkkv.node;
 
-import io.silkkv.engine.BulkThreads;
 import io.silkkv.node.boot.StartException;
 import io.silkkv.node.config.Capacity;
 import io.silkkv.node.config.ConfigException;
@@ -60,7 +59,6 @@ public final class NodeMain {
       NodeConfig config =
           NodeConfigLoader.load(
               arguments.config(), System.getenv(), arguments.overrides(), Capacity.ofThisProcess());
-      BulkThreads.includeCompilers();
       FaultHandler faults = new FaultHandler(StandardStreams::halt);
       UncaughtErrors uncaught = new UncaughtErrors(faults);
       // Only after the warm-up: what fails in its nodes must not end the process.

@@ -10,7 +10,6 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
-import io.silkkv.ops.ingest.Background;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.load.BulkLoader;
 import io.silkkv.ops.load.IngestLoader;
@@ -190,7 +189,7 @@ final class LoadCommand implements Callable<Integer> {
     long began = console.nanoClock().getAsLong();
     try (LoadReader reader = fileOptions.open(file, console)) {
       long size = isFile ? Files.size(file) : 0;
-      BulkLoader.Totals totals = Background.call(() -> sortAndIngest(reader, size));
+      BulkLoader.Totals totals = sortAndIngest(reader, size);
       if (isFile) {
         deleteState();
       }

@@ -15,7 +15,6 @@ import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.UserFiles;
-import io.silkkv.ops.ingest.Background;
 import io.silkkv.ops.ingest.Ingester;
 import io.silkkv.ops.load.Progress;
 import io.silkkv.ops.restore.BackupReader;
@@ -102,7 +101,7 @@ final class RestoreCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     checkOptions();
-    return Background.call(this::restore);
+    return restore();
   }
 
   private int restore() throws InterruptedException {

@@ -9,7 +9,6 @@ import io.silkkv.v1.IoStatus;
 import io.silkkv.v1.IoTraffic;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.RequestClassStatus;
-import io.silkkv.v1.TurnStatus;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -80,7 +79,7 @@ final class StatusWatch {
             text.append(answer.failure()).append('\n');
             node.last = null;
           } else {
-            text.append(head(status.getIo())).append(turn(status.getTurn())).append('\n');
+            text.append(head(status.getIo())).append('\n');
             NodeStatus last = node.last;
             // A node that has started again counts from zero.
             if (last != null && last.getUptimeMillis() <= status.getUptimeMillis()) {
@@ -94,11 +93,6 @@ final class StatusWatch {
           text.append('\n');
         });
     return text.toString();
-  }
-
-  private static String turn(TurnStatus turn) {
-    return (turn.getBrakeRate() > 0 ? "  braked to " + rate(turn.getBrakeRate()) : "")
-        + (turn.getTurn().isEmpty() ? "" : "  turn " + turn.getTurn().toLowerCase(Locale.ROOT));
   }
 
   private static String head(IoStatus io) {
@@ -118,9 +112,7 @@ final class StatusWatch {
     }
     text.append("  I ").append(rate(io.getInternalRate()));
     if (io.getDeviceRate() > 0) {
-      text.append("  pace ")
-          .append(rate(io.getPaceRate()))
-          .append("  floors: flush ")
+      text.append("  floors: flush ")
           .append(rate(io.getFlushFloor()))
           .append(", L0 ")
           .append(rate(io.getL0Floor()))

@@ -29,7 +29,6 @@ class StatusWatchTest {
             .setInternalRate(120_000_000)
             .setFlushFloor(10_000_000)
             .setL0Floor(20_000_000)
-            .setPaceRate(90_000_000)
             .setDeepPaused(true)
             .setPauses(3)
             .addTraffic(IoTraffic.newBuilder().setName("CLIENT_READ").setReadBytes(clientRead))
@@ -63,7 +62,7 @@ class StatusWatchTest {
     assertThat(look(status(1_000, 0, 0, 0), 0)).doesNotContain("CLASS");
     String second = look(status(3_000, 100_000_000, 20_000_000, 40), 2 * SECOND);
     assertThat(second)
-        .contains("T 200MB/s (trusted with 180MB/s)  C 50MB/s  I 120MB/s  pace 90MB/s")
+        .contains("T 200MB/s (trusted with 180MB/s)  C 50MB/s  I 120MB/s")
         .contains("floors: flush 10MB/s, L0 20MB/s  deep PAUSED")
         .containsPattern("client read +50MB/s +0B/s +- +- +- +█")
         .containsPattern("deep +0B/s +10MB/s +1 +20 +2\\.5ms +▂")

@@ -21,8 +21,7 @@ import java.util.List;
  * @param periodMillis time between two looks at the load; 1 to 1000
  * @param replicationWeight share of the bytes sent to followers that counts as client load: 0 (not
  *     at all) to 10
- * @param paceSeconds time in which compactions work off what is due, if they may; 0 (at once, with
- *     all that clients leave, as in the paper) to 3600
+ * @param paceSeconds has no effect; 0 to 3600
  * @param learns whether T follows what the volume turns out to carry; false: it is a hard bound, as
  *     in the paper
  * @param parts which parts of the algorithm are on

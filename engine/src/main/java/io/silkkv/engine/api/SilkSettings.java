@@ -33,7 +33,7 @@ public record SilkSettings(
   private static final int EPSILON_PART = 20;
   private static final int THRESHOLD_PART = 40;
 
-  /** A volume to be measured, 10 ms, all of replication, 5 s, all parts. */
+  /** A volume to be measured, 10 ms, all of replication, all parts. */
   public static final SilkSettings DEFAULTS =
       new SilkSettings(null, null, null, null, 10, 1, 5, true, SilkOptions.Parts.ALL);
 
@@ -87,7 +87,7 @@ public record SilkSettings(
         other);
   }
 
-  /** The same with another pace. */
+  /** The same with another pace, which has no effect. */
   public SilkSettings withPaceSeconds(int other) {
     return new SilkSettings(
         budget,

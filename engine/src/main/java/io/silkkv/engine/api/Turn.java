@@ -1,9 +1,11 @@
 package io.silkkv.engine.api;
 
 /**
- * A node's part while the replicas of its groups take turns to compact. A commit needs the leader
- * and a majority, so one follower can be slow without any client noticing.
+ * A node's part if replicas took turns to compact.
+ *
+ * @deprecated a turn has no effect on the scheduler
  */
+@Deprecated
 public enum Turn {
   /** No turns are taken: the scheduler goes by this node's load alone. */
   PLAIN,

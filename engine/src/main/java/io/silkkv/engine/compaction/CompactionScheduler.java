@@ -66,7 +66,7 @@ public final class CompactionScheduler {
   /** The jobs of a trim may wait for disk space without limit. */
   private static final long TRIM_SECONDS = 60;
 
-  /** A trim goes before any level 0 that may still be deferred, but not before a fuller one. */
+  /** Priority of a shard merge's compaction: that of an L0 at four times its trigger. */
   private static final double TRIM_URGENCY = 4;
 
   /** Deeper jobs that one run considers while none fits. */

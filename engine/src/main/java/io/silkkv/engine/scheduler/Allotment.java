@@ -1,7 +1,5 @@
 package io.silkkv.engine.scheduler;
 
-import io.silkkv.engine.api.Strain;
-
 /**
  * How a volume is shared from now on; rates in bytes per second.
  *
@@ -12,10 +10,8 @@ import io.silkkv.engine.api.Strain;
  * @param internal I: what internal work may use
  * @param flushFloor what of it is kept for flushes
  * @param l0Floor what of it is kept for compactions of level 0
- * @param pace what compactions together may use of it
  * @param deepPaused whether deeper compactions wait
  * @param cores processors that compactions, transfers and scrubs may keep busy
- * @param strain what is due, for the other replicas
  */
 record Allotment(
     long trustedRate,
@@ -25,10 +21,8 @@ record Allotment(
     Rates internal,
     long flushFloor,
     long l0Floor,
-    long pace,
     boolean deepPaused,
-    double cores,
-    Strain strain) {
+    double cores) {
 
   /**
    * Bounds of what may move.

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -74,7 +73,7 @@ public final class BackgroundJobs implements AutoCloseable {
 
   private final List<Thread> threads = new ArrayList<>();
 
-  private BackgroundJobs(Mode mode, ToIntFunction<Lane> threadsOf, Consumer<Lane> onStart) {
+  private BackgroundJobs(Mode mode, ToIntFunction<Lane> threadsOf) {
     this.mode = mode;
     lock.lock();
     try {
@@ -86,23 +85,19 @@ public final class BackgroundJobs implements AutoCloseable {
     }
     for (Lane lane : Lane.values()) {
       for (int i = 0; i < threadsOf.applyAsInt(lane); i++) {
-        addThread(lane, Integer.toString(i), false, onStart);
+        addThread(lane, Integer.toString(i), false);
       }
     }
     for (int i = 0; mode == Mode.THREADS && i < EXPRESS_THREADS; i++) {
-      // Requests wait for these runs, so the thread does not give way to them.
-      addThread(Lane.FLUSH, "express-" + i, true, lane -> {});
+      addThread(Lane.FLUSH, "express-" + i, true);
     }
   }
 
-  private void addThread(Lane lane, String suffix, boolean express, Consumer<Lane> onStart) {
-    Runnable body =
-        () -> {
-          onStart.accept(lane);
-          work(lane, express);
-        };
+  private void addThread(Lane lane, String suffix, boolean express) {
     Thread thread =
-        new Thread(body, "silkkv-" + lane.name().toLowerCase(Locale.ROOT) + "-" + suffix);
+        new Thread(
+            () -> work(lane, express),
+            "silkkv-" + lane.name().toLowerCase(Locale.ROOT) + "-" + suffix);
     thread.setDaemon(true);
     threads.add(thread);
   }
@@ -117,17 +112,15 @@ public final class BackgroundJobs implements AutoCloseable {
       throw new IllegalArgumentException(
           "threadsPerLane " + threadsPerLane + " must be at least 1");
     }
-    return start(lane -> threadsPerLane, lane -> {});
+    return start(lane -> threadsPerLane);
   }
 
   /**
    * Starts as many threads as suit a machine. Flushes and compactions of level 0 of two engines can
    * always run beside each other, so that none waits for the other's end; deeper compactions keep
    * to a quarter of the processors, because they take them from requests.
-   *
-   * @param onStart called by each thread before anything else; must not fail
    */
-  public static BackgroundJobs forProcessors(int processors, Consumer<Lane> onStart) {
+  public static BackgroundJobs forProcessors(int processors) {
     long affordable = Math.max(4, Runtime.getRuntime().maxMemory() / HEAP_PER_THREAD);
     int quarter = (int) Math.min(processors / 4, affordable);
     return start(
@@ -136,24 +129,23 @@ public final class BackgroundJobs implements AutoCloseable {
               case FLUSH, L0 -> Math.max(quarter, Math.max(2, Math.min(processors / 2, 4)));
               case DEEP -> Math.max(1, quarter);
               default -> 1;
-            },
-        onStart);
+            });
   }
 
-  private static BackgroundJobs start(ToIntFunction<Lane> threadsOf, Consumer<Lane> onStart) {
-    BackgroundJobs jobs = new BackgroundJobs(Mode.THREADS, threadsOf, onStart);
+  private static BackgroundJobs start(ToIntFunction<Lane> threadsOf) {
+    BackgroundJobs jobs = new BackgroundJobs(Mode.THREADS, threadsOf);
     jobs.threads.forEach(Thread::start);
     return jobs;
   }
 
   /** No threads: whoever asks for a run does it before the request returns. */
   public static BackgroundJobs inline() {
-    return new BackgroundJobs(Mode.INLINE, lane -> 0, lane -> {});
+    return new BackgroundJobs(Mode.INLINE, lane -> 0);
   }
 
   /** No threads: nothing runs until {@link #runOne} says so. */
   public static BackgroundJobs manual() {
-    return new BackgroundJobs(Mode.MANUAL, lane -> 0, lane -> {});
+    return new BackgroundJobs(Mode.MANUAL, lane -> 0);
   }
 
   /**

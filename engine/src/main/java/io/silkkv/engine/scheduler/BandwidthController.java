@@ -2,8 +2,6 @@ package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.Strain;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.scheduler.VolumeShare.Verdict;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +15,8 @@ import org.jspecify.annotations.Nullable;
  * least what is configured; both share that evenly unless one needs more. A flush writes; an L0
  * compaction reads as much as it writes.
  *
- * <p>Compactions do not always take all of I: what is due may take some seconds. On a fast volume
- * they would otherwise take processors, memory and the volume's own queues from clients for a
- * moment, again and again. The paper has no such pace.
- *
- * <p>Two more things hold internal work back, but never below its floor: {@link LatencyBrake} when
- * it delays clients, and {@link Deferral} while another replica has the turn. The floor of level 0
- * follows the latter.
- *
  * <p>Where {@link CpuShare} leaves little, level 0 keeps only the part of its floor that it needs.
- * During a trim, or a purge of range tombstones, it has a floor that neither deferral nor the CPU
- * share lowers.
+ * During a trim, or a purge of range tombstones, it has a floor that the CPU share does not lower.
  *
  * <p>A function of its inputs and of what it saw before; never waits, knows no clock and no thread.
  * Inputs may be any: totals that go back count as no progress, absurd ones are cut, and within
@@ -53,7 +42,6 @@ final class BandwidthController {
    * @param cores that {@link CpuShare} gives now; 0 when unknown
    * @param needs of the engines now
    * @param verdicts whether requests waited in the volume lately
-   * @param turn of this node among its replicas
    */
   record Sample(
       long time,
@@ -62,8 +50,7 @@ final class BandwidthController {
       long replicationBytes,
       double cores,
       Needs needs,
-      Verdicts verdicts,
-      Turn turn) {}
+      Verdicts verdicts) {}
 
   /** Bytes by direction. */
   record Moved(long read, long written) {
@@ -76,18 +63,15 @@ final class BandwidthController {
    * @param flush bytes per second of flushes so that no writer waits
    * @param l0 the same of compactions of level 0
    * @param due bytes of compactions until nothing is due any more
-   * @param writeRate bytes per second that the engines get
-   * @param fill as in {@link Strain}
    * @param trimming whether a trim or a purge waits for compactions of the class L0
    */
-  record Needs(
-      double flush, double l0, double due, double writeRate, double fill, boolean trimming) {
-    static final Needs NONE = new Needs(0, 0, 0, 0, 0, false);
+  record Needs(double flush, double l0, double due, boolean trimming) {
+    static final Needs NONE = new Needs(0, 0, 0, false);
   }
 
-  /** What the windows that end now say about reads, writes, and the I/O that clients wait for. */
-  record Verdicts(Verdict reads, Verdict writes, ClientWaits.@Nullable Window clients) {
-    static final Verdicts UNKNOWN = new Verdicts(Verdict.UNKNOWN, Verdict.UNKNOWN, null);
+  /** What the windows that end now say about reads and writes. */
+  record Verdicts(Verdict reads, Verdict writes) {
+    static final Verdicts UNKNOWN = new Verdicts(Verdict.UNKNOWN, Verdict.UNKNOWN);
 
     /** Both ways suffer, or none does. */
     Verdict both() {
@@ -104,11 +88,6 @@ final class BandwidthController {
 
   /** The share of replication in C; it has no bound of its own. */
   private final VolumeShare replication;
-
-  private final LatencyBrake brake = new LatencyBrake();
-  private final Deferral deferral = new Deferral();
-
-  private Turn turn = Turn.PLAIN;
 
   private @Nullable Sample last;
   private Allotment current;
@@ -163,8 +142,6 @@ final class BandwidthController {
       return current;
     }
     last = now;
-    turn = now.turn();
-    deferral.follow(sane(now.needs().writeRate(), all.most()), (double) elapsed);
     followClients(before, now, (double) elapsed);
     double cores = now.cores() > 0 ? Math.min(now.cores(), processors) : processors;
     current =
@@ -190,11 +167,6 @@ final class BandwidthController {
     all.judge(now.verdicts().both(), elapsed);
     reads.judge(now.verdicts().reads(), elapsed);
     writes.judge(now.verdicts().writes(), elapsed);
-    brake.moved(ownRead + ownWritten, elapsed);
-    ClientWaits.Window clients = now.verdicts().clients();
-    if (clients != null && options.learns()) {
-      brake.judge(clients, all.most(), turn != Turn.COMPACT);
-    }
   }
 
   private static double progress(long before, long now) {
@@ -213,10 +185,9 @@ final class BandwidthController {
     double least = options.floorBytesPerSecond() / 2.0;
     double most = Math.max(device * MAX_FLOORS, 2 * least);
     double flush = Math.max(sane(needs.flush(), device), least);
-    double allowed = Math.max(deferredPace(needs), least);
     double trim = needs.trimming() ? TRIM_PART * Math.min(device, processors * BYTES_PER_CORE) : 0;
     double l0Need = Math.max(sane(needs.l0(), device), trim);
-    double l0 = Math.min(Math.max(l0Need, least), Math.max(allowed, trim));
+    double l0 = Math.max(l0Need, least);
     if (flush + l0 > most) {
       flush = Math.min(flush, Math.max(most / 2, most - l0));
       l0 = most - flush;
@@ -224,7 +195,7 @@ final class BandwidthController {
     double floor = flush + l0;
     double readFloor = Math.min(l0 / 2, MAX_FLOORS * reads.most());
     double writeFloor = Math.min(flush + l0 / 2, MAX_FLOORS * writes.most());
-    double left = Math.min(all.left(), brake.limit());
+    double left = all.left();
     boolean leavesNothing = left < floor || reads.left() < readFloor || writes.left() < writeFloor;
     // A volume that is trusted with little leaves nothing, even when nobody else wants it.
     boolean idle = floor <= 2 * least && all.clientRate() < options.epsilonBytesPerSecond();
@@ -239,33 +210,8 @@ final class BandwidthController {
         settled(rates, new Allotment.Rates((long) floor, (long) readFloor, (long) writeFloor)),
         (long) flush,
         (long) Math.min(l0, Math.max(l0Need, cores * BYTES_PER_CORE)),
-        (long) Math.min(pace(needs.due(), floor), allowed),
         pauses && leavesNothing && !idle,
-        cores,
-        strain(needs, rate(left, floor)));
-  }
-
-  /** Infinite while nothing is deferred. */
-  private double deferredPace(Needs needs) {
-    return deferral.defers(turn, needs.fill())
-        ? sane(needs.due() / Deferral.seconds(needs.fill(), options.paceSeconds()), all.most())
-        : Double.POSITIVE_INFINITY;
-  }
-
-  private Strain strain(Needs needs, long internalRate) {
-    long due = (long) sane(needs.due(), Double.MAX_VALUE);
-    return new Strain(
-        deferral.writing(),
-        sane(needs.fill(), Double.MAX_VALUE),
-        due,
-        brake.harm() * due / internalRate,
-        Double.isFinite(brake.limit()) ? (long) brake.limit() : 0);
-  }
-
-  private double pace(double due, double floor) {
-    int seconds = options.paceSeconds();
-    double most = all.most();
-    return Math.max(floor, seconds == 0 ? most : sane(due / seconds, most));
+        cores);
   }
 
   private static long rate(double left, double floor) {
@@ -305,9 +251,7 @@ final class BandwidthController {
             budget.writeBytesPerSecond()),
         floor,
         floor,
-        budget.totalBytesPerSecond(),
         false,
-        processors,
-        Strain.NONE);
+        processors);
   }
 }

@@ -9,10 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * SILK's rule for the CPU: compactions, transfers and scrubs get what everything else leaves. While
- * clients call, they get only a part of that, so that a request which wakes up mostly finds an idle
- * CPU. That part shrinks as the measured delay of clients grows, and is a half where none is
- * measured. What other processes use counts then too: several nodes on one machine settle on equal
- * parts.
+ * clients call, they get only half of that, so that a request which wakes up mostly finds an idle
+ * CPU, and a quota that is not used up. What other processes use counts then too: several nodes on
+ * one machine settle on equal parts.
  *
  * <p>A node that was given fewer CPUs than it can reach, like a pod without a limit, has a share of
  * a larger machine. It counts on that share whatever its neighbours do. When its clients use the
@@ -51,8 +50,8 @@ final class CpuShare {
   /** Calls per second above which clients count; the cluster makes fewer by itself. */
   private static final double SERVING = 20;
 
-  /** Of what clients leave, the part that is given while they are not delayed. */
-  private static final double HARMLESS_PART = 2.0 / 3;
+  /** Of what clients leave, the part that is given. */
+  private static final double HARMLESS_PART = 0.5;
 
   /** Totals at one moment. */
   private record Totals(long time, long busy, long background, long calls) {}
@@ -92,9 +91,8 @@ final class CpuShare {
    * The CPUs that such work may keep busy from now on.
    *
    * @param calls any total that grows with each call of a client
-   * @param pressure how far to give way because clients are delayed, up to 1; 0 if not measured
    */
-  double look(long time, long calls, double pressure) {
+  double look(long time, long calls) {
     Totals before = last;
     if (before != null && time - before.time() < SAMPLE_NANOS) {
       return share;
@@ -107,12 +105,12 @@ final class CpuShare {
     Totals now = new Totals(time, process - charged, charged, calls);
     last = now;
     if (before != null) {
-      share = Math.max(left(before, now, pressure), cores() * FLOOR);
+      share = Math.max(left(before, now), cores() * FLOOR);
     }
     return share;
   }
 
-  private double left(Totals before, Totals now, double pressure) {
+  private double left(Totals before, Totals now) {
     double elapsed = (double) (now.time() - before.time());
     double weight = elapsed / MACHINE_NANOS;
     double most = cores() * (1 - RESERVE);
@@ -126,12 +124,11 @@ final class CpuShare {
       freeCores = follow(freeCores, Math.min(free, cores()), weight);
     }
     idle = idleNow;
-    double part = pressure > 0 ? HARMLESS_PART * (1 - pressure) : 0.5;
     double available =
         clock.limit().getAsDouble() > processors
             ? Math.max(left, Math.min(freeCores, most))
             : Math.min(left, freeCores);
-    return serving ? available * part : left;
+    return serving ? available * HARMLESS_PART : left;
   }
 
   private static double follow(double average, double figure, double weight) {

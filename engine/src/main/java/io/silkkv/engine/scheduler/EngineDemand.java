@@ -2,8 +2,8 @@ package io.silkkv.engine.scheduler;
 
 /**
  * What one engine needs of the volume so that its writers never wait: a flush has to end before the
- * active memtable is full, and level 0 has to lose as many bytes as flushes add. Follows the rate
- * at which the engine is written to. Confined to the controller's thread.
+ * active memtable is full, and a level 0 that is filling up has to lose as many bytes as flushes
+ * add. Follows the rate at which the engine is written to. Confined to the controller's thread.
  */
 final class EngineDemand {
   /** Time in which the measured rate follows a new one for the most part. */
@@ -12,10 +12,11 @@ final class EngineDemand {
   /** Flushes aim at ending when the memtable is full to 1/margin. */
   private static final double MARGIN = 1.25;
 
-  /** From this fill of level 0 on, in triggers, it is worked off faster than it fills. */
-  private static final double CALM_FILL = 2;
-
-  private static final double MAX_PRESSURE = 4;
+  /**
+   * Up to this fill, level 0 absorbs a peak and needs nothing: a floor takes bandwidth that clients
+   * are using. At twice this fill it is worked off as fast as it fills, and beyond that faster.
+   */
+  private static final double CALM_FILL = 0.25;
 
   /** Larger needs are all the same: more than any volume has. */
   private static final double MAX_NEED = 1e15;
@@ -28,7 +29,6 @@ final class EngineDemand {
   private double flushNeed;
   private double l0Need;
   private double dueBytes;
-  private double deferredFill;
   private boolean trimming;
 
   /**
@@ -43,13 +43,12 @@ final class EngineDemand {
     follow(load.writtenBytes(), now);
     unflushed = Math.max(0, (double) load.unflushedBytes() - Math.max(0, flushedBytes));
     flushNeed = flushNeed(unflushed, writeRate, (double) load.roomBytes());
-    double pressure = Math.max(1, Math.min(load.l0Fill() / CALM_FILL, MAX_PRESSURE));
+    double pressure = Math.min(load.l0Fill(), 1) / CALM_FILL - 1;
     // What is written was read before. Some jobs pay no debt: they tidy the tree while nobody
     // writes.
     dueBytes = bounded(Math.max(2.0 * load.debtBytes(), (double) jobBytes));
-    deferredFill = bounded(load.deferredFill());
     trimming = load.trimming();
-    l0Need = load.l0Fill() < 1 ? 0 : bounded(writeRate * l0Amplification * pressure);
+    l0Need = bounded(writeRate * l0Amplification * pressure);
   }
 
   /**
@@ -87,11 +86,6 @@ final class EngineDemand {
   /** Bytes that compactions have to read and write until nothing is due. */
   double dueBytes() {
     return dueBytes;
-  }
-
-  /** See {@link EngineLoad#deferredFill}. */
-  double deferredFill() {
-    return deferredFill;
   }
 
   boolean trimming() {

@@ -6,8 +6,7 @@ package io.silkkv.engine.scheduler;
  * @param writtenBytes bytes written to its memtables since it was opened; only grows
  * @param unflushedBytes size of the memtables that are closed and not yet durable
  * @param roomBytes what still fits into the active memtable before it wants to be flushed
- * @param l0Fill tables of level 0, as a multiple of the number that starts a compaction
- * @param deferredFill those tables or the debt, as a part of the most that may be deferred
+ * @param l0Fill tables of level 0, as a part of the number that stops writes
  * @param debtBytes what compactions have to write until the tree has its shape
  * @param trimming whether a shard merge or a purge of range tombstones waits for its compactions
  */
@@ -16,6 +15,5 @@ public record EngineLoad(
     long unflushedBytes,
     long roomBytes,
     double l0Fill,
-    double deferredFill,
     long debtBytes,
     boolean trimming) {}

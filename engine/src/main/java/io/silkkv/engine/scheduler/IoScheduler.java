@@ -4,15 +4,12 @@ import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
-import io.silkkv.engine.api.Strain;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -123,8 +120,8 @@ public final class IoScheduler implements AutoCloseable {
   }
 
   /**
-   * Tells the scheduler of another volume what the engines need and whose turn it is, and closes it
-   * in the end. Each volume keeps the whole floors, because a job writes to one at a time.
+   * Tells the scheduler of another volume what the engines need, and closes it in the end. Each
+   * volume keeps the whole floors, because a job writes to one at a time.
    */
   public void lead(IoScheduler other) {
     followers.add(other);
@@ -159,13 +156,6 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
-  /** Tells where the delay of clients is measured, as a pressure from 0 to 1. */
-  public void watchPressure(DoubleSupplier pressure) {
-    if (control != null) {
-      control.watchPressure(pressure);
-    }
-  }
-
   /** Tells where the calls of clients are counted. */
   public void countCalls(LongSupplier calls) {
     if (control != null) {
@@ -184,10 +174,10 @@ public final class IoScheduler implements AutoCloseable {
     }
   }
 
-  /** A log on this volume has taken so long to write and fsync. Neither waits nor allocates. */
-  public void logSynced(long nanos) {
+  /** A log on this volume was fsynced. Never waits. */
+  public void logSynced() {
     if (control != null) {
-      control.waits().synced(nanos);
+      control.clientRequestEnded();
     }
   }
 
@@ -203,21 +193,14 @@ public final class IoScheduler implements AutoCloseable {
     if (control != null) {
       control.requestEnded(direction, nanos);
       if (why == IoClass.CLIENT_READ) {
-        control.waits().read(nanos);
+        control.clientRequestEnded();
       }
     }
   }
 
-  /** Holds for five seconds. Only SILK takes notice. */
-  public void take(Turn turn) {
-    if (control != null) {
-      control.take(turn);
-    }
-  }
-
-  /** As of the controller's last look. */
-  public Strain strain() {
-    return control == null ? Strain.NONE : control.strain();
+  /** What compactions have to read and write, as of the controller's last look. */
+  public long dueBytes() {
+    return control == null ? 0 : control.dueBytes();
   }
 
   void changed(EngineIo engine) {

@@ -1,6 +1,5 @@
 package io.silkkv.engine.scheduler;
 
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +24,6 @@ final class NodeDemand {
   private final Map<EngineIo, Share> shares = new LinkedHashMap<>();
 
   private Share total = Share.NONE;
-
-  /** The fills of those engines that have any. */
-  private final Map<EngineIo, Double> fills = new HashMap<>();
-
-  private double fullest;
 
   /** The figures of {@link EngineDemand} as whole numbers, so that their sums do not drift. */
   private record Share(
@@ -83,8 +77,6 @@ final class NodeDemand {
         Math.max((double) total.flushNeed, shared),
         (double) total.l0Need,
         (double) total.due,
-        (double) total.writeRate,
-        fullest,
         total.trims > 0);
   }
 
@@ -95,7 +87,6 @@ final class NodeDemand {
     boolean working = engine.isWorking();
     EngineDemand demand = open ? engine.look(now) : null;
     Share after = demand == null ? Share.NONE : Share.of(demand);
-    noteFill(engine, demand == null ? 0 : demand.deferredFill());
     Share before = shares.remove(engine);
     total = total.replacing(before == null ? Share.NONE : before, after);
     if (open) {
@@ -103,16 +94,6 @@ final class NodeDemand {
     }
     if (working) {
       changed.add(engine);
-    }
-  }
-
-  /** Looks at all engines only when the fullest one has become emptier. */
-  private void noteFill(EngineIo engine, double fill) {
-    Double before = fill == 0 ? fills.remove(engine) : fills.put(engine, fill);
-    if (fill >= fullest) {
-      fullest = fill;
-    } else if (before != null && before >= fullest) {
-      fullest = fills.values().stream().max(Double::compare).orElse(0.0);
     }
   }
 }

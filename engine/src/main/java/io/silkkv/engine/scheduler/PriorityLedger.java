@@ -23,14 +23,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A class can be paused: nothing is granted to it from the common bucket. That is a state, so
  * pausing twice and resuming once resumes. The classes of {@link CpuShare} can have a processor
  * share: nothing is granted to them from the common bucket while they have used more. What goes
- * through a reserve uses none of it. Compactions can have a pace: nothing is granted to them from
- * the common bucket while they have had more.
+ * through a reserve uses none of it.
  */
 final class PriorityLedger implements TokenLedger {
   /** How long an idle bucket gathers: short beside a client's patience, long beside a timer. */
   private static final double BURST_NANOS = 5e6;
-
-  private static final List<IoClass> COMPACTIONS = List.of(IoClass.L0, IoClass.DEEP);
 
   /** Everything that waits for the same bucket. */
   private static final class Queue {
@@ -39,9 +36,6 @@ final class PriorityLedger implements TokenLedger {
 
     /** Processor time that may be used, in nanoseconds; null when it has no limit. */
     @Nullable TokenBucket cpu;
-
-    /** What compactions may have, one for all; null when there is no limit. */
-    @Nullable TokenBucket pace;
 
     boolean paused;
 
@@ -53,13 +47,9 @@ final class PriorityLedger implements TokenLedger {
       return cpu == null || cpu.level() >= 0;
     }
 
-    boolean keepsPace() {
-      return pace == null || pace.level() >= 0;
-    }
-
     /** May use the common bucket. */
     boolean runs() {
-      return !paused && hasCpu() && keepsPace();
+      return !paused && hasCpu();
     }
   }
 
@@ -136,18 +126,6 @@ final class PriorityLedger implements TokenLedger {
     cpu.setRate(cores * 1e9, now);
   }
 
-  /** Limits what compactions get together. */
-  void setPace(long bytesPerSecond, long now) {
-    TokenBucket pace = queue(IoClass.L0).pace;
-    if (pace == null) {
-      pace = new TokenBucket(BURST_NANOS, IoRequest.MAX_BYTES, now);
-      for (IoClass why : COMPACTIONS) {
-        queue(why).pace = pace;
-      }
-    }
-    pace.setRate((double) bytesPerSecond, now);
-  }
-
   @Override
   public boolean limitsReads() {
     return true;
@@ -183,9 +161,6 @@ final class PriorityLedger implements TokenLedger {
       queue.reserved.advance(now);
       if (queue.cpu != null) {
         queue.cpu.advance(now);
-      }
-      if (queue.pace != null) {
-        queue.pace.advance(now);
       }
     }
   }
@@ -230,9 +205,6 @@ final class PriorityLedger implements TokenLedger {
     int bytes = request.ungranted();
     common.takeOnCredit(bytes);
     oneWay(request).takeOnCredit(bytes);
-    if (queue.pace != null) {
-      queue.pace.takeOnCredit(bytes);
-    }
     queue.waiting.remove(request);
     request.grant(bytes);
     return true;
@@ -271,9 +243,6 @@ final class PriorityLedger implements TokenLedger {
             oneWay.nanosUntil(request.ungranted() + ahead));
     if (own.cpu != null) {
       fromCommon = Math.max(fromCommon, own.cpu.nanosUntil(0));
-    }
-    if (own.pace != null) {
-      fromCommon = Math.max(fromCommon, own.pace.nanosUntil(0));
     }
     return Math.min(fromReserve, fromCommon);
   }

@@ -4,8 +4,6 @@ import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
-import io.silkkv.engine.api.Strain;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
@@ -13,8 +11,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,13 +41,8 @@ final class SilkControl implements AutoCloseable {
   /** Changes of floors and of processor shares below this part are not worth waking anybody. */
   private static final double WORTHWHILE = 0.05;
 
-  /** A turn that is not renewed ends: whoever gave it may hang. */
-  private static final long TURN_NANOS = 5_000_000_000L;
-
   /** Periods between two looks while no internal work runs or is due. */
   private static final int RESTING_PERIODS = 10;
-
-  private record Given(Turn turn, long at) {}
 
   private final SilkSettings settings;
   private final IoCounters counters;
@@ -60,7 +53,10 @@ final class SilkControl implements AutoCloseable {
   private final LongSupplier nanoTime;
   private final DeviceWatch watch = new DeviceWatch();
   private final ProcessorWaits processorWaits;
-  private final ClientWaits waits;
+
+  /** Log fsyncs and client reads. They show that clients are active, also on a follower. */
+  private final LongAdder clientRequests = new LongAdder();
+
   private final NodeDemand demand = new NodeDemand();
   private final Thread thread = new Thread(this::run, "silkkv-io-control");
 
@@ -79,13 +75,9 @@ final class SilkControl implements AutoCloseable {
   private volatile LongSupplier replicated = () -> 0;
 
   private volatile LongSupplier calls = () -> 0;
-  private volatile DoubleSupplier pressure = () -> 0;
 
   /** What all memtables together may still take. */
   private volatile LongSupplier memoryRoom = () -> Long.MAX_VALUE;
-
-  /** Written by whoever gives turns. */
-  private volatile Given given = new Given(Turn.PLAIN, 0);
 
   /** Written by the thread only. */
   private volatile Allotment latest;
@@ -93,7 +85,7 @@ final class SilkControl implements AutoCloseable {
   /** What the engines needed at the last look. Written by the thread only. */
   private volatile BandwidthController.Needs needs = BandwidthController.Needs.NONE;
 
-  /** For a further volume, the one that asks the engines and gets the turns. Set at the start. */
+  /** For a further volume, the one that asks the engines. Set at the start. */
   private volatile @Nullable SilkControl leader;
 
   private final AtomicLong pauses = new AtomicLong();
@@ -124,7 +116,6 @@ final class SilkControl implements AutoCloseable {
     this.limiter = limiter;
     this.nanoTime = nanoTime;
     this.processorWaits = new ProcessorWaits(cpu.waited(), nanoTime);
-    this.waits = new ClientWaits(nanoTime.getAsLong());
     DeviceBudget budget = settings.budget();
     this.options = settings.on(budget == null ? DeviceBudget.UNKNOWN : budget);
     this.controlled = options;
@@ -167,16 +158,12 @@ final class SilkControl implements AutoCloseable {
     watch.moved(direction, processorWaits.inVolume(nanos));
   }
 
-  ClientWaits waits() {
-    return waits;
+  void clientRequestEnded() {
+    clientRequests.increment();
   }
 
-  void take(Turn turn) {
-    given = new Given(turn, nanoTime.getAsLong());
-  }
-
-  Strain strain() {
-    return latest.strain();
+  long dueBytes() {
+    return (long) needs.due();
   }
 
   void follow(SilkControl first) {
@@ -200,10 +187,6 @@ final class SilkControl implements AutoCloseable {
 
   void countCalls(LongSupplier total) {
     calls = total;
-  }
-
-  void watchPressure(DoubleSupplier measured) {
-    pressure = measured;
   }
 
   void watchMemory(LongSupplier room) {
@@ -278,11 +261,10 @@ final class SilkControl implements AutoCloseable {
     long now = nanoTime.getAsLong();
 
     SilkControl first = leader;
-    Given last = first == null ? given : first.given;
     needs = first == null ? demand.look(now, memoryRoom.getAsLong()) : first.needs;
     double cores =
         first == null
-            ? cpuShare.look(now, waits.total() + calls.getAsLong(), pressure.getAsDouble())
+            ? cpuShare.look(now, clientRequests.sum() + calls.getAsLong())
             : first.latest.cores();
     return new BandwidthController.Sample(
         now,
@@ -294,8 +276,7 @@ final class SilkControl implements AutoCloseable {
         cores,
         needs,
         new BandwidthController.Verdicts(
-            watch.look(Direction.READ, now), watch.look(Direction.WRITE, now), waits.look(now)),
-        now - last.at() < TURN_NANOS ? last.turn() : Turn.PLAIN);
+            watch.look(Direction.READ, now), watch.look(Direction.WRITE, now)));
   }
 
   /** What throttled classes have moved, or all others but replication. */
@@ -320,7 +301,6 @@ final class SilkControl implements AutoCloseable {
         || next.deepPaused() != applied.deepPaused()
         || differs((double) next.flushFloor(), (double) applied.flushFloor())
         || differs((double) next.l0Floor(), (double) applied.l0Floor())
-        || differs((double) next.pace(), (double) applied.pace())
         || differs(next.cores(), applied.cores());
   }
 
@@ -339,7 +319,6 @@ final class SilkControl implements AutoCloseable {
             ledger.setPaused(IoClass.DEEP, next.deepPaused());
           }
           if (controlled.parts() == SilkOptions.Parts.ALL) {
-            ledger.setPace(next.pace(), now);
             ledger.limitCpu(next.cores(), now);
           }
         });
@@ -358,7 +337,7 @@ final class SilkControl implements AutoCloseable {
         now.internal().total(),
         now.flushFloor(),
         now.l0Floor(),
-        now.pace(),
+        now.internal().total(),
         now.deepPaused(),
         pauses.get(),
         now.cores(),

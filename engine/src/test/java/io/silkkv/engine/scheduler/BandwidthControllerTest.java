@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
@@ -32,11 +31,7 @@ class BandwidthControllerTest {
   private double cores;
   private double flushNeed;
   private double l0Need;
-  private double due;
-  private double writeRate;
-  private double fill;
   private boolean trimming;
-  private Turn turn = Turn.PLAIN;
 
   private static SilkOptions with(double replicationWeight, SilkOptions.Parts parts) {
     return new SilkOptions(
@@ -62,35 +57,12 @@ class BandwidthControllerTest {
             new Moved(ownRead, ownWritten),
             replicationBytes,
             cores,
-            new Needs(flushNeed, l0Need, due, writeRate, fill, trimming),
-            verdicts,
-            turn));
+            new Needs(flushNeed, l0Need, 0, trimming),
+            verdicts));
   }
 
   @Test
-  void aNodeThatDefersCompactsSlowlyUntilLevelZeroFillsOrAValleyComes() {
-    due = 1_200 * MB;
-    l0Need = 40 * MB;
-    flushNeed = 30 * MB;
-    writeRate = 20 * MB;
-    Allotment plain = run(2, 0);
-    turn = Turn.DEFER;
-    Allotment deferring = run(2, 0);
-    assertThat(deferring.pace()).isEqualTo(10 * MB).isEqualTo(deferring.l0Floor());
-    assertThat(deferring.flushFloor()).isEqualTo(plain.flushFloor());
-    fill = 0.8;
-    assertThat(run(2, 0).pace()).isBetween(20 * MB, plain.pace() / 2);
-    fill = 1;
-    assertThat(run(2, 0).pace()).isEqualTo(plain.pace());
-    fill = 0.2;
-    writeRate = 2 * MB;
-    assertThat(run(2, 0).pace()).isEqualTo(plain.pace());
-  }
-
-  @Test
-  void aTrimHasItsReserveAtADeferringLeaderInAPeakWithoutSpareCpu() {
-    writeRate = 20 * MB;
-    turn = Turn.DEFER;
+  void aTrimHasItsReserveInAPeakWithoutSpareCpu() {
     cores = 0.1;
     Allotment before = run(20, 190 * MB);
     assertThat(before.l0Floor()).isEqualTo(5 * MB);
@@ -99,7 +71,6 @@ class BandwidthControllerTest {
     Allotment during = run(1, 190 * MB);
     assertThat(during.l0Floor()).isEqualTo(25 * MB);
     assertThat(during.internal().total()).isEqualTo(during.flushFloor() + during.l0Floor());
-    assertThat(during.pace()).as("other compactions stay deferred").isEqualTo(before.pace());
   }
 
   @Test
@@ -181,19 +152,6 @@ class BandwidthControllerTest {
     now = run(1, 100 * MB);
     assertThat(now.flushFloor()).isEqualTo(30 * MB);
     assertThat(now.l0Floor()).isEqualTo(150 * MB);
-  }
-
-  @Test
-  void whatIsDueTakesItsTimeUnlessWritersWait() {
-    due = 500 * MB;
-    assertThat(run(20, 0).pace()).isEqualTo(100 * MB);
-    assertThat(controller.current().internal().total()).isEqualTo(195 * MB);
-    due = 10 * MB;
-    assertThat(run(1, 0).pace()).as("the floor").isEqualTo(20 * MB);
-    l0Need = 150 * MB;
-    assertThat(run(1, 0).pace()).isEqualTo(160 * MB);
-    due = 1e18;
-    assertThat(run(1, 0).pace()).isEqualTo(T);
   }
 
   @Test
@@ -284,7 +242,7 @@ class BandwidthControllerTest {
       ownWritten += own / 200;
       if (i % VolumeShare.WINDOW == VolumeShare.WINDOW - 1) {
         Verdict verdict = wanted + clientRate > volume ? Verdict.CONGESTED : Verdict.CALM;
-        verdicts = new Verdicts(verdict, verdict, null);
+        verdicts = new Verdicts(verdict, verdict);
       }
       run(1, clientRate);
       verdicts = Verdicts.UNKNOWN;
@@ -351,7 +309,7 @@ class BandwidthControllerTest {
 
   @Test
   void trustComesBackWhenAllIsWell() {
-    verdicts = new Verdicts(Verdict.CONGESTED, Verdict.CONGESTED, null);
+    verdicts = new Verdicts(Verdict.CONGESTED, Verdict.CONGESTED);
     run(1, 10 * MB);
     assertThat(controller.current().trustedRate()).as("too little for a volume").isEqualTo(T);
     run(20, 60 * MB);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
 import io.silkkv.engine.scheduler.BandwidthController.Needs;
 import io.silkkv.engine.scheduler.BandwidthController.Sample;
@@ -46,13 +45,7 @@ class ControllerFuzzTest {
         time = random.nextInt(5) == 0 ? any(random) : time + TICK;
         EngineLoad load =
             new EngineLoad(
-                any(random),
-                any(random),
-                any(random),
-                anyDouble(random),
-                anyDouble(random),
-                any(random),
-                false);
+                any(random), any(random), any(random), anyDouble(random), any(random), false);
         demand.look(load, any(random), any(random), Math.abs(anyDouble(random)), time);
         check(options, demand, controller, anySample(random, time, demand));
       }
@@ -103,25 +96,9 @@ class ControllerFuzzTest {
         any(random),
         anyDouble(random),
         wild
-            ? new Needs(
-                anyDouble(random),
-                anyDouble(random),
-                anyDouble(random),
-                anyDouble(random),
-                anyDouble(random),
-                false)
-            : new Needs(
-                demand.flushNeed(),
-                demand.l0Need(),
-                demand.dueBytes(),
-                demand.writeRate(),
-                demand.deferredFill(),
-                false),
-        new Verdicts(
-            anyVerdict(random),
-            anyVerdict(random),
-            wild ? new ClientWaits.Window(any(random), random.nextDouble()) : null),
-        List.of(Turn.values()).get(random.nextInt(3)));
+            ? new Needs(anyDouble(random), anyDouble(random), anyDouble(random), false)
+            : new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes(), false),
+        new Verdicts(anyVerdict(random), anyVerdict(random)));
   }
 
   private static long any(RandomGenerator random) {
@@ -161,7 +138,6 @@ class ControllerFuzzTest {
     assertThat(now.flushFloor()).isBetween(0L, device);
     assertThat(now.l0Floor()).isBetween(0L, device);
     assertThat(now.flushFloor() + now.l0Floor()).isLessThanOrEqualTo(device);
-    assertThat(now.pace()).isBetween(1L, device);
     assertThat(now.cores()).isBetween(0.0, 2.0);
   }
 
@@ -180,25 +156,11 @@ class ControllerFuzzTest {
       read += perTick / 2;
       written += perTick / 2;
 
-      demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0, 0, false), 0, 0, 4, time);
-      Needs needs =
-          new Needs(
-              demand.flushNeed(),
-              demand.l0Need(),
-              demand.dueBytes(),
-              demand.writeRate(),
-              demand.deferredFill(),
-              false);
+      demand.look(new EngineLoad(0, 0, 64 * MB, 0, 0, false), 0, 0, 4, time);
+      Needs needs = new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes(), false);
       controller.look(
           new Sample(
-              time,
-              new Moved(read, written),
-              Moved.NOTHING,
-              0,
-              1.3,
-              needs,
-              Verdicts.UNKNOWN,
-              Turn.PLAIN));
+              time, new Moved(read, written), Moved.NOTHING, 0, 1.3, needs, Verdicts.UNKNOWN));
     }
     Allotment calm = controller.current();
     assertThat((double) calm.clientRate())

@@ -23,7 +23,6 @@ class CpuShareTest {
             2);
     double clientCores;
     boolean called;
-    double pressure;
     double used;
     long calls;
     double cores;
@@ -46,7 +45,7 @@ class CpuShareTest {
         busy += node.clientCores + node.cores;
       }
       idle += Math.max(0, limit - busy) * TICK;
-      nodes.forEach(node -> node.cores = node.share.look(now, node.calls, node.pressure));
+      nodes.forEach(node -> node.cores = node.share.look(now, node.calls));
     }
   }
 
@@ -67,17 +66,6 @@ class CpuShareTest {
     node.called = false;
     run(3, 1);
     assertThat(node.cores).isCloseTo(1.4, within(0.01));
-  }
-
-  @Test
-  void thePartFollowsTheDelayOfClients() {
-    Node node = new Node(0.3, true);
-    node.pressure = 0.1;
-    run(5, 0);
-    assertThat(node.cores).isCloseTo(0.9, within(0.01));
-    node.pressure = 1;
-    run(1, 0);
-    assertThat(node.cores).isEqualTo(0.1);
   }
 
   @Test
@@ -132,7 +120,7 @@ class CpuShareTest {
     CpuShare share = new CpuShare(new CpuClock(() -> now / 2 / TICK * TICK, () -> 0), 2);
     List<Double> shares = new ArrayList<>();
     for (; now < 100 * TICK; now += TICK) {
-      shares.add(share.look(now, 0, 0));
+      shares.add(share.look(now, 0));
     }
     assertThat(shares.subList(10, 100)).containsOnly(1.3);
   }

@@ -18,13 +18,13 @@ class EngineDemandTest {
     for (int i = 0; i < seconds * 100; i++) {
       time += TICK;
       written += rate / 100;
-      demand.look(new EngineLoad(written, unflushed, room, l0Fill, 0, 0, false), 0, 0, 4, time);
+      demand.look(new EngineLoad(written, unflushed, room, l0Fill, 0, false), 0, 0, 4, time);
     }
   }
 
   @Test
   void anIdleEngineNeedsNothing() {
-    run(5, 0, 64 * MB, 64 * MB, 3);
+    run(5, 0, 64 * MB, 64 * MB, 0.9);
     assertThat(demand.flushNeed()).isZero();
     assertThat(demand.l0Need()).isZero();
   }
@@ -40,13 +40,13 @@ class EngineDemandTest {
   @Test
   void whatTheFlushHasMovedIsNotNeededAnyMore() {
     run(5, 8 * MB, 64 * MB, 64 * MB, 0);
-    demand.look(new EngineLoad(written, 64 * MB, 32 * MB, 0, 0, 0, false), 48 * MB, 0, 4, time + 1);
+    demand.look(new EngineLoad(written, 64 * MB, 32 * MB, 0, 0, false), 48 * MB, 0, 4, time + 1);
     assertThat(demand.flushNeed()).isCloseTo(5.0 * MB, within(0.1 * MB));
   }
 
   @Test
   void whatIsDueIsTheDebtOrWhatJobsHaveBegun() {
-    EngineLoad load = new EngineLoad(0, 64 * MB, 64 * MB, 0, 0, 100 * MB, false);
+    EngineLoad load = new EngineLoad(0, 64 * MB, 64 * MB, 0, 100 * MB, false);
     demand.look(load, 0, 50 * MB, 4, time);
     assertThat(demand.dueBytes()).as("debt is read and written").isEqualTo(200.0 * MB);
     demand.look(load, 0, 900 * MB, 4, time);
@@ -54,15 +54,15 @@ class EngineDemandTest {
   }
 
   @Test
-  void levelZeroNeedsWhatItsBytesCostAndMoreWhenItIsBehind() {
-    run(5, 8 * MB, 0, 64 * MB, 0.9);
-    assertThat(demand.l0Need()).as("nothing to do").isZero();
-    run(0.01, 8 * MB, 0, 64 * MB, 1);
+  void levelZeroAbsorbsAPeakAndThenNeedsWhatItsBytesCostAndMore() {
+    run(5, 8 * MB, 0, 64 * MB, 0.25);
+    assertThat(demand.l0Need()).as("far from a stall").isZero();
+    run(0.01, 8 * MB, 0, 64 * MB, 0.5);
     assertThat(demand.l0Need()).isCloseTo(32.0 * MB, within(0.4 * MB));
-    run(0.01, 8 * MB, 0, 64 * MB, 4);
+    run(0.01, 8 * MB, 0, 64 * MB, 0.75);
     assertThat(demand.l0Need()).isCloseTo(64.0 * MB, within(0.8 * MB));
     run(0.01, 8 * MB, 0, 64 * MB, 100);
-    assertThat(demand.l0Need()).isCloseTo(128.0 * MB, within(1.6 * MB));
+    assertThat(demand.l0Need()).isCloseTo(96.0 * MB, within(1.2 * MB));
   }
 
   @Test

@@ -24,7 +24,7 @@ class NodeDemandTest {
           scheduler.forEngine(
               () -> {
                 asked++;
-                return new EngineLoad(0, 0, 1, 0, 0, debts[number], false);
+                return new EngineLoad(0, 0, 1, 0, debts[number], false);
               });
       engine.open();
       demand.changed(engine);
@@ -34,27 +34,10 @@ class NodeDemandTest {
   }
 
   @Test
-  void theFullestEngineCounts() {
-    NodeDemand node = new NodeDemand();
-    double[] fills = {0.2, 0.9};
-    IoScheduler scheduler = IoScheduler.unlimited("none", new MemFileSystem());
-    for (int i = 0; i < fills.length; i++) {
-      int number = i;
-      EngineIo engine =
-          scheduler.forEngine(() -> new EngineLoad(0, 0, 1, 0, fills[number], 0, false));
-      engine.open();
-      node.changed(engine);
-    }
-    assertThat(node.look(0, Long.MAX_VALUE).fill()).isEqualTo(0.9);
-    fills[1] = 0;
-    assertThat(node.look(1, Long.MAX_VALUE).fill()).isEqualTo(0.2);
-  }
-
-  @Test
   void aTrimCountsUntilItsEngineCloses() {
     EngineIo engine =
         IoScheduler.unlimited("none", new MemFileSystem())
-            .forEngine(() -> new EngineLoad(0, 0, 1, 0, 0, 0, true));
+            .forEngine(() -> new EngineLoad(0, 0, 1, 0, 0, true));
     engine.open();
     demand.changed(engine);
     assertThat(demand.look(now, Long.MAX_VALUE).trimming()).isTrue();

@@ -53,7 +53,7 @@ class PreemptionTest {
             IoScheduler.of("test", new MemFileSystem(), limiter, time::get),
             new SlabPool(8 << 20, 16 << 10),
             new BlockCache(1 << 20),
-            BackgroundJobs.forProcessors(2, lane -> {}),
+            BackgroundJobs.forProcessors(2),
             System::nanoTime,
             InstantSource.system(),
             1);

@@ -312,36 +312,6 @@ class PriorityLedgerTest {
   }
 
   @Test
-  void compactionsKeepTheirPaceAndOthersUseWhatItLeaves() {
-    ledger.setRates(Rates.both(100 * MB), now);
-    ledger.reserve(IoClass.L0, 10 * MB, now);
-    ledger.setPace(40 * MB, now);
-    Map<IoClass, Long> got = run(2_000 * MILLI, IoClass.L0, IoClass.DEEP, IoClass.TRANSFER);
-    assertThat(got.get(IoClass.L0)).isCloseTo(80 * MB, within(3 * MB));
-    assertThat(got.get(IoClass.DEEP)).isZero();
-    assertThat(got.get(IoClass.TRANSFER)).isCloseTo(120 * MB, within(3 * MB));
-    assertThat(run(1_000 * MILLI, IoClass.FLUSH).get(IoClass.FLUSH))
-        .isCloseTo(100 * MB, within(2 * MB));
-  }
-
-  @Test
-  void whoWaitsForThePaceKnowsHowLong() {
-    ledger.setRates(Rates.both(1_000 * MB), now);
-    ledger.setPace(MB, now);
-    passes(1_000 * MILLI);
-    while (ask(IoClass.DEEP).granted()) {
-      // Until no more may move; the last request stays.
-    }
-    IoRequest next = ask(IoClass.DEEP);
-    int steps = 0;
-    while (!next.granted()) {
-      passes(Math.max(1, ledger.nanosUntilDue(next, now)));
-      steps++;
-    }
-    assertThat(steps).isLessThan(5);
-  }
-
-  @Test
   void everyWaitEndsWhenItSaidSo() {
     ledger.setRates(Rates.both(50 * MB), now);
     ledger.reserve(IoClass.L0, 5 * MB, now);

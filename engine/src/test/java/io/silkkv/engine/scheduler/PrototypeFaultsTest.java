@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.within;
 import io.silkkv.engine.api.DeviceBudget;
 import io.silkkv.engine.api.SilkOptions;
 import io.silkkv.engine.api.SilkSettings;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.IoCounters.Direction;
@@ -131,8 +130,7 @@ class PrototypeFaultsTest {
                 0,
                 0,
                 BandwidthController.Needs.NONE,
-                BandwidthController.Verdicts.UNKNOWN,
-                Turn.PLAIN));
+                BandwidthController.Verdicts.UNKNOWN));
       }
       assertThat(other.current().internal().total() / (double) device)
           .as("device of %d", device)
@@ -143,7 +141,7 @@ class PrototypeFaultsTest {
   @Test
   void fault6AFlushHasThreadsOfItsOwn() throws Exception {
     AtomicLong flushed = new AtomicLong();
-    try (BackgroundJobs jobs = BackgroundJobs.forProcessors(1, lane -> {})) {
+    try (BackgroundJobs jobs = BackgroundJobs.forProcessors(1)) {
       CountDownLatch done = new CountDownLatch(1);
       BackgroundJobs.Slot merge =
           jobs.slot(
@@ -201,7 +199,7 @@ class PrototypeFaultsTest {
       for (int i = 0; i < 50; i++) {
         // Each engine for itself has time: 1 MB waits, and 60 MB still fit.
         EngineIo engine =
-            unlimited.forEngine(() -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0, 0, false));
+            unlimited.forEngine(() -> new EngineLoad(written.get(), MB, 60 * MB, 0, 0, false));
         engine.open();
         control.changed(engine);
       }

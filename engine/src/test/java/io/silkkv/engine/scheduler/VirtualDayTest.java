@@ -42,28 +42,6 @@ class VirtualDayTest {
     assertThat(tree.grantsPastFlush).as("deep requests granted while a flush waited").isZero();
   }
 
-  /** Turns are taken twice a second. One replica is cut off for every sixth hour. */
-  @Test
-  void replicasThatTakeTurnsKeepTheirDebtBounded() {
-    VirtualGroup group = new VirtualGroup();
-    boolean peak = false;
-    while (group.now() < 24 * HOUR) {
-      peak = !peak;
-      group.cutOff(group.now() / HOUR % 6 == 5);
-      group.load(peak ? 6_000_000 : 1_500_000, peak ? 400_000 : 130_000);
-      group.runUntil(group.now() + phase(peak) * SECOND);
-    }
-    assertThat(group.turns).as("turns").isGreaterThan(500);
-    assertThat(group.longestClash).as("looks with two turns at once").isLessThanOrEqualTo(1);
-    assertThat(group.replicas)
-        .allSatisfy(
-            tree -> {
-              assertThat(tree.mostTables).as("tables in level 0").isLessThanOrEqualTo(20);
-              assertThat(tree.mostDebt).as("debt, of 2.8 GB of data").isLessThan(3_500_000_000L);
-              assertThat(tree.mostUnflushed).as("memtables that wait").isLessThanOrEqualTo(1);
-            });
-  }
-
   private int phase(boolean peak) {
     double chance = seeded.random().nextDouble();
     if (peak && chance > 0.98) {

@@ -1,7 +1,6 @@
 package io.silkkv.engine.scheduler;
 
 import io.silkkv.engine.api.SilkOptions;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters.Direction;
 import io.silkkv.engine.scheduler.BandwidthController.Moved;
@@ -20,6 +19,7 @@ final class VirtualTree {
   private static final long DEVICE = 20_000_000;
   private static final long MEMTABLE = 6_400_000;
   private static final int TRIGGER = 4;
+  private static final int STOP = 36;
   private static final long FILE = 3_200_000;
   private static final double[] TARGET = {0, 25_600_000, 256_000_000, 2_560_000_000.0};
 
@@ -34,9 +34,6 @@ final class VirtualTree {
   int mostPending;
   int mostUnflushed;
   int grantsPastFlush;
-  int mostTables;
-  long mostDebt;
-  Turn turn = Turn.PLAIN;
 
   private final long period;
   private long now;
@@ -80,10 +77,6 @@ final class VirtualTree {
 
   long now() {
     return now;
-  }
-
-  Allotment allotment() {
-    return controller.current();
   }
 
   /** What clients do from now on, in bytes per second. */
@@ -134,8 +127,7 @@ final class VirtualTree {
             (long) written,
             unflushed * MEMTABLE,
             (long) (MEMTABLE - active),
-            (double) l0 / TRIGGER,
-            Math.max(l0 / (4.0 * TRIGGER), debt() / (level[1] + level[2] + level[3])),
+            (double) l0 / STOP,
             debt(),
             false);
     long jobs =
@@ -155,21 +147,13 @@ final class VirtualTree {
                 new Moved(0, (long) moved),
                 0,
                 0,
-                new Needs(
-                    demand.flushNeed(),
-                    demand.l0Need(),
-                    demand.dueBytes(),
-                    demand.writeRate(),
-                    demand.deferredFill(),
-                    false),
-                BandwidthController.Verdicts.UNKNOWN,
-                turn));
+                new Needs(demand.flushNeed(), demand.l0Need(), demand.dueBytes(), false),
+                BandwidthController.Verdicts.UNKNOWN));
     pauses += next.deepPaused() && !paused ? 1 : 0;
     ledger.setRates(next.internal(), now);
     ledger.reserve(IoClass.FLUSH, next.flushFloor(), now);
     ledger.reserve(IoClass.L0, next.l0Floor(), now);
     ledger.setPaused(IoClass.DEEP, next.deepPaused());
-    ledger.setPace(next.pace(), now);
   }
 
   /** What compactions have to write until each level has its size. */
@@ -218,8 +202,6 @@ final class VirtualTree {
       moveDown(IoClass.DEEP, from);
     }
     mostPending = Math.max(mostPending, pending());
-    mostTables = Math.max(mostTables, l0);
-    mostDebt = Math.max(mostDebt, debt());
   }
 
   private void compactLevelZero() {

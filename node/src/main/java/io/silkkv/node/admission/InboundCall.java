@@ -1,11 +1,11 @@
 package io.silkkv.node.admission;
 
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerStreamTracer;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
@@ -135,9 +135,7 @@ public final class InboundCall {
   /** A frame that has arrived, without the stale messages in it. The result needs no release. */
   ByteBuf sift(ByteBuf frame) {
     StaleCalls calls = stale;
-    if (calls == null
-        || !calls.areLikely()
-        || (arriving != null && prefixRead < PREFIX_BYTES)) {
+    if (calls == null || !calls.areLikely() || (arriving != null && prefixRead < PREFIX_BYTES)) {
       return frame;
     }
     int first = arriving == null ? 0 : missing;

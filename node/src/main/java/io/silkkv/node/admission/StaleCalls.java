@@ -111,8 +111,7 @@ public final class StaleCalls {
     return ids.size() > before;
   }
 
-  private boolean areStale(CodedInputStream message, List<Long> ids)
-      throws IOException {
+  private boolean areStale(CodedInputStream message, List<Long> ids) throws IOException {
     for (int calls = 0; !message.isAtEnd(); calls++) {
       if (calls == RequestDecoder.REFUSED_CALLS
           || message.readTag() != nested(StreamRequest.CALLS_FIELD_NUMBER)) {
@@ -174,7 +173,8 @@ public final class StaleCalls {
       }
     }
     request.popLimit(outer);
-    return shardId != ShardMap.META_SHARD_ID && session.isStale(timeoutMillis, socket.nanos(), socket.hasBacklog());
+    return shardId != ShardMap.META_SHARD_ID
+        && session.isStale(timeoutMillis, socket.nanos(), socket.hasBacklog());
   }
 
   /** A touch may renew a lock. */

@@ -5,19 +5,16 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.binder.system.DiskSpaceMetrics;
 import io.silkkv.engine.EngineResources;
 import io.silkkv.engine.api.IoFigures;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.control.NodeState;
 import io.silkkv.node.health.Verdicts;
-import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.request.RequestClass;
 import io.silkkv.node.request.RequestFigures;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.raftsm.ReplicaServer;
 import io.silkkv.v1.Reason;
-import io.silkkv.v1.TurnStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -111,7 +108,8 @@ public final class Meters {
     rate(metrics, resources, "internal", "Left for internal work (I)", IoFigures::internalRate);
     rate(metrics, resources, "flush.floor", "Part of I kept for flushes", IoFigures::flushFloor);
     rate(metrics, resources, "l0.floor", "Part of I kept for level 0", IoFigures::l0Floor);
-    rate(metrics, resources, "pace", "Part of I that compactions take", IoFigures::paceRate);
+    rate(metrics, resources, "pace", "Deprecated: the same as I", IoFigures::paceRate);
+    addRetired(metrics);
     metrics.gauge(
         "silkkv.io.deep.paused",
         "1 while deeper compactions wait for clients",
@@ -128,25 +126,18 @@ public final class Meters {
     }
   }
 
-  /** The node's part while replicas take turns to compact. */
-  public static void add(NodeMetrics metrics, TurnTaker turns) {
-    for (Turn turn : Turn.values()) {
-      Gauge.builder("silkkv.io.turn", () -> turnOf(turns.status()) == turn ? 1 : 0)
-          .description("1 for the node's present turn at compacting")
-          .tag("turn", turn.name().toLowerCase(Locale.ROOT))
+  /** Promised to the dashboards of earlier releases. */
+  private static void addRetired(NodeMetrics metrics) {
+    for (String turn : List.of("plain", "defer", "compact")) {
+      Gauge.builder("silkkv.io.turn", () -> turn.equals("plain") ? 1 : 0)
+          .description("Deprecated: always plain")
+          .tag("turn", turn)
           .register(metrics.registry());
     }
-    Gauge.builder("silkkv.io.deferred.fill", () -> turns.status().getFill())
-        .description("The fullest level 0, as a part of what may be deferred")
+    Gauge.builder("silkkv.io.deferred.fill", () -> 0)
+        .description("Deprecated: always 0")
         .register(metrics.registry());
-    metrics.gauge(
-        "silkkv.io.brake.rate",
-        "Limit of internal work that held up log syncs or reads; 0 for none",
-        () -> turns.status().getBrakeRate());
-  }
-
-  private static Turn turnOf(TurnStatus status) {
-    return status.getTurn().isEmpty() ? Turn.PLAIN : Turn.valueOf(status.getTurn());
+    metrics.gauge("silkkv.io.brake.rate", "Deprecated: always 0", () -> 0);
   }
 
   private static void rate(

@@ -3,8 +3,8 @@ package io.silkkv.node.api;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.v1.GetEventsResponse;
-import io.silkkv.v1.TurnStatus;
 import java.util.List;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param peerId its Raft peer id
  * @param io what the I/O scheduler does now
  * @param events what has happened to its replicas lately
- * @param turn its part in staggered compaction
+ * @param dueBytes what its compactions have to read and write
  * @param processors how many it may use
  */
 public record NodeFacts(
@@ -22,6 +22,6 @@ public record NodeFacts(
     Supplier<IoFigures> io,
     Supplier<List<Traffic>> traffic,
     Supplier<GetEventsResponse> events,
-    Supplier<TurnStatus> turn,
+    LongSupplier dueBytes,
     EngineSettings engine,
     int processors) {}

@@ -37,6 +37,7 @@ import io.silkkv.v1.ReleasedShardStatus;
 import io.silkkv.v1.ReplicaStatus;
 import io.silkkv.v1.RequestClassStatus;
 import io.silkkv.v1.StallStatus;
+import io.silkkv.v1.TurnStatus;
 import io.silkkv.v1.VolumeStatus;
 import java.util.HashMap;
 import java.util.List;
@@ -98,7 +99,7 @@ public final class StatusReport {
             .setFault(health.fault())
             .setHealth(health.verdict())
             .setOverloaded(overload.isOverloaded())
-            .setTurn(facts.turn().get())
+            .setTurn(TurnStatus.newBuilder().setDueBytes(facts.dueBytes().getAsLong()))
             .setForegroundCallsPerSecond((int) foreground.rateHere())
             .setForegroundPressure(foreground.pressureHere())
             .setDisk(diskStatus(health.disk()));

@@ -101,7 +101,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase implements Au
     this.clusterId = clusterId;
     this.nanoTime = loop.nanoTime();
     this.timer = loop.platform().timer("silkkv-backup-timer");
-    this.fileThreads = loop.platform().bulkPool("silkkv-backup", FILE_THREADS, QUEUED_CALLS);
+    this.fileThreads = loop.platform().pool("silkkv-backup", FILE_THREADS, QUEUED_CALLS);
     this.digests = new Digests(files);
     this.cuts =
         new Cuts(

@@ -447,12 +447,7 @@ public final class Setting<T> {
           "I/O scheduler: `none`, `fixed:RATE`, `auto-tuned:RATE` or `silk:OPTIONS`. `auto`:"
               + " `silk`.");
 
-  public static final Setting<Boolean> IO_TURNS =
-      of(
-          "io.turns",
-          flag(),
-          "true",
-          "Staggered compaction: one follower compacts at a time. Needs `silk` on all nodes.");
+  public static final Setting<Boolean> IO_TURNS = of("io.turns", flag(), "true", "Has no effect.");
   public static final Setting<Boolean> IO_COUNT_LOG =
       of(
           "io.count-log",

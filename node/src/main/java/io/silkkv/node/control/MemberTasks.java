@@ -6,7 +6,6 @@ import io.silkkv.node.member.Joiner;
 import io.silkkv.node.member.ReplicaKeeper;
 import io.silkkv.node.member.RosterChanger;
 import io.silkkv.node.member.SoloSplitter;
-import io.silkkv.node.member.TurnTaker;
 import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.runtime.Reconciler;
 import io.silkkv.raftsm.runtime.PeriodicTask;
@@ -35,7 +34,6 @@ public final class MemberTasks implements AutoCloseable {
   private final ControlLoop loop;
   private final RosterChanger rosters;
   private final Reconciler replicas;
-  private final Reconciler turns;
   private final Reconciler room;
   private final List<Reconciler> followers;
 
@@ -51,7 +49,7 @@ public final class MemberTasks implements AutoCloseable {
       Function<Runnable, RosterChanger> rosters,
       SoloSplitter splitter,
       Coordinator coordinator,
-      TurnTaker turns,
+      Runnable stagger,
       DiskRoom room) {}
 
   /** Begins at once. */
@@ -65,12 +63,12 @@ public final class MemberTasks implements AutoCloseable {
         List.of(
             rosterSteps.start("rosters", rosters::tick),
             replicas,
+            loop.every("staggered flushes", PERIOD, parts.stagger()),
             loop.every("join", PERIOD, () -> join(parts)),
             loop.every("voters", PERIOD, parts.changer()::tick),
             loop.blocking("solo splits", PERIOD, parts.splitter()::tick),
             loop.every("coordinator", PERIOD, () -> asMember(parts, parts.coordinator()::tick)),
             operations.start("operations", () -> finishOperations(parts, operations::soon)));
-    this.turns = loop.every("turns", PERIOD, () -> asMember(parts, parts.turns()::tick));
     this.room = loop.every("disk room", ROOM_PERIOD, parts.room()::tick);
   }
 
@@ -136,7 +134,6 @@ public final class MemberTasks implements AutoCloseable {
   @Override
   public void close() {
     followers.forEach(Reconciler::stop);
-    turns.stop();
     room.stop();
     loop.awaitOrGoOn("storing the shard map", replicas.ended(), LAST_STEP);
   }

@@ -58,7 +58,7 @@ final class Uploads implements AutoCloseable {
     this.staged = staged;
     this.limits = limits;
     this.loop = loop;
-    this.threads = loop.platform().bulkPool("silkkv-ingest", UPLOADS_MAX, UPLOADS_MAX);
+    this.threads = loop.platform().pool("silkkv-ingest", UPLOADS_MAX, UPLOADS_MAX);
   }
 
   /** Takes a chunk if it lies in the window, and tells how far the table has come. */

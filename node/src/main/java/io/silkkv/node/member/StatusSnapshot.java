@@ -1,9 +1,6 @@
 package io.silkkv.node.member;
 
-import io.silkkv.engine.Turns.Standing;
-import io.silkkv.engine.api.Turn;
 import io.silkkv.node.cluster.StatusSource;
-import io.silkkv.node.health.Evacuation;
 import io.silkkv.node.placement.Placer;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
@@ -14,7 +11,6 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.router.placement.GroupFigures;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
-import io.silkkv.v1.TurnStatus;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -101,12 +97,7 @@ public final class StatusSnapshot {
         led.put(group.number(), new GroupFigures(leader, isHealthy(group), working));
       }
     }
-    Set<String> recovering =
-        standings().values().stream()
-            .filter(Standing::recovers)
-            .map(Standing::node)
-            .collect(Collectors.toSet());
-    return new Placer.Seen(metaTerm, statuses, recovering, led);
+    return new Placer.Seen(metaTerm, statuses, led);
   }
 
   /** What the leader of a group said; null when none answered. */
@@ -118,41 +109,6 @@ public final class StatusSnapshot {
   /** What a node said of its replica of a group; null when nothing. */
   @Nullable GroupStatus group(String nodeId, long number) {
     return groups.getOrDefault(number, Map.of()).get(nodeId);
-  }
-
-  /**
-   * What the nodes that take turns said, by node id. One that is slow or cut off is no help to
-   * others.
-   */
-  Map<String, Standing> standings() {
-    Map<String, Standing> standings = new HashMap<>();
-    statuses.forEach(
-        (nodeId, status) -> {
-          for (Turn turn : Turn.values()) {
-            if (turn.name().equals(status.getTurn().getTurn())
-                && !status.getDisk().getSlow()
-                && !Evacuation.isDue(status.getHealth())) {
-              standings.put(nodeId, standing(status, turn));
-            }
-          }
-        });
-    return standings;
-  }
-
-  private static Standing standing(NodeStatus status, Turn turn) {
-    long leads =
-        status.getGroupsList().stream()
-            .filter(g -> g.getNumber() != ShardMap.META_SHARD_ID && g.getRole().equals("LEADER"))
-            .count();
-    TurnStatus said = status.getTurn();
-    return new Standing(
-        status.getNodeId(),
-        turn,
-        said.getMillis(),
-        (int) leads,
-        said.getFill(),
-        said.getDueBytes(),
-        said.getHarmSeconds());
   }
 
   /** Whether every node that answered understands a withdrawal; older ones would go on changing. */

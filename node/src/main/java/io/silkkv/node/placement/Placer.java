@@ -56,14 +56,10 @@ public final class Placer {
    *
    * @param metaTerm the Raft term in which this node leads the meta shard
    * @param statuses of the nodes that answered
-   * @param recovering nodes that have the turn to compact, or wait for it with much debt
    * @param groups those that have a leader
    */
   public record Seen(
-      long metaTerm,
-      Map<String, NodeStatus> statuses,
-      Set<String> recovering,
-      Map<Long, GroupFigures> groups) {}
+      long metaTerm, Map<String, NodeStatus> statuses, Map<Long, GroupFigures> groups) {}
 
   /**
    * @param leaderCalm how long leaders must have stayed before one is moved for balance
@@ -207,8 +203,7 @@ public final class Placer {
                     status.getReady(),
                     status.getDisk().getFull(),
                     Verdicts.isSlowMachine(status),
-                    seen.recovering.contains(nodeId)
-                        || status.getHealth().getProbation()
+                    status.getHealth().getProbation()
                         || status.getOverloaded()
                         || status.getDisk().getSlow(),
                     Successors.isCold(status),

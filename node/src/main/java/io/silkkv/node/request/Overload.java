@@ -1,7 +1,7 @@
 package io.silkkv.node.request;
 
-import io.silkkv.raftsm.Backlog;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.raftsm.Backlog;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
@@ -101,7 +101,7 @@ public final class Overload {
    * @param backlog whether newer calls wait behind it there
    */
   public boolean isStale(long timeoutNanos, long socketNanos, boolean backlog) {
-    return overloaded && backlog
+    return (overloaded && backlog)
         ? socketNanos > timeoutNanos / FIRST_PART
         : socketNanos > timeoutNanos - timeoutNanos / LAST_PART;
   }

@@ -1,16 +1,16 @@
 package io.silkkv.node.rpc;
 
-import io.silkkv.v1.ErrorDetail;
-import java.util.Objects;
 import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamReply;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -102,8 +102,7 @@ final class KvService extends KvGrpc.KvImplBase {
             options,
             (ServerCallStreamObserver<StreamResponse>) out,
             replies(),
-            counters,
-            InboundCall.current())
+            counters)
         .start();
   }
 

@@ -1,11 +1,10 @@
 package io.silkkv.node.rpc;
 
 import com.google.common.collect.Lists;
-import java.util.ArrayList;
-import io.silkkv.node.admission.StaleCalls;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admission.InboundCall;
+import io.silkkv.node.admission.StaleCalls;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.Applied;
@@ -14,6 +13,7 @@ import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.StreamResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,7 +33,9 @@ import org.slf4j.LoggerFactory;
  * replies are gone. The same holds while its connection has used up its share of memory.
  */
 final class StreamSession
-    implements StreamObserver<StreamRequest>, Outbox.Transport<ReplyMemory.Reserved>, StaleCalls.Session {
+    implements StreamObserver<StreamRequest>,
+        Outbox.Transport<ReplyMemory.Reserved>,
+        StaleCalls.Session {
   private static final Logger LOG = LoggerFactory.getLogger(StreamSession.class);
 
   /** Well within {@link Limits#PACKED_BYTES}. */
@@ -74,6 +76,7 @@ final class StreamSession
   /** Nothing more may be sent. */
   private volatile boolean ended;
 
+  /** To be called in the gRPC context of the call. */
   StreamSession(
       RequestPath path,
       CallClock clock,
@@ -81,15 +84,14 @@ final class StreamSession
       RequestPathOptions options,
       ServerCallStreamObserver<StreamResponse> out,
       ReplyMemory memory,
-      CallCounters counters,
-      InboundCall inbound) {
+      CallCounters counters) {
     this.path = path;
     this.clock = clock;
     this.guard = guard;
     this.out = out;
     this.memory = memory;
     this.counters = counters;
-    this.inbound = inbound;
+    this.inbound = InboundCall.current();
     this.shownNanos = clock.nanoTime().getAsLong() - PendingCall.QUIET_NANOS;
     this.callsPerStream = options.callsPerStream();
     this.outboundBytes = options.outboundBytesPerStream();
@@ -151,7 +153,8 @@ final class StreamSession
   }
 
   private void answerStale() {
-    StreamReply.Builder reply = StreamReply.newBuilder().setError(counters.countStale(stale.size()));
+    StreamReply.Builder reply =
+        StreamReply.newBuilder().setError(counters.countStale(stale.size()));
     List<StreamReply> replies = stale.stream().map(id -> reply.setCallId(id).build()).toList();
     stale.clear();
     Lists.partition(replies, REFUSALS_PER_MESSAGE).forEach(this::write);

@@ -19,7 +19,6 @@ import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SplitPoints;
-import io.silkkv.v1.TurnStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -116,16 +115,6 @@ class CoordinatorTest {
     }
     assertThat(cluster.transfers).hasSize(2);
     assertThat(cluster.leaders.values()).doesNotHaveDuplicates();
-  }
-
-  @Test
-  void aFollowerGetsNoLeadWhileItHasTheTurnToCompact() {
-    cluster.turns.put(
-        "n2", () -> TurnStatus.newBuilder().setTurn("COMPACT").setDueBytes(1).build());
-    for (int i = 0; i < 40; i++) {
-      round();
-    }
-    assertThat(cluster.leaders.values()).contains("n3").doesNotContain("n2");
   }
 
   private void rounds(int count) {

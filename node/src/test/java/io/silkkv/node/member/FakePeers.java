@@ -8,7 +8,6 @@ import io.silkkv.router.ShardMap;
 import io.silkkv.v1.DiskStatus;
 import io.silkkv.v1.GroupStatus;
 import io.silkkv.v1.NodeStatus;
-import io.silkkv.v1.TurnStatus;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +16,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Leaders and voters of the groups; every node answers unless it is down. */
@@ -39,7 +37,6 @@ public final class FakePeers implements Peers {
   /** Nodes whose replicas lack a shard. */
   final Set<String> lacking = new TreeSet<>();
 
-  final Map<String, Supplier<TurnStatus>> turns = new HashMap<>();
   boolean founded;
   int statusCalls;
   long haltedAt;
@@ -63,7 +60,6 @@ public final class FakePeers implements Peers {
             .setReady(true)
             .setOverloaded(overloaded.contains(node.nodeId()))
             .setUptimeMillis(cold.contains(node.nodeId()) ? 5_000 : 3_600_000)
-            .setTurn(turns.getOrDefault(node.nodeId(), TurnStatus::getDefaultInstance).get())
             .setShardMapVersion(mapVersion)
             .setPeerId(node.peerId())
             .setSupportedFeatureLevel(old.contains(node.nodeId()) ? 0 : 1)

@@ -81,7 +81,7 @@ class PlacerTest {
               .build());
     }
     GroupFigures led = new GroupFigures("n1", up.size() == 4, Set.copyOf(up));
-    return placer.plan(map, new Placer.Seen(term, statuses, Set.of(), Map.of(1L, led, 2L, led)));
+    return placer.plan(map, new Placer.Seen(term, statuses, Map.of(1L, led, 2L, led)));
   }
 
   private void run(int seconds) {

@@ -73,7 +73,10 @@ class PausedLoopTest {
     resumed.complete(null);
 
     List<StreamReply> replies = stream.next(10);
-    assertThat(replies).filteredOn(StreamReply::hasWrite).map(StreamReply::getCallId).containsExactly(6L);
+    assertThat(replies)
+        .filteredOn(StreamReply::hasWrite)
+        .map(StreamReply::getCallId)
+        .containsExactly(6L);
     assertThat(replies)
         .filteredOn(StreamReply::hasError)
         .map(StreamReply::getError)

@@ -35,7 +35,6 @@ import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.KvGrpc;
-import io.silkkv.v1.TurnStatus;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -211,7 +210,7 @@ final class TestCluster implements AutoCloseable {
               () -> IO,
               () -> List.of(TRAFFIC),
               GetEventsResponse::getDefaultInstance,
-              TurnStatus::getDefaultInstance,
+              () -> 0,
               engine,
               2);
       var status =

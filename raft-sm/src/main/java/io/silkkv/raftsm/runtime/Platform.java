@@ -35,9 +35,6 @@ public interface Platform {
   /** Its threads end when idle. It rejects a task while so many wait. */
   ExecutorService pool(String name, int threads, int queued);
 
-  /** A {@link #pool} for bulk file work, whose threads yield the CPU to requests. */
-  ExecutorService bulkPool(String name, int threads, int queued);
-
   /** As many threads as tasks run at once. The owner must bound those. */
   ExecutorService onDemand(String name);
 

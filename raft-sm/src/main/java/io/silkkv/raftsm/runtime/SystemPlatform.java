@@ -1,6 +1,5 @@
 package io.silkkv.raftsm.runtime;
 
-import io.silkkv.engine.BulkThreads;
 import io.silkkv.router.SuppressForbidden;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -33,11 +32,6 @@ record SystemPlatform(LongSupplier nanoTime) implements Platform {
   @Override
   public ExecutorService pool(String name, int threads, int queued) {
     return Threads.pool(Threads.named(name), threads, queued);
-  }
-
-  @Override
-  public ExecutorService bulkPool(String name, int threads, int queued) {
-    return Threads.pool(new BulkThreads(name), threads, queued);
   }
 
   @Override

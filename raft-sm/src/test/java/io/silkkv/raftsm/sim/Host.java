@@ -217,11 +217,6 @@ public final class Host implements Platform {
   }
 
   @Override
-  public ExecutorService bulkPool(String thread, int threads, int queued) {
-    return pool(thread, threads, queued);
-  }
-
-  @Override
   public ExecutorService onDemand(String thread) {
     return timer(thread);
   }

@@ -33,8 +33,8 @@ final class BenchAllCommand extends BenchmarkCommand {
       paramLabel = "SECTION",
       split = ",",
       description =
-          "Measure only these, and keep the figures of the others: eventful, faults, peaks, "
-              + "scheduler-16k, scheduler-1k, followers, catch-up, checkpoint, orders, throughput,"
+          "Measure only these, and keep the figures of the others: eventful, faults, curve, peaks, "
+              + "scheduler-16k, followers, orders, throughput,"
               + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 

@@ -389,7 +389,12 @@ final class BenchClusterCommand extends BenchmarkCommand {
     within("--shards", shards.get(0), 1, MOST_GROUPS);
     double peakRate = rate == null ? 500 : openRate();
     return peaks.plan(
-        systems, silk, peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds), value, shards.get(0), fault());
+        systems,
+        silk,
+        peaks.peaks(peakRate, (int) Math.ceil(warmUp), rounds),
+        value,
+        shards.get(0),
+        fault());
   }
 
   private EventfulBench eventful(ParseResult typed, SilkVariants silk) {

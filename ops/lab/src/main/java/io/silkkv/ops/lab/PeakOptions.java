@@ -136,7 +136,7 @@ final class PeakOptions {
       names = "--memtable",
       paramLabel = "SIZE",
       defaultValue = "32MiB",
-      description = 
+      description =
           "Size of the memtables of SilkKV and RheaKV in peaks. Levels and files scale with it"
               + " (default ${DEFAULT-VALUE}).")
   private String memtable = "";
@@ -200,7 +200,12 @@ final class PeakOptions {
    * @throws OpsException naming the options that do not fit together
    */
   PeakPlan plan(
-      List<String> systems, SilkVariants variants, Peaks peaks, int valueBytes, int shards, Fault fault) {
+      List<String> systems,
+      SilkVariants variants,
+      Peaks peaks,
+      int valueBytes,
+      int shards,
+      Fault fault) {
     long prefillBytes = ByteSize.parse("--prefill", prefill);
     Flags.within("--batch", batch, 1, PeakPlan.MOST_BATCH_KEYS);
     if ((long) batch * valueBytes > MOST_BATCH_BYTES) {
@@ -212,7 +217,9 @@ final class PeakOptions {
       throw Flags.bad(
           "--prefill is "
               + prefill
-              + ", but must be 1 to 10,000,000 " + (batch == 1 ? "values" : "batches") + " of "
+              + ", but must be 1 to 10,000,000 "
+              + (batch == 1 ? "values" : "batches")
+              + " of "
               + valueBytes * batch
               + " bytes");
     }

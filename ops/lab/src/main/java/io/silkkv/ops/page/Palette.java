@@ -14,7 +14,7 @@ public final class Palette {
   public static final String DISK_WRITE = "disk-write";
 
   /** Not bytes that moved but bandwidths that the scheduler works by, in the order of the key. */
-  public static final List<String> BANDWIDTHS = List.of("T", "I", "C", "pace", "floors");
+  public static final List<String> BANDWIDTHS = List.of("T", "I", "C", "floors");
 
   private static final int COLORS = 8;
 

@@ -299,13 +299,38 @@ class BenchAllCommandTest {
   private static Measurement peak(String system, String workload, long millis, String... invalid) {
     return RoundsTest.measurement(system, "open", 1, millis * 1_000_000, 0, List.of(invalid))
         .withWorkload(workload)
-        .with(Map.of(Metric.CPU_IDLE_PERCENT, 20.0))
+        .with(Map.of(Metric.CPU_IDLE_PERCENT, 20.0, Metric.WORST_P99_US, millis * 1e3))
         .with(Measurement.Watched.of(new TreeMap<>(Map.of("T", List.of(40e6, 20e6)))));
   }
 
   @Test
+  void aCurveNamesTheHighestPeakHeldAndMarksAnIdleDisk() throws IOException {
+    Path own = Files.move(dir.resolve("results/peaks"), dir.resolve("results/curve"));
+    String low = "burst-100/s-1000B-batch20";
+    String high = "burst-300/s-1000B-batch20";
+    List<Measurement> rounds =
+        List.of(
+            peak("silkkv", low, 12).with(Map.of(Metric.BACKGROUND_BYTES_PER_S, 4e6)),
+            peak("silkkv", high, 90).with(Map.of(Metric.BACKGROUND_BYTES_PER_S, 6e6)),
+            peak("etcd", low, 55),
+            peak("etcd", high, 150));
+    var disk = new MachineFacts.DeviceFacts("ram", "", 20e6, Double.NaN, Double.NaN);
+    Files.writeString(
+        own.resolve("report.json"),
+        ReportJson.encode(Rounds.report("silkkv", "now", MachineFacts.read(disk), rounds)));
+
+    assertThat(written("docs/benchmarks.md"))
+        .contains(
+            "| 1.0 | 12 ‡ | 55 |",
+            "| 3.0 | 90 | 150 |",
+            "| **Highest peak held** | 3.0 | 1.0 |",
+            "](curve-time.svg)");
+    assertThat(written("docs/curve.svg")).contains(">SilkKV<", ">etcd<").doesNotContain("NaN");
+  }
+
+  @Test
   void peaksShowTheStartApartAndPlotOnlyValidRuns() throws IOException {
-    Path own = Files.move(dir.resolve("results/peaks"), dir.resolve("results/scheduler-1k"));
+    Path own = Files.move(dir.resolve("results/peaks"), dir.resolve("results/scheduler-16k"));
     List<Measurement> rounds =
         List.of(
             peak("silkkv", "burst", 12),
@@ -321,9 +346,9 @@ class BenchAllCommandTest {
             "| p99, ms | 12 | † |",
             "after the start, ms | 90 | – |",
             "less than a third",
-            "](scheduler-1k.svg)")
+            "](scheduler-16k.svg)")
         .doesNotContain("Time to catch up");
-    assertThat(written("docs/scheduler-1k.svg"))
+    assertThat(written("docs/scheduler-16k.svg"))
         .contains(">SilkKV<", "d=\"M70 300L243 380\"")
         .doesNotContain("etcd", "NaN");
   }

@@ -3,7 +3,6 @@ package io.silkkv.ops.backup.take;
 import com.google.protobuf.ByteString;
 import io.silkkv.ops.backup.catalog.Backup;
 import io.silkkv.ops.backup.catalog.BackupWriter;
-import io.silkkv.ops.ingest.Background;
 import io.silkkv.router.Shard;
 import io.silkkv.router.pace.RateLimit;
 import io.silkkv.v1.ExportImageResponse;
@@ -63,7 +62,13 @@ final class Copy {
   /** Returns the shards in key order. Throws a {@link Setback} when a source fails. */
   List<Backup.Shard> run(BackupRun.Watcher watcher) throws InterruptedException {
     List<Shard> shards = cut.map().shards();
-    ExecutorService threads = Executors.newCachedThreadPool(Background.threads("silkkv-backup"));
+    ExecutorService threads =
+        Executors.newCachedThreadPool(
+            task -> {
+              Thread thread = new Thread(task, "silkkv-backup");
+              thread.setDaemon(true);
+              return thread;
+            });
     try {
       CompletionService<?> tasks = start(threads);
       while (finished.size() < shards.size()) {

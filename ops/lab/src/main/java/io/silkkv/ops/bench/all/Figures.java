@@ -26,7 +26,7 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
           Section.PEAKS,
           Section.THROUGHPUT,
           Section.SCHEDULER_16K,
-          Section.SCHEDULER_1K);
+          Section.CURVE);
 
   private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+\\.\\d+");
 
@@ -40,7 +40,7 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
         + "\n```\n"
         + report.map(file -> "\n" + section.table(file)).orElse("")
         + goodput().flatMap(Goodput::table).map(steps -> "\n" + steps).orElse("")
-        + plot().map(plot -> plot.image("")).orElse("")
+        + images("")
         + "\n"
         + Prose.paragraph(machine())
         + gap();
@@ -51,10 +51,7 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
     String where =
         " (" + list(Stream.concat(Stream.of(run.machine().cores() + " CPUs"), peers())) + ")";
     return report.map(file -> Prose.paragraph(headline(file, where))).orElse("")
-        + plot()
-            .filter(plot -> section == Section.EVENTFUL)
-            .map(plot -> plot.image("docs/"))
-            .orElse("")
+        + (section == Section.EVENTFUL ? images("docs/") : "")
         + gap();
   }
 
@@ -77,6 +74,15 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
               run.option("--seconds"),
               Loads.read(file).ratesWith64("put"),
               Loads.read(file).ratesWith64("get"));
+      case CURVE ->
+          String.format(
+              Locale.ROOT,
+              "**The highest peak on disks of %s**%s with a worst window of at most 100 ms, in MB/s of"
+                  + " puts of %s bytes: %s.",
+              run.option("--device-limit"),
+              where,
+              run.option("--value"),
+              Curve.read(file).ranking());
       default ->
           String.format(
               Locale.ROOT,
@@ -95,12 +101,22 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
     };
   }
 
-  Optional<Plot> plot() {
+  private String images(String path) {
+    return plots().stream().map(plot -> plot.image(path)).collect(Collectors.joining());
+  }
+
+  List<Plot> plots() {
+    return section == Section.CURVE
+        ? report.map(file -> Curve.read(file).plots(section.label())).orElse(List.of())
+        : plot().stream().toList();
+  }
+
+  private Optional<Plot> plot() {
     return switch (section) {
       case EVENTFUL -> report.map(file -> Events.read(file).plot().as("worst-windows.svg"));
       case ENGINE -> report.map(file -> Loads.read(file).enginePlot().as("engine-tails.svg"));
       case CAPACITY -> goodput().flatMap(steps -> steps.plot("goodput.svg"));
-      case SCHEDULER_16K, SCHEDULER_1K ->
+      case SCHEDULER_16K ->
           report.flatMap(file -> TimePlot.of(ReportJson.read(file), section.label() + ".svg"));
       default -> Optional.empty();
     };

@@ -36,6 +36,14 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
         report.rows().stream().filter(row -> !row.workload().matches(ASIDE)).toList());
   }
 
+  Loads only(String system, String workload) {
+    return new Loads(
+        systems,
+        rows.stream()
+            .filter(row -> row.system().equals(system) && row.workload().equals(workload))
+            .toList());
+  }
+
   List<String> names() {
     return systems.stream().map(SystemFacts::system).toList();
   }

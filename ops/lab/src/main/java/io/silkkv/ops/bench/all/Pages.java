@@ -4,6 +4,7 @@ import io.silkkv.ops.bench.frame.Flags;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -38,8 +39,9 @@ public record Pages(Path checkout) {
         fill(README, readme, section, figures.map(Figures::readme));
       }
       figures
-          .flatMap(Figures::plot)
-          .ifPresent(plot -> files.put("docs/" + plot.file(), plot.svg()));
+          .map(Figures::plots)
+          .orElse(List.of())
+          .forEach(plot -> files.put("docs/" + plot.file(), plot.svg()));
     }
     files.put(README, readme.toString());
     files.put(MANUAL, manual.toString());

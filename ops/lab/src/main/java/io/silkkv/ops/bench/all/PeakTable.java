@@ -3,6 +3,7 @@ package io.silkkv.ops.bench.all;
 import io.silkkv.ops.bench.cluster.PeakPlan;
 import io.silkkv.ops.bench.report.Backlog;
 import io.silkkv.ops.bench.report.Metric;
+import io.silkkv.ops.bench.report.PeakReport;
 import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.Row;
 import io.silkkv.ops.bench.report.RunReport;
@@ -14,6 +15,9 @@ import java.util.stream.Stream;
 
 /** Clusters under peaks, with a column for each run of a system, in the order in which they ran. */
 final class PeakTable {
+  static final String IDLE_DISK =
+      "Flushes and compactions used under a quarter of the disk, so this says nothing about the scheduler.";
+
   private static final double MIB = 1 << 20;
   private static final double WANTED_IDLE_PERCENT = 100.0 / 3;
 
@@ -61,6 +65,9 @@ final class PeakTable {
     boolean scarce =
         runs.stream()
             .anyMatch(run -> run.figure(Metric.CPU_IDLE_PERCENT).value() < WANTED_IDLE_PERCENT);
+    if (runs.stream().anyMatch(run -> PeakReport.saysNothingAboutScheduler(report, run))) {
+      sheet.note(IDLE_DISK);
+    }
     return sheet.note(
         "Latencies are those of puts or of gets, whichever are higher."
             + (scarce
@@ -69,14 +76,7 @@ final class PeakTable {
   }
 
   private Loads loads(Row run, String suffix) {
-    return new Loads(
-        report.systems(),
-        report.rows().stream()
-            .filter(
-                row ->
-                    row.system().equals(run.system())
-                        && row.workload().equals(run.workload() + suffix))
-            .toList());
+    return new Loads(report.systems(), report.rows()).only(run.system(), run.workload() + suffix);
   }
 
   private boolean isRising(Row run) {

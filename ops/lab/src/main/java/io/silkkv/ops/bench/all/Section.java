@@ -20,6 +20,15 @@ public enum Section {
           + " --rate 200 --keys 2000 --seconds 10 --warm-up-seconds 10",
       "--events stalled-disk --rate 50 --keys 100 --warm-up-seconds 2",
       file -> Events.read(file).faultTable()),
+  CURVE(
+      20,
+      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 90 --climb 1.5"
+          + " --batch 32 --value 1024 --device-limit 20MB/s --prefill 600MB --memory 512MiB"
+          + " --memtable 8MiB --peak-seconds 10 --valley-seconds 6 --rounds 3 --max-rounds 5"
+          + " --warm-up-seconds 32 --device-size 2500MB",
+      "--prefill 8MB --rate 300 --climb 3 --peak-seconds 2 --valley-seconds 1 --rounds 1"
+          + " --max-rounds 1 --warm-up-seconds 2 --device-size 900MB",
+      file -> Curve.read(file).table()),
   PEAKS(
       8,
       "cluster --workload burst --systems silkkv,etcd --rate 500 --value 16384 --device-limit 40MB/s"
@@ -31,27 +40,13 @@ public enum Section {
       "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 200"
           + " --value 16384 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
           + " --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60"),
-  SCHEDULER_1K(
-      16,
-      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 300"
-          + " --value 1024 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
-          + " --memtable 4MiB --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3"
-          + " --warm-up-seconds 60"),
   FOLLOWERS(
-      4,
-      "cluster --workload burst --systems silkkv,silkkv-uncounted --rate 200 --value 16384"
-          + " --device-limit 10MB/s --prefill 80MB --peak-seconds 15 --valley-seconds 5"
-          + " --rounds 3 --warm-up-seconds 30"),
-  CATCH_UP(
-      5,
-      "cluster --workload burst --systems silkkv,silkkv-uncounted --fault catch-up"
-          + " --rate 200 --value 16384 --device-limit 10MB/s --prefill 80MB --peak-seconds 15"
-          + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
-  CHECKPOINT(
       6,
-      "cluster --workload burst --systems silkkv,silkkv-uncounted --fault checkpoint"
-          + " --memtable 4MiB --rate 200 --value 16384 --device-limit 10MB/s --prefill 16MB"
-          + " --peak-seconds 40 --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
+      "cluster --workload burst --systems silkkv-counted,silkkv-uncounted"
+          + " --variant counted:io.policy=silk:learn=off"
+          + " --variant uncounted:io.policy=silk:learn=off,replication-weight=0 --rate 200 --batch 32"
+          + " --value 1024 --device-limit 11MB/s --prefill 100MB --memtable 16MiB --peak-seconds 10"
+          + " --valley-seconds 10 --rounds 3 --warm-up-seconds 40"),
   ORDERS(
       10,
       "cluster --workload burst --systems silkkv,silkkv-none --both-orders"

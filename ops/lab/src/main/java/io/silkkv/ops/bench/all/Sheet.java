@@ -18,6 +18,7 @@ final class Sheet {
     return switch (system) {
       case "silkkv", "silkkv-silk" -> "SilkKV";
       case "silkkv-none" -> "SilkKV without scheduler";
+      case "silkkv-counted" -> "SilkKV, replication counted";
       case "silkkv-uncounted" -> "SilkKV, replication not counted";
       case "silkkv-tls" -> "SilkKV with TLS";
       case "silkkv-resp" -> "SilkKV's Redis gateway";

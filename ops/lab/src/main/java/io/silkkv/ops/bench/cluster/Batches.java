@@ -68,7 +68,8 @@ final class Batches implements AsyncLoadTarget {
   }
 
   private byte[] key(long place, int member) {
-    long scattered = new SplittableRandom(new SplittableRandom(place).nextLong() + member).nextLong();
+    long scattered =
+        new SplittableRandom(new SplittableRandom(place).nextLong() + member).nextLong();
     long width = Long.divideUnsigned(-1, shards);
     long shard = Math.min(Long.divideUnsigned(place, width), shards - 1);
     // The exact boundaries lie up to one key per shard further.

@@ -27,11 +27,24 @@ import java.util.Locale;
  * @param batch stored keys for each of the keys, see {@link Batches}
  */
 public record ClusterLoad(
-    int inFlight, int valueBytes, int keys, int scanLength, int shards, double rate, Large large, int batch) {
+    int inFlight,
+    int valueBytes,
+    int keys,
+    int scanLength,
+    int shards,
+    double rate,
+    Large large,
+    int batch) {
 
   /** Without batches. */
   public ClusterLoad(
-      int inFlight, int valueBytes, int keys, int scanLength, int shards, double rate, Large large) {
+      int inFlight,
+      int valueBytes,
+      int keys,
+      int scanLength,
+      int shards,
+      double rate,
+      Large large) {
     this(inFlight, valueBytes, keys, scanLength, shards, rate, large, 1);
   }
 

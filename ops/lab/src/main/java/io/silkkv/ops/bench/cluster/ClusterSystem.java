@@ -91,7 +91,7 @@ public interface ClusterSystem extends AutoCloseable {
    *
    * @param memoryBytes of each member; 0 for no limit
    * @param memtableBytes with which the levels of a tree scale; 0 for the defaults
-   * @param upkeepSeconds how often old versions or log entries are dropped; 0 for the default
+   * @param upkeepSeconds how often old versions are dropped; 0 for the default
    */
   record Scale(long memoryBytes, long memtableBytes, int upkeepSeconds) {
     static final Scale DEFAULTS = new Scale(0, 0, 0);

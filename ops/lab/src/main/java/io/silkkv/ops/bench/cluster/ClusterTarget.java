@@ -1,11 +1,11 @@
 package io.silkkv.ops.bench.cluster;
 
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
 import io.silkkv.ops.bench.load.AsyncLoadTarget;
 import io.silkkv.ops.bench.load.Settling;
+import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 

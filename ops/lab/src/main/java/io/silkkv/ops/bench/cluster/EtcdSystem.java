@@ -204,7 +204,8 @@ public final class EtcdSystem implements ClusterSystem {
     facts.put("members", String.valueOf(MEMBERS));
     facts.put("shards", "1 (etcd has no others)");
     facts.put("quota_backend_bytes", String.valueOf(QUOTA_BYTES));
-    facts.put("settings", "defaults but the quota" + (tuning().isEmpty() ? "" : " and " + tuning()));
+    facts.put(
+        "settings", "defaults but the quota" + (tuning().isEmpty() ? "" : " and " + tuning()));
     facts.put("log_fsync", "true");
     return facts;
   }

@@ -151,7 +151,9 @@ public final class LoadGenerator {
                 Double.POSITIVE_INFINITY,
                 load.allKeys(),
                 load.fill(),
-                Driver.async(load.batch() == 1 ? target.forFilling() : clients, Math.min(load.inFlight(), inFlight)),
+                Driver.async(
+                    load.batch() == 1 ? target.forFilling() : clients,
+                    Math.min(load.inFlight(), inFlight)),
                 oracle,
                 Progress.Listener.none());
     if (!filled.firstErrors().isEmpty()) {

@@ -1,6 +1,5 @@
 package io.silkkv.ops.bench.cluster;
 
-import java.util.function.ToIntFunction;
 import io.silkkv.ops.bench.frame.Bench;
 import io.silkkv.ops.bench.frame.Sampler;
 import io.silkkv.ops.bench.frame.Site;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /** The warm-up and the rounds of one system that has its data and its limit. For one thread. */
@@ -93,7 +93,8 @@ final class PeakRun implements AutoCloseable {
   private boolean holds(int leastRounds) throws IOException, InterruptedException {
     Reruns reruns = new Reruns(peaks.rounds());
     List<Measurement> rounds = new ArrayList<>();
-    while (rounds.size() < leastRounds || (rounds.size() < peaks.mostRounds() && isRising(rounds))) {
+    while (rounds.size() < leastRounds
+        || (rounds.size() < peaks.mostRounds() && isRising(rounds))) {
       int number = rounds.size() + 1;
       Measurement round =
           plan.fault().isReturn()

@@ -33,7 +33,15 @@ public record Peaks(
   /** The next step of a climb. */
   Peaks higher() {
     return new Peaks(
-        name, Math.ceil(rate * climb), peakSeconds, valleyRate * climb, valleySeconds, warmUpSeconds, rounds, mostRounds, climb);
+        name,
+        Math.ceil(rate * climb),
+        peakSeconds,
+        valleyRate * climb,
+        valleySeconds,
+        warmUpSeconds,
+        rounds,
+        mostRounds,
+        climb);
   }
 
   Stretch round() {

@@ -28,7 +28,7 @@ public final class RheaNode {
     System.setProperty(RheaLoopbackRpc.HOST_PROPERTY, listenHost);
     fit(scale);
     DefaultRheaKVStore store = new DefaultRheaKVStore();
-    if (!store.init(RheaOptions.server(dir, address, members, splitAt, scale.upkeepSeconds()))) {
+    if (!store.init(RheaOptions.server(dir, address, members, splitAt))) {
       throw new OpsException(
           ExitCode.FAULT,
           "RheaKV did not start in "

@@ -39,10 +39,9 @@ final class RheaOptions {
    *
    * @param members host:port of all servers
    * @param splitAt first keys of all regions but the first
-   * @param snapshotSeconds how often it cuts its log; 0 for the default of an hour
    */
   static RheaKVStoreOptions server(
-      Path dir, String address, List<String> members, List<String> splitAt, int snapshotSeconds) {
+      Path dir, String address, List<String> members, List<String> splitAt) {
     RocksDBOptions rocks = new RocksDBOptions();
     rocks.setDbPath(dir.resolve("db").toString());
     StoreEngineOptions store = new StoreEngineOptions();
@@ -50,13 +49,7 @@ final class RheaOptions {
     store.setRocksDBOptions(rocks);
     store.setRaftDataPath(dir.resolve("raft").toString());
     store.setServerAddress(endpoint(address));
-    NodeOptions node = node();
-    if (snapshotSeconds > 0) {
-      node.setSnapshotIntervalSecs(snapshotSeconds);
-      // Hard links. The default would copy all data each time.
-      rocks.setFastSnapshot(true);
-    }
-    store.setCommonNodeOptions(node);
+    store.setCommonNodeOptions(node());
     List<RegionEngineOptions> regions = new ArrayList<>();
     for (int i = 0; i <= splitAt.size(); i++) {
       RegionEngineOptions region = new RegionEngineOptions();

@@ -123,7 +123,6 @@ final class RheaSystem implements ClusterSystem {
     facts.put("shards", String.valueOf(splitAt.size() + 1));
     if (!scale.equals(Scale.DEFAULTS)) {
       facts.put("memtable_bytes", String.valueOf(scale.memtableBytes()));
-      facts.put("snapshot_seconds", String.valueOf(scale.upkeepSeconds()));
     }
     return facts;
   }

@@ -1,7 +1,5 @@
 package io.silkkv.ops.bench.cluster;
 
-import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.base.ExitCode;
@@ -21,7 +19,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * SilkKV's replicas, seen through the nodes' admin service. Figures are the sums of a node's data
@@ -59,14 +59,20 @@ public final class SilkReplicas implements AutoCloseable {
     List<String> nodes = cluster.spec().endpoints();
     await(
         "apply the pre-fill",
-        () -> nodes.stream().map(node -> sum(admin.status(node), ReplicaStatus::getAppliedIndex)).distinct().count() == 1);
+        () ->
+            nodes.stream()
+                    .map(node -> sum(admin.status(node), ReplicaStatus::getAppliedIndex))
+                    .distinct()
+                    .count()
+                == 1);
     for (String node : nodes) {
       admin.flush(node);
       admin.changeEngineOptions(node, Map.of("l0-compaction-trigger", "1"));
     }
     await(
         "compact the pre-fill",
-        () -> nodes.stream().allMatch(node -> sum(admin.status(node), SilkReplicas::levelZero) == 0));
+        () ->
+            nodes.stream().allMatch(node -> sum(admin.status(node), SilkReplicas::levelZero) == 0));
   }
 
   private void await(String what, Settling.Look look) throws InterruptedException {
@@ -204,7 +210,6 @@ public final class SilkReplicas implements AutoCloseable {
             "T", io.getTrustedRate(),
             "C", io.getClientRate(),
             "I", io.getInternalRate(),
-            "pace", io.getPaceRate(),
             "floors", io.getFlushFloor() + io.getL0Floor());
   }
 

@@ -1,7 +1,7 @@
 package io.silkkv.ops.bench.cluster;
 
-import io.silkkv.client.KvBatch;
 import io.silkkv.client.AsyncKvClient;
+import io.silkkv.client.KvBatch;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.client.KvEntry;

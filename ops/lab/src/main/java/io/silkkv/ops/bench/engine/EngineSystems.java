@@ -101,11 +101,7 @@ final class EngineSystems {
         Needs.DEVICE_RATE,
         (settings, context) -> new IoPolicy.AutoTuned(settings.deviceBytesPerSecond()));
     silk(all, "silk", "SILK's I/O scheduler", SilkSettings.DEFAULTS);
-    silk(
-        all,
-        "silk-unpaced",
-        "SILK's, and compactions take all that clients leave, as in the paper",
-        SilkSettings.DEFAULTS.withPaceSeconds(0));
+    silk(all, "silk-unpaced", "another name of silkkv-silk", SilkSettings.DEFAULTS);
     silk(
         all,
         "silk-bandwidth",

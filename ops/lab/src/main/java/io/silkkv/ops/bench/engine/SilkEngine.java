@@ -327,7 +327,6 @@ final class SilkEngine implements MeasuredEngine {
       rates.put("T", (double) io.trustedRate());
       rates.put("C", (double) io.clientRate());
       rates.put("I", (double) io.internalRate());
-      rates.put("pace", (double) io.paceRate());
       rates.put("floors", (double) io.flushFloor() + io.l0Floor());
     }
     return rates;

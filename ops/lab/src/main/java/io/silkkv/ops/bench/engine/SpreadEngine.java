@@ -64,7 +64,7 @@ final class SpreadEngine implements EngineListener {
 
   SpreadEngine(VolumeWorker.Task task, LongSupplier nanoClock) throws IOException {
     this.task = task;
-    IoPolicy policy = IoPolicy.parse("silk:pace-seconds=0");
+    IoPolicy policy = IoPolicy.parse("silk");
     List<SeveralVolumes.Disk> disks = new ArrayList<>();
     for (Path directory : task.directories()) {
       disks.add(disk(directory));

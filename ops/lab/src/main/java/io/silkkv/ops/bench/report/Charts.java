@@ -150,8 +150,7 @@ final class Charts {
                     ? "What the operating system counted in each second; the system does not tell for whom."
                     : "What moved in each second, and for whom; clients at the bottom.")
                 + (moved.contains("T")
-                    ? " Lines: T, the volume; C, used by clients; I, left for internal work; pace, what"
-                        + " compactions take of it; floors, what is kept for flushes and level 0."
+                    ? " Lines: T, the volume; C, used by clients; I, left for internal work; floors, what is kept for flushes and level 0."
                     : "")
                 + (view.rounds() > 1 ? " Median round." : ""));
   }

@@ -35,6 +35,12 @@ public record RunReport(
     return new RunReport(command, started, machine, systems, all, series);
   }
 
+  /** The same with the rows of one workload. */
+  public RunReport only(String workload) {
+    List<Row> own = rows.stream().filter(row -> row.workload().equals(workload)).toList();
+    return new RunReport(command, started, machine, systems, own, series);
+  }
+
   /** Workloads in the order of their first row. */
   List<String> workloads() {
     Set<String> names = new LinkedHashSet<>();

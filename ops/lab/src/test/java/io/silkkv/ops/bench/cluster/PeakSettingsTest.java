@@ -59,7 +59,10 @@ class PeakSettingsTest {
   @Test
   void engineOptionsAddUp() {
     assertThat(PeakSettings.measured(plan("floor:engine.options=block-bytes=64"), "silkkv-floor"))
-        .anyMatch(line -> line.startsWith(LEVELS) && line.endsWith("level-base-bytes=1024GiB,blob-min-bytes=0,block-bytes=64"));
+        .anyMatch(
+            line ->
+                line.startsWith(LEVELS)
+                    && line.endsWith("level-base-bytes=1024GiB,blob-min-bytes=0,block-bytes=64"));
   }
 
   @Test

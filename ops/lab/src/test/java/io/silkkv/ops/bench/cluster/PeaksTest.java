@@ -6,6 +6,12 @@ import io.silkkv.ops.bench.load.Phase;
 import org.junit.jupiter.api.Test;
 
 class PeaksTest {
+  @Test
+  void aClimbRaisesPeakAndValleyAlike() {
+    assertThat(new Peaks("burst", 500, 50, 25, 10, 60, 3, 3, 1.5).higher())
+        .isEqualTo(new Peaks("burst", 750, 50, 37.5, 10, 60, 3, 3, 1.5));
+  }
+
   private static Peaks burst(int warmUpSeconds) {
     return new Peaks("burst", 500, 50, 25, 10, warmUpSeconds, 3, 3, 1);
   }

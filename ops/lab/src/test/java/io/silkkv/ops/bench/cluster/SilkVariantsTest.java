@@ -66,6 +66,6 @@ class SilkVariantsTest {
     Console console = new Console(System.out, System.err, false, () -> 0, Map.of());
     ClusterSystem.check(List.of("silkkv", "silkkv-unseparated", "rheakv"), variants, console);
     assertThatThrownBy(() -> ClusterSystem.check(List.of("silkkv-deep"), variants, console))
-        .hasMessageContaining("silkkv-uncounted, etcd, rheakv");
+        .hasMessageContaining("silkkv-uncounted, etcd, etcd-uncompacted, rheakv");
   }
 }

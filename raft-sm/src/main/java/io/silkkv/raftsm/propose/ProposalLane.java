@@ -113,6 +113,9 @@ final class ProposalLane implements AutoCloseable {
   @GuardedBy("lock")
   private final SendWindow window;
 
+  @GuardedBy("lock")
+  private final WorkInFlight work;
+
   /** When the present wait ends. */
   @GuardedBy("lock")
   private long waitEndNanos;
@@ -145,7 +148,7 @@ final class ProposalLane implements AutoCloseable {
   private final WaitMeter waits;
 
   /** The commands of one entry. */
-  private record Batch(List<QueuedCommand> commands, long bytes, long sentNanos) {}
+  private record Batch(List<QueuedCommand> commands, long bytes, long aheadBytes, long sentNanos) {}
 
   ProposalLane(
       long group,
@@ -157,6 +160,7 @@ final class ProposalLane implements AutoCloseable {
     this.group = group;
     this.options = options;
     this.window = window;
+    this.work = new WorkInFlight(options.entryBytes());
     this.sink = sink;
     this.clock = clock;
     this.threads = threads;
@@ -377,7 +381,7 @@ final class ProposalLane implements AutoCloseable {
   private @Nullable Batch fill(long now, List<Runnable> refusals) {
     List<QueuedCommand> batch = new ArrayList<>();
     long bytes = 0;
-    while (nextFits(batch.isEmpty() ? Long.MAX_VALUE : options.entryBytes() - bytes)) {
+    while (nextFits(batch.isEmpty() ? Long.MAX_VALUE : work.entryBytes() - bytes)) {
       QueuedCommand next = finishing.isEmpty() ? queue.remove() : finishing.remove();
       queuedBytes -= next.encoded.length;
       if (next.claim(backlog, now)) {
@@ -403,7 +407,7 @@ final class ProposalLane implements AutoCloseable {
     proposedCommands += batch.size();
     proposedEntries++;
     window.sent(bytes);
-    return new Batch(batch, bytes, now);
+    return new Batch(batch, bytes, work.sent(bytes), now);
   }
 
   @GuardedBy("lock")
@@ -424,11 +428,11 @@ final class ProposalLane implements AutoCloseable {
   /** Whether an entry may be closed now. */
   @GuardedBy("lock")
   private boolean mayLeave() {
-    if (queue.isEmpty() && finishing.isEmpty()) {
+    if ((queue.isEmpty() && finishing.isEmpty()) || !work.hasRoom()) {
       return false;
     }
     boolean held = wait.holds(queue.size());
-    if (queuedBytes >= options.entryBytes()
+    if (queuedBytes >= work.entryBytes()
         || (isLight() && commandsInFlight + queue.size() <= FEW && !(held && queue.isEmpty()))) {
       return inFlight < options.entriesInFlight() || window.hasRoom(inFlight);
     }
@@ -454,6 +458,7 @@ final class ProposalLane implements AutoCloseable {
       lightEntries = few && answered <= FEW ? Math.min(LIGHT_ENTRIES, lightEntries + 1) : 0;
       inFlight--;
       window.ended(batch.bytes(), now - batch.sentNanos(), roundTripNanos);
+      work.ended(batch.bytes(), batch.aheadBytes(), now - batch.sentNanos());
       backlog.finished(now - batch.sentNanos());
       commandsInFlight -= answered;
       if (options.returnWaitMicros() > 0

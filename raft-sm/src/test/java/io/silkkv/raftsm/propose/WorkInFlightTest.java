@@ -1,0 +1,43 @@
+package io.silkkv.raftsm.propose;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongUnaryOperator;
+import org.junit.jupiter.api.Test;
+
+class WorkInFlightTest {
+  private static final int ENTRY = 256_000;
+  private static final long MILLI = 1_000_000;
+
+  private final WorkInFlight work = new WorkInFlight(ENTRY);
+
+  /** Sends up to four entries at a time, again and again. Returns the bytes of the last round. */
+  private long saturate(int rounds, LongUnaryOperator millisForBytes) {
+    long inFlight = 0;
+    for (int round = 0; round < rounds; round++) {
+      long entry = work.entryBytes();
+      List<Long> ahead = new ArrayList<>();
+      while (ahead.size() < 4 && work.hasRoom()) {
+        inFlight = work.sent(entry);
+        ahead.add(inFlight);
+      }
+      ahead.forEach(bytes -> work.ended(entry, bytes, millisForBytes.applyAsLong(bytes) * MILLI));
+    }
+    return inFlight;
+  }
+
+  @Test
+  void aSlowNodeGetsHalfASecondOfWorkUntilItIsQuickAgain() {
+    assertThat(saturate(10, bytes -> bytes / 500)).isEqualTo(250_000);
+    assertThat(saturate(2, bytes -> 10)).isEqualTo(4 * ENTRY);
+  }
+
+  @Test
+  void aLogThatIsSlowForAnyEntryKeepsItsFullEntries() {
+    saturate(1, bytes -> 10);
+
+    assertThat(saturate(20, bytes -> 900)).isEqualTo(4 * ENTRY);
+  }
+}

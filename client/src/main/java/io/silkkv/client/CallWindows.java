@@ -104,8 +104,9 @@ final class CallWindows {
 
   private void release() {
     releaseScheduled = false;
+    long now = nanoTime.getAsLong();
     for (CallWindow window : List.copyOf(windows.values())) {
-      window.held().release(window::hasRoom, this::resume);
+      window.held().release(window::hasRoom, now + window.latencyNanos(now), this::resume);
     }
   }
 

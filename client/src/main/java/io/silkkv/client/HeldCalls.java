@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 
 /**
  * Calls that wait in the client because the cluster is busy. They go on in their order, so a burst
- * that can be finished in time is. Once one has run out of time, not all can be, and the newest go
- * first: in their old order, each call would be sent only when its deadline is near. Writes that
- * may have been applied go before all others, since only a retry can end that doubt.
+ * that can be finished in time is. Once one has too little time left, not all can be, and the
+ * newest go first: in their old order, each call would be sent only when its deadline is near.
+ * Writes that may have been applied go before all others, since only a retry can end that doubt.
  *
  * <p>Bounded by the client's limit of calls in flight. Confined to the I/O thread.
  */
@@ -39,22 +39,29 @@ final class HeldCalls {
       operation.blocked(BUSY);
     }
     newestFirst &= !calls.isEmpty();
-    (operation.maybeApplied() ? inDoubt : calls).add(operation);
+    if (operation.maybeApplied()) {
+      inDoubt.add(operation);
+    } else if (operation.attempts() > 0) {
+      // A retry is older than the calls that have not been sent yet.
+      calls.addFirst(operation);
+    } else {
+      calls.addLast(operation);
+    }
   }
 
   /**
    * Lets calls go on for as long as there is room.
    *
+   * @param answerNanos when a call that is sent now will have its answer
    * @param resume sends a call, or ends it
    */
-  void release(BooleanSupplier hasRoom, Consumer<Operation<?>> resume) {
+  void release(BooleanSupplier hasRoom, long answerNanos, Consumer<Operation<?>> resume) {
     while (!inDoubt.isEmpty() && hasRoom.getAsBoolean()) {
       resume.accept(inDoubt.remove());
     }
     while (!calls.isEmpty() && hasRoom.getAsBoolean()) {
-      Operation<?> next = newestFirst ? calls.removeLast() : calls.removeFirst();
-      resume.accept(next);
-      newestFirst |= next.isObsolete();
+      newestFirst |= calls.getFirst().deadlineNanos() - answerNanos < 0;
+      resume.accept(newestFirst ? calls.removeLast() : calls.removeFirst());
     }
   }
 

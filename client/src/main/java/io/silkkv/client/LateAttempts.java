@@ -2,8 +2,8 @@ package io.silkkv.client;
 
 /**
  * Decides how long an attempt is waited for. It tells a busy node from a dead one by the latency of
- * the attempt's {@link CallWindow}: resets, polls and retries would only add to a backlog. Confined
- * to the I/O thread.
+ * the attempt's {@link CallWindow}, and by the {@link MapLatency}: resets, polls and retries would
+ * only add to a backlog. Confined to the I/O thread.
  */
 final class LateAttempts {
   /** After this part of its timeout, the client doubts that an attempt's leader still leads. */
@@ -11,6 +11,9 @@ final class LateAttempts {
 
   /** With the defaults, the longest attempt lasts until the call's deadline. */
   private static final int EXTENSION = 4;
+
+  /** A call passes a leader and a follower, and a request for the map only one node. */
+  private static final int HOPS = 2;
 
   /** What to do about an attempt that has no reply yet. */
   enum Verdict {
@@ -38,16 +41,21 @@ final class LateAttempts {
     long usual = operation.attemptNanos(options);
     return operation.isUrgent()
         ? usual
-        : Math.max(usual, EXTENSION * Math.min(usual, window.latencyNanos(now)));
+        : Math.max(usual, EXTENSION * Math.min(usual, latencyNanos(window, now)));
+  }
+
+  /** Where all nodes lack CPU, a call may get no answer from which its window would learn that. */
+  private long latencyNanos(CallWindow window, long now) {
+    return Math.max(window.latencyNanos(now), HOPS * routes.latencyNanos(now));
   }
 
   /** Call it once per tick for each attempt. */
   Verdict judge(Attempt attempt, long now) {
     Operation<?> operation = attempt.operation();
     long usual = operation.attemptNanos(options);
-    long latency = attempt.window().latencyNanos(now);
+    long latency = latencyNanos(attempt.window(), now);
     long waited = attempt.waitedNanos(now);
-    long silence = operation.isUrgent() ? usual : Math.max(usual, 2 * Math.min(usual, latency));
+    long silence = timeoutNanos(operation, attempt.window(), now);
     // Calls with a short deadline never reach the timeout, but their connection does.
     boolean expiresUnheard =
         now - operation.deadlineNanos() >= 0 && attempt.stream().isSilentSince(now - silence);

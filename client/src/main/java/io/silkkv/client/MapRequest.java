@@ -9,17 +9,15 @@ import io.silkkv.v1.GetShardMapResponse;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One request for the shard map. The node has a second, and a slow link adds its time to that.
- * Confined to the I/O thread.
+ * One request for the shard map. A slow link adds its time to the timeout. Confined to the I/O
+ * thread.
  */
 final class MapRequest implements StreamObserver<GetShardMapResponse> {
-  private static final long TRY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /**
-   * That time is counted in steps, so that a stall of the I/O thread costs the node only one. In a
-   * new JVM, the thread loads classes for a second or more before the request leaves.
+   * The timeout is counted in steps, so that a stall of the I/O thread costs the node only one. In
+   * a new JVM, the thread loads classes for a second or more before the request leaves.
    */
-  private static final long STEP_NANOS = TRY_NANOS / 10;
+  private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** However busy the link is. */
   private static final long LONGEST_SECONDS = 30;
@@ -44,11 +42,12 @@ final class MapRequest implements StreamObserver<GetShardMapResponse> {
   static void send(
       NodeStream node,
       GetShardMapRequest request,
+      long timeoutNanos,
       ClientLoop loop,
       StreamObserver<GetShardMapResponse> answer) {
     MapRequest sent = new MapRequest(node, loop, answer);
     ClientCalls.asyncUnaryCall(sent.call, request, sent);
-    sent.giveUpAfter(TRY_NANOS);
+    sent.giveUpAfter(timeoutNanos);
   }
 
   private void giveUpAfter(long nanos) {

@@ -63,7 +63,7 @@ final class RetryBudget {
   /** Lets the calls go on for which there are tokens. */
   void tick(Consumer<Operation<?>> resume) {
     held.dropEnded();
-    held.release(this::hasToken, resume);
+    held.release(this::hasToken, nanoTime.getAsLong(), resume);
   }
 
   private boolean tryTake() {

@@ -12,27 +12,23 @@ import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.Reason;
-import io.silkkv.v1.ShardLeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's copy of the shard map and its belief about leaders. Loaded from any reachable node
- * at first use, healed by the routing in errors, and read again when that is not enough or a leader
+ * The client's copy of the shard map and of its {@link Leaders}. Loaded from any reachable node at
+ * first use, healed by the routing in errors, and read again when that is not enough or a leader
  * went away. One refresh at a time; it asks the known nodes and the endpoints in turn.
  *
  * <p>Confined to the I/O thread.
@@ -41,11 +37,6 @@ final class RouteCache {
 
   private static final long LEAST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  /** A poll follows a pause of this many times what the last request for the map took. */
-  private static final int POLL_PAUSE_TIMES = 3;
-
-  private static final long LONGEST_POLL_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /** Without calls. Else a client would know no node once all of its map's were replaced. */
   private static final long IDLE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -59,14 +50,8 @@ final class RouteCache {
   private final Consumer<Operation<?>> resume;
   private final Consumer<ShardMap> changed;
 
-  /** By group number. */
-  private final Map<Long, Leader> leaders = new HashMap<>();
-
-  /**
-   * Leaders by shard id, until the map or a group's leader changes. A shard that is being handed
-   * over has another leader than the rest of its group.
-   */
-  private final Map<Long, String> detours = new HashMap<>();
+  private final Leaders leaders = new Leaders();
+  private final MapLatency latency = new MapLatency();
 
   private List<Operation<?>> waiting = new ArrayList<>();
   private @Nullable ShardMap map;
@@ -81,13 +66,8 @@ final class RouteCache {
   private boolean refreshScheduled;
   private int failedRefreshes;
   private long refreshedAtNanos;
-  private long askedNanos;
-  private long lastRequestNanos;
   private boolean closed;
   private int turn;
-
-  /** A belief about who leads; a report with a lower term is older and does not replace it. */
-  private record Leader(String nodeId, long term) {}
 
   /**
    * @param resume goes on with calls that waited for the map
@@ -168,8 +148,13 @@ final class RouteCache {
    * that is: such polls take the CPU that the calls of a busy node lack.
    */
   void poll(long leastPauseNanos) {
-    long pause = Math.min(LONGEST_POLL_PAUSE_NANOS, POLL_PAUSE_TIMES * lastRequestNanos);
+    long pause = latency.pauseNanos(nanoTime.getAsLong());
     refreshIfOlderThan(Math.max(leastPauseNanos, pause > LEAST_INTERVAL_NANOS ? pause : 0));
+  }
+
+  /** See {@link MapLatency}. */
+  long latencyNanos(long nowNanos) {
+    return latency.nanos(nowNanos);
   }
 
   private void refreshIfOlderThan(long nanos) {
@@ -224,7 +209,7 @@ final class RouteCache {
       if (healed == null || healed.equals(known)) {
         return false;
       }
-      inheritLeaders(known, healed);
+      leaders.inherit(known, healed);
       use(healed);
       return true;
     }
@@ -232,31 +217,26 @@ final class RouteCache {
     if (leader.isEmpty() || known.findNode(leader) == null) {
       return false;
     }
-    detours.remove(shard.shardId());
-    Leader believed = leaders.get(shard.groupNumber());
-    leaders.put(shard.groupNumber(), new Leader(leader, believed == null ? 0 : believed.term()));
+    leaders.groupLedBy(shard, leader);
     return true;
   }
 
   /** A node has forwarded or redirected a call: the shard's next ones go to its leader. */
   void ledBy(Shard shard, String leader) {
     if (!leader.equals(leaderOf(shard))) {
-      detours.put(shard.shardId(), leader);
+      leaders.shardLedBy(shard, leader);
       refresh();
     }
   }
 
   /** The node that is believed to lead; null when none is. */
   @Nullable String leaderOf(Shard shard) {
-    String detour = detours.isEmpty() ? null : detours.get(shard.shardId());
-    Leader leader = leaders.get(shard.groupNumber());
-    return detour != null || leader == null ? detour : leader.nodeId();
+    return leaders.of(shard);
   }
 
   /** A node went away: it leads nothing until a refresh says otherwise. */
   void suspect(String nodeId) {
-    leaders.values().removeIf(leader -> leader.nodeId().equals(nodeId));
-    detours.values().removeIf(nodeId::equals);
+    leaders.forget(nodeId);
     refresh();
   }
 
@@ -304,13 +284,18 @@ final class RouteCache {
       failed(verdict(failures));
       return;
     }
-    askedNanos = nanoTime.getAsLong();
+    long askedNanos = nanoTime.getAsLong();
     requestMap(
         address,
         fetched,
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
+            // The first request also loads classes and shakes hands.
+            if (loaded.isDone()) {
+              long now = nanoTime.getAsLong();
+              latency.answered(now - askedNanos, now);
+            }
             try {
               install(address, response);
             } catch (IllegalArgumentException notAMap) {
@@ -323,6 +308,10 @@ final class RouteCache {
 
           @Override
           public void onError(Throwable failure) {
+            if (map != null) {
+              long now = nanoTime.getAsLong();
+              latency.failed(now - askedNanos, map.nodes().size(), now);
+            }
             ErrorDetail denial = Denials.find(address, failure);
             failures.add(
                 denial != null
@@ -344,7 +333,11 @@ final class RouteCache {
       return;
     }
     MapRequest.send(
-        streams.at(address, Link.SHORT), MapChanges.request(known).build(), loop, answer);
+        streams.at(address, Link.SHORT),
+        MapChanges.request(known).build(),
+        latency.timeoutNanos(nanoTime.getAsLong()),
+        loop,
+        answer);
   }
 
   private void install(String address, GetShardMapResponse response) {
@@ -373,7 +366,7 @@ final class RouteCache {
     if (received != null && (known == null || received.version() > known.version())) {
       use(received);
     }
-    response.getLeadersList().forEach(this::learn);
+    response.getLeadersList().forEach(leaders::reported);
     if (received != null) {
       addresses.answered(address, received.findNode(response.getNodeId()));
     } else if (known != null && addresses.isKnown(address)) {
@@ -399,23 +392,8 @@ final class RouteCache {
       loop.schedule(this::refreshWhileIdle, PERIOD_NANOS);
     }
     map = next;
-    detours.clear();
-    Set<Long> groups = next.shards().stream().map(Shard::groupNumber).collect(Collectors.toSet());
-    leaders.keySet().retainAll(groups);
+    leaders.mapChanged(next);
     changed.accept(next);
-  }
-
-  private void learn(ShardLeader report) {
-    // At a node that names no groups, each shard is alone in the group with its number.
-    long group = report.getGroup() == 0 ? report.getShardId() : report.getGroup();
-    Leader believed = leaders.get(group);
-    if (!report.getNodeId().isEmpty()
-        && (believed == null || report.getTerm() >= believed.term())) {
-      leaders.put(group, new Leader(report.getNodeId(), report.getTerm()));
-      if (believed != null && report.getTerm() > believed.term()) {
-        detours.clear();
-      }
-    }
   }
 
   /**
@@ -511,18 +489,6 @@ final class RouteCache {
   private void ended() {
     refreshing = false;
     refreshedAtNanos = nanoTime.getAsLong();
-    // The first request also loads classes and shakes hands.
-    lastRequestNanos = loaded.isDone() ? refreshedAtNanos - askedNanos : 0;
-  }
-
-  /** A shard that was split off into a new group begins with its parent's leader. */
-  private void inheritLeaders(ShardMap old, ShardMap healed) {
-    for (Shard shard : healed.shards()) {
-      Leader parent = leaders.get(old.find(shard.start()).groupNumber());
-      if (old.byId(shard.shardId()) == null && parent != null) {
-        leaders.putIfAbsent(shard.groupNumber(), new Leader(parent.nodeId(), 0));
-      }
-    }
   }
 
   private void resumeWaiting() {

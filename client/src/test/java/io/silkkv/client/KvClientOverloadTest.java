@@ -106,11 +106,17 @@ class KvClientOverloadTest {
           pass(500);
         };
     StreamReply.Builder none = FakeCluster.error(KvErrors.refused(Reason.NO_LEADER, "none"));
-    cluster.script((node, call) -> call.hasWrite() && writes.incrementAndGet() <= 12 ? none : null);
+    // The write's success asks for the map once more, to learn the new leader.
+    AtomicInteger pollsWithoutLeader = new AtomicInteger();
+    cluster.script(
+        (node, call) -> {
+          pollsWithoutLeader.set(polls.get());
+          return call.hasWrite() && writes.incrementAndGet() <= 12 ? none : null;
+        });
 
     client.put("a", "1");
 
-    assertThat(polls).hasValueLessThanOrEqualTo(1);
+    assertThat(pollsWithoutLeader).hasValueLessThanOrEqualTo(1);
   }
 
   @Test

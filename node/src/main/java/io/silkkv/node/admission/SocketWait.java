@@ -19,6 +19,7 @@ final class SocketWait {
   /** When the pings without an answer were sent, the oldest first. */
   private final Queue<Long> pings = new ArrayDeque<>(0);
 
+  private boolean everRead;
   private boolean backlog;
   private long readNanos;
   private long sentAfterNanos;
@@ -36,9 +37,11 @@ final class SocketWait {
   void read(long now, boolean more, long lagNanos) {
     // If there had been more, the loop would have read it in its next turn.
     if (!backlog || now - readNanos > lagNanos + 2 * LoopLag.PERIOD_NANOS) {
-      sentAfterNanos = now - lagNanos;
+      sentAfterNanos =
+          now - (everRead && !backlog ? Math.min(lagNanos, now - readNanos) : lagNanos);
       pingedNanos = sentAfterNanos;
     }
+    everRead = true;
     backlog = more;
     readNanos = now;
     waitNanos = now - sentAfterNanos;

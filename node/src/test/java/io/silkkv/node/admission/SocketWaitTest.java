@@ -38,13 +38,22 @@ class SocketWaitTest {
   @Test
   void aPauseCountsForAllThatCameDuringItWhetherOrNotTheTimerRunsFirst() {
     now += 10_000 * MILLI;
-    assertThat(read(false)).isEqualTo(9_900);
+    assertThat(read(true)).isEqualTo(9_900);
     timerDue = now + lag.fired(now);
     assertThat(read(true)).isEqualTo(9_900);
 
     run(50);
     assertThat(read(false)).isEqualTo(9_950);
     assertThat(read(false)).isZero();
+  }
+
+  @Test
+  void bytesHaveNotWaitedLongerThanSinceTheirSocketWasLastEmpty() {
+    now += 2_000 * MILLI;
+    assertThat(read(false)).isEqualTo(1_900);
+
+    now += 500 * MILLI;
+    assertThat(read(false)).isEqualTo(500);
   }
 
   @Test

@@ -29,8 +29,8 @@ class WorkInFlightTest {
   }
 
   @Test
-  void aSlowNodeGetsHalfASecondOfWorkUntilItIsQuickAgain() {
-    assertThat(saturate(10, bytes -> bytes / 500)).isEqualTo(250_000);
+  void aSlowNodeGetsASecondOfWorkUntilItIsQuickAgain() {
+    assertThat(saturate(10, bytes -> bytes / 250)).isEqualTo(250_000);
     assertThat(saturate(2, bytes -> 10)).isEqualTo(4 * ENTRY);
   }
 
@@ -38,6 +38,6 @@ class WorkInFlightTest {
   void aLogThatIsSlowForAnyEntryKeepsItsFullEntries() {
     saturate(1, bytes -> 10);
 
-    assertThat(saturate(20, bytes -> 900)).isEqualTo(4 * ENTRY);
+    assertThat(saturate(20, bytes -> 1_800)).isEqualTo(4 * ENTRY);
   }
 }

@@ -11,8 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The tables whose compaction found no room. They are passed over, so that others get their turn,
- * until the tree or the free space has changed. Guarded by the lock of the {@link
- * CompactionScheduler}.
+ * until the tree or the free space has changed. Guarded by the lock of the {@link JobPicker}.
  */
 final class Shortage {
   /** Less than a quarter more room is not worth another attempt, nor less than this. */

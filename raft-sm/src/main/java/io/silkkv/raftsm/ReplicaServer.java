@@ -282,7 +282,7 @@ public final class ReplicaServer implements AutoCloseable {
     ShardReplica replica = open.shard(shardId);
     boolean served = replica != null && replica.group().serves(shardId);
     // A copy of an early child would lack its mark.
-    return store == null || (store.isEarly() && !served)
+    return store == null || (store.earlyChild().isEarly() && !served)
         ? null
         : new CheckpointSource(
             store.engine(),

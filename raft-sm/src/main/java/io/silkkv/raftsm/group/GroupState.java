@@ -115,7 +115,7 @@ public final class GroupState implements AutoCloseable {
       store.open(listed.last().index() < 0);
       // A release that knows no marks may have applied the split.
       if (store.flushed().index() >= listed.since()) {
-        store.deleteEarlyMark();
+        store.earlyChild().deleteMark();
       }
     }
   }

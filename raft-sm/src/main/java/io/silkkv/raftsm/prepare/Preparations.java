@@ -36,6 +36,11 @@ public final class Preparations implements AutoCloseable {
   /** About a second, so that a follower's attempts fit into the leader's {@link #GRACE}. */
   private static final int RETRY_TICKS = 10;
 
+  /**
+   * Within this time of the work's end, {@link Preparation#finish} costs calls more than it saves.
+   */
+  private static final long FRESH_NANOS = Duration.ofMillis(250).toNanos();
+
   private final GroupState state;
   private final ShardStores stores;
   private final GroupMember member;
@@ -104,7 +109,9 @@ public final class Preparations implements AutoCloseable {
     return pending.isEmpty();
   }
 
-  /** Forgets applied changes, and retries failed work. Call it every 100 ms or so. */
+  /**
+   * Forgets applied changes, retries failed work, and polls followers. Call it every 100 ms or so.
+   */
   public void tick() {
     pending.forEach(
         (shardId, each) -> {
@@ -114,6 +121,8 @@ public final class Preparations implements AutoCloseable {
             }
           } else if (each.countDownToRetry()) {
             each.start();
+          } else if (each.allowPoll()) {
+            each.askAgain.run();
           }
         });
   }
@@ -134,6 +143,13 @@ public final class Preparations implements AutoCloseable {
     /** The answer to the last poll. */
     @GuardedBy("this")
     private CompletableFuture<Boolean> followersReady = CompletableFuture.completedFuture(false);
+
+    /** One poll per tick: more would take the CPU that followers need for their work. */
+    @GuardedBy("this")
+    private boolean polled;
+
+    /** Written before {@link #deadline} completes. */
+    private volatile long preparedNanos;
 
     @GuardedBy("this")
     private @Nullable CompletableFuture<?> finishing;
@@ -166,6 +182,7 @@ public final class Preparations implements AutoCloseable {
                       }
                     }
                     long now = nanoTime.getAsLong();
+                    preparedNanos = now;
                     deadline.complete(now + 2 * (now - began) + GRACE.toNanos());
                     askAgain.run();
                   });
@@ -182,6 +199,13 @@ public final class Preparations implements AutoCloseable {
 
     synchronized boolean countDownToRetry() {
       return ticksToRetry > 0 && --ticksToRetry == 0;
+    }
+
+    /** Returns whether the leader waits for its followers. */
+    synchronized boolean allowPoll() {
+      boolean waits = polled && finishing == null;
+      polled = false;
+      return waits;
     }
 
     /** Closes the work as soon as no attempt runs. */
@@ -201,7 +225,8 @@ public final class Preparations implements AutoCloseable {
 
     synchronized boolean isReady() {
       if (finishing == null && deadline.isDone() && !waitsForFollowers()) {
-        finishing = work.finish();
+        boolean fresh = nanoTime.getAsLong() - preparedNanos < FRESH_NANOS;
+        finishing = fresh ? CompletableFuture.allOf() : work.finish();
         askAgainAfter(finishing);
       }
       return finishing != null && finishing.isDone();
@@ -209,7 +234,8 @@ public final class Preparations implements AutoCloseable {
 
     @GuardedBy("this")
     private boolean waitsForFollowers() {
-      if (followersReady.isDone() && !followersReady.join()) {
+      if (!polled && followersReady.isDone() && !followersReady.join()) {
+        polled = true;
         followersReady = poll(work.newShardId());
         askAgainAfter(followersReady);
       }

@@ -87,13 +87,15 @@ public final class GroupFetch {
   private ReplicaStore shard(long shardId, String peerId, long index, boolean urgent)
       throws IOException, InterruptedException {
     ReplicaStore store = state.stores().get(shardId);
-    store.receive(
-        index,
-        (directory, minIndex) -> {
-          LogPosition position = copies.shard(shardId, peerId, minIndex, directory, urgent);
-          copies.verify(store, peerId, directory);
-          return position;
-        });
+    store
+        .checkpoints()
+        .receive(
+            index,
+            (directory, minIndex) -> {
+              LogPosition position = copies.shard(shardId, peerId, minIndex, directory, urgent);
+              copies.verify(store, peerId, directory);
+              return position;
+            });
     if (store.flushed().index() < index && store.flush().join().index() < index) {
       throw new IOException("the copy of shard " + shardId + " ends before index " + index);
     }
@@ -106,7 +108,7 @@ public final class GroupFetch {
     for (ReplicaStore store : state.stores().all()) {
       try {
         if (!inRepair.contains(store)) {
-          store.dropIncoming();
+          store.checkpoints().dropIncoming();
         }
       } catch (IOException e) {
         LOG.warn("shard {}: received files take space that nobody needs", store.shardId(), e);

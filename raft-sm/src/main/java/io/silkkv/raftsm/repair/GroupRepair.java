@@ -12,6 +12,7 @@ import io.silkkv.raftsm.group.Position;
 import io.silkkv.raftsm.group.Roster;
 import io.silkkv.raftsm.group.RosterEntry;
 import io.silkkv.raftsm.shard.ReplicaStore;
+import io.silkkv.raftsm.shard.StoreCheckpoints;
 import io.silkkv.raftsm.transfer.NoRoomException;
 import io.silkkv.router.pace.Backoff;
 import java.io.IOException;
@@ -378,7 +379,7 @@ public final class GroupRepair {
   private void receive(ReplicaStore store, long index, String peer, long logIndex)
       throws IOException, InterruptedException {
     long shardId = store.shardId();
-    ReplicaStore.Download download =
+    StoreCheckpoints.Download download =
         (directory, minIndex) -> {
           board.fetching(shardId, peer, minIndex);
           LogPosition position = copies.shard(shardId, peer, minIndex, directory, member.votes());
@@ -388,7 +389,7 @@ public final class GroupRepair {
           return position;
         };
     try {
-      store.receive(index, download);
+      store.checkpoints().receive(index, download);
     } catch (IOException e) {
       if (!(e.getCause() instanceof NoRoomException full)
           || full.missingBytes() > store.fileBytes()
@@ -397,7 +398,7 @@ public final class GroupRepair {
         throw e;
       }
       LOG.warn("shard {}: deleting its outdated files, to make room for a copy", shardId);
-      store.receiveInPlace(index, download);
+      store.checkpoints().receiveInPlace(index, download);
     }
   }
 
@@ -413,14 +414,16 @@ public final class GroupRepair {
           break;
         }
         try {
-          store.receive(
-              store.applied().index() + 1,
-              (directory, minIndex) -> {
-                LogPosition position =
-                    copies.shard(store.shardId(), peer, minIndex, directory, true);
-                copies.verify(store, peer, directory);
-                return position;
-              });
+          store
+              .checkpoints()
+              .receive(
+                  store.applied().index() + 1,
+                  (directory, minIndex) -> {
+                    LogPosition position =
+                        copies.shard(store.shardId(), peer, minIndex, directory, true);
+                    copies.verify(store, peer, directory);
+                    return position;
+                  });
           fruitlessAttempts = 0;
           break;
         } catch (IOException | RuntimeException e) {

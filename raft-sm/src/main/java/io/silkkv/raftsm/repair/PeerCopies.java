@@ -40,7 +40,7 @@ public interface PeerCopies {
   /** Verifies a fetched checkpoint. Its source learns of damage, so that it is repaired too. */
   default void verify(ReplicaStore store, String peerId, Path received) throws IOException {
     try {
-      store.verify(received);
+      store.checkpoints().verify(received);
     } catch (CorruptionException e) {
       suspect(store.shardId(), peerId, String.valueOf(Path.of(e.file()).getFileName()));
       throw e;

@@ -148,11 +148,11 @@ final class ShardRebuild {
 
   private StoreRebuild begin() throws IOException, InterruptedException {
     // A swap deletes what was set aside, so the log must have brought all of it back.
-    if (store.hasSetAside() && !state.serves(store.shardId())) {
+    if (store.rebuilds().hasSetAside() && !state.serves(store.shardId())) {
       advice = RECOVER_ADVICE;
       throw new IOException("its files cannot be opened");
     }
-    return store.beginRebuild(mappedKeys().map(KeyRange::start).orElse(Slice.EMPTY));
+    return store.rebuilds().begin(mappedKeys().map(KeyRange::start).orElse(Slice.EMPTY));
   }
 
   /** Empty while the map does not list the shard. No advice may name a key outside this range. */
@@ -169,7 +169,7 @@ final class ShardRebuild {
   private void advanceTo(long index) throws IOException, InterruptedException {
     store.pauseAt(index);
     if (store.isHalted() && store.flushed().index() < index && index <= store.applied().index()) {
-      store.reopen(this::isReplayable);
+      store.rebuilds().reopen(this::isReplayable);
       long unused = state.catchUp(store.shardId(), state.snapshots().durable());
     }
     store.awaitPause(LAG);

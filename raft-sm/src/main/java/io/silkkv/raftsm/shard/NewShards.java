@@ -45,7 +45,7 @@ public final class NewShards {
   /** Opens an early child from what its parent has flushed. The parent goes on meanwhile. */
   public void prepareSplit(ReplicaStore parent, Slice at, ReplicaStore child) throws IOException {
     CheckpointSwap directories = child.directories();
-    synchronized (child.copying) {
+    synchronized (child.earlyChild().copying) {
       Path made = directories.scratch(MADE);
       try {
         CorruptionException repaired = parent.repaired();
@@ -53,7 +53,7 @@ public final class NewShards {
         // Asked afterwards: a checkpoint from behind the split lacks the child's keys.
         if (parent.holds(at)) {
           new EarlyMark(setup.files(), made).create();
-          child.openEarly(made, position.index(), repaired);
+          child.earlyChild().open(made, position.index(), repaired);
         }
       } finally {
         directories.deleteDirectory(made);
@@ -77,11 +77,11 @@ public final class NewShards {
       return false;
     }
     if (child.applied().index() == before) {
-      child.inheritDamage(parent);
+      child.earlyChild().inheritDamage(parent);
       ShardClock logged = child.clock().logged();
       child.clock().inherit(logged.stamps(), parent.clock().millisSince(logged));
     }
-    return parent.giveAway(entry, step, child.takeOver(before));
+    return parent.giveAway(entry, step, child.earlyChild().takeOver(before));
   }
 
   /** Makes a store equal to its parent; does nothing unless that is just at the index. */
@@ -90,10 +90,10 @@ public final class NewShards {
         "shard {} was not prepared here, so it is copied from shard {} now",
         child.shardId(),
         parent.shardId());
-    synchronized (child.copying) {
+    synchronized (child.earlyChild().copying) {
       Path made = child.directories().scratch(MADE);
-      if (parent.copyAt(index, engine -> engine.checkpoint(made)) != null) {
-        child.replace(made, index, false);
+      if (parent.checkpoints().copyAt(index, engine -> engine.checkpoint(made)) != null) {
+        child.checkpoints().replace(made, index, false);
         // Both have the same files. The parent must keep its keys until the child can open them.
         if (!child.reaches(index)) {
           child.corruption().ifPresent(parent::halt);
@@ -111,7 +111,7 @@ public final class NewShards {
     CheckpointSwap child = setup.directories(shardId);
     if (!child.exists()) {
       Path made = child.scratch(MADE);
-      if (parent.copyAt(index, engine -> engine.checkpoint(made)) != null) {
+      if (parent.checkpoints().copyAt(index, engine -> engine.checkpoint(made)) != null) {
         child.commit(made);
       }
     }
@@ -166,7 +166,7 @@ public final class NewShards {
             made,
             new LogPosition(term, index, sequence),
             state.encode());
-    child.replace(made, index, false);
+    child.checkpoints().replace(made, index, false);
     if (child.reaches(index)) {
       left.store().corruption().or(right.store()::corruption).ifPresent(child::damaged);
     }
@@ -175,11 +175,11 @@ public final class NewShards {
   }
 
   /** A parent of a merge, flushed and with its files pinned. */
-  private record Source(Parent parent, ReplicaStore.Copy<PinnedTables> copy)
+  private record Source(Parent parent, StoreCheckpoints.Copy<PinnedTables> copy)
       implements AutoCloseable {
     static @Nullable Source pin(Parent parent) {
-      ReplicaStore.Copy<PinnedTables> copy =
-          parent.store().copyAt(parent.index(), StorageEngine::pinTables);
+      StoreCheckpoints.Copy<PinnedTables> copy =
+          parent.store().checkpoints().copyAt(parent.index(), StorageEngine::pinTables);
       return copy == null ? null : new Source(parent, copy);
     }
 

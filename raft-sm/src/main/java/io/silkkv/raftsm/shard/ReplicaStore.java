@@ -30,7 +30,6 @@ import io.silkkv.raftsm.transaction.IntentMemory;
 import io.silkkv.raftsm.transaction.Intents;
 import io.silkkv.raftsm.transaction.Locks;
 import io.silkkv.raftsm.transaction.PinnedShard;
-import io.silkkv.raftsm.transfer.SpareTables;
 import io.silkkv.v1.HistoryRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +37,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.SplittableRandom;
@@ -53,7 +53,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
-import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It takes a {@link Step} only if it has taken the one before and not this one. So any thread
  * may offer it any step, again or too early, and a copy that is ahead may take its place at any
- * time.
+ * time. {@link StoreCheckpoints}, {@link StoreRebuilds} and {@link EarlyChild} bring such copies.
  *
  * <p>Locks: one mutex covers applying and rotating, so that the table stored with a flush describes
  * exactly the flushed position. Engine locks are taken inside it. Engine callbacks never wait for
@@ -80,11 +79,9 @@ public final class ReplicaStore implements AutoCloseable {
   private final IntentMemory intentMemory;
   private final ReentrantLock mutex = new ReentrantLock();
 
-  /** Held, outside of the mutex, by whoever receives or rebuilds a checkpoint. */
-  private final ReentrantLock receiving = new ReentrantLock();
-
-  /** Held, outside of all mutexes, by whoever copies a parent into this store. */
-  final Object copying = new Object();
+  private final StoreCheckpoints checkpoints;
+  private final StoreRebuilds rebuilds;
+  private final EarlyChild early;
 
   /** What cannot be read; null when nothing is known. */
   private final AtomicReference<@Nullable CorruptionException> damage = new AtomicReference<>();
@@ -112,7 +109,6 @@ public final class ReplicaStore implements AutoCloseable {
 
   // Written by any thread.
   private volatile boolean rotationWanted;
-  private volatile boolean early;
   private volatile long pauseIndex = Long.MAX_VALUE;
   private volatile @Nullable Sweep sweep;
   private volatile LongConsumer appliedUpTo = index -> {};
@@ -130,9 +126,6 @@ public final class ReplicaStore implements AutoCloseable {
   /** The damage that the last repair removed. */
   private volatile @Nullable CorruptionException repaired;
 
-  /** In an early child: the parent's {@link #repaired} before its files were linked. */
-  private volatile @Nullable CorruptionException repairedBeforeCopy;
-
   /** Incomplete from the close of an engine until the attempt to open the next has ended. */
   private volatile CompletableFuture<Void> swapped = CompletableFuture.allOf();
 
@@ -148,13 +141,6 @@ public final class ReplicaStore implements AutoCloseable {
   /** An engine in use. */
   private record Open(StorageEngine engine, ShardState state, CommandApplier applier) {}
 
-  /** Brings a checkpoint from a peer. */
-  @FunctionalInterface
-  public interface Download {
-    /** Leaves complete and durable files that reach an index; returns their position. */
-    LogPosition into(Path directory, long minIndex) throws IOException, InterruptedException;
-  }
-
   public ReplicaStore(long shardId, StoreSetup setup) {
     this.shardId = shardId;
     this.setup = setup;
@@ -165,6 +151,9 @@ public final class ReplicaStore implements AutoCloseable {
         new RunningClock(
             setup.platform().nanoTime(),
             new SplittableRandom(setup.platform().newId().getLeastSignificantBits()));
+    this.checkpoints = new StoreCheckpoints(this, setup, swap);
+    this.rebuilds = new StoreRebuilds(this, setup, swap);
+    this.early = new EarlyChild(this, swap, new EarlyMark(setup.files(), swap.engine()));
     reference.tellDamage(this::damaged);
   }
 
@@ -254,46 +243,23 @@ public final class ReplicaStore implements AutoCloseable {
     return results != null;
   }
 
-  /**
-   * Starts to store what the child of a split has got from its parent, up to an index.
-   *
-   * @return its deleted mark. Fails with a {@link CorruptionException}, so that a parent that waits
-   *     for it is repaired: it goes back to its files, and makes the child again
-   */
-  CompletableFuture<EarlyMark> takeOver(long index) {
+  /** Completes with the flushed position, which is short of the index if the flush has failed. */
+  CompletableFuture<LogPosition> flushUpTo(long index) {
     LogPosition stored = flushed();
     return (stored.index() >= index ? CompletableFuture.completedFuture(stored) : flush())
         // A repair that ended the flush may bring newer files.
-        .exceptionallyCompose(failure -> swapped.thenApply(done -> flushed()))
-        .thenApply(
-            position -> {
-              if (position.index() < index) {
-                throw new CorruptionException(
-                    swap.engine().toString(), -1, "the new shard of a split was not flushed");
-              }
-              deleteEarlyMark();
-              return earlyMark();
-            });
+        .exceptionallyCompose(failure -> swapped.thenApply(done -> flushed()));
   }
 
-  private EarlyMark earlyMark() {
-    return new EarlyMark(setup.files(), swap.engine());
+  public StoreCheckpoints checkpoints() {
+    return checkpoints;
   }
 
-  /** For the child of a split that has flushed all of its parent's steps. */
-  public void deleteEarlyMark() {
-    try {
-      if (early) {
-        earlyMark().delete();
-        early = false;
-      }
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  public StoreRebuilds rebuilds() {
+    return rebuilds;
   }
 
-  /** Whether its engine has the {@link EarlyMark}. */
-  public boolean isEarly() {
+  public EarlyChild earlyChild() {
     return early;
   }
 
@@ -353,7 +319,7 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   /** Ends the history of a shard that is merged, durably: no replay repeats a finished merge. */
-  void retire(Copy<?> last, LongFunction<HistoryRecord> end) {
+  void retire(StoreCheckpoints.Copy<?> last, LongFunction<HistoryRecord> end) {
     if (last.state().watched()) {
       history.record(end.apply(last.position().sequence()));
       history.sync(last.position().sequence());
@@ -446,7 +412,7 @@ public final class ReplicaStore implements AutoCloseable {
   }
 
   private boolean isNext(Step step) {
-    return reaches(step.after()) && !reaches(step.index()) && (!step.mirrored() || early);
+    return reaches(step.after()) && !reaches(step.index()) && (!step.mirrored() || early.isEarly());
   }
 
   /** Makes everything that is applied now durable. The future completes with its position. */
@@ -471,136 +437,6 @@ public final class ReplicaStore implements AutoCloseable {
   public void flushSoon() {
     rotationWanted = true;
     rotateIfWanted();
-  }
-
-  /** Files of the shard, and what it knew at their position. */
-  record Copy<T>(LogPosition position, ShardState state, T files) {}
-
-  /**
-   * Flushes, and then links or pins the files; null unless the store is just at an index and has
-   * all its files.
-   */
-  <T> @Nullable Copy<T> copyAt(long index, Function<StorageEngine, T> keepFiles) {
-    mutex.lock();
-    try {
-      Open now = open;
-      if (now == null || broken || applied.index() != index) {
-        return null;
-      }
-      awaitFlush(now);
-      return new Copy<>(
-          now.engine().flushed(),
-          ShardState.decode(now.engine().attachment(), setup.sessions()),
-          keepFiles.apply(now.engine()));
-    } catch (CorruptionException cause) {
-      halt(cause);
-      return null;
-    } finally {
-      mutex.unlock();
-      rotateIfWanted();
-    }
-  }
-
-  @GuardedBy("mutex")
-  private void awaitFlush(Open now) {
-    try {
-      LogPosition unused = rotate(now).join();
-    } catch (CompletionException failure) {
-      throw failure.getCause() instanceof EngineException cause ? cause : failure;
-    }
-  }
-
-  /**
-   * Takes a checkpoint of all applied steps, or of the flushed ones if the store is halted.
-   *
-   * @param start no key of the shard is smaller
-   */
-  public StoreRebuild beginRebuild(Slice start) throws IOException, InterruptedException {
-    receiving.lockInterruptibly();
-    mutex.lock();
-    try {
-      Open now = open;
-      if (now == null) {
-        throw new EngineClosedException(swap.engine().toString());
-      }
-      if (!broken) {
-        awaitFlush(now);
-      }
-      return new StoreRebuild(this, setup, now.engine(), start);
-    } catch (IOException | RuntimeException | Error failure) {
-      endRebuild();
-      throw failure;
-    } finally {
-      mutex.unlock();
-      rotateIfWanted();
-    }
-  }
-
-  void endRebuild() throws IOException {
-    try {
-      swap.deleteRebuildFiles();
-    } finally {
-      receiving.unlock();
-    }
-  }
-
-  /** Swaps in a checkpoint of its own past. No other replica may have the steps since. */
-  void goBackTo(Path checkpoint, long index, LongPredicate replayable) throws IOException {
-    mutex.lock();
-    try {
-      checkReplayable(index, replayable);
-      swapIn(checkpoint);
-    } finally {
-      mutex.unlock();
-      rotateIfWanted();
-    }
-  }
-
-  /**
-   * Ends a halt by going back to the flushed steps, as a restart does. Does nothing if the files
-   * would not open: the running engine may have the only sound copy of a footer.
-   *
-   * @param replayable whether the log holds all steps after an index; must not wait
-   */
-  public void reopen(LongPredicate replayable) throws IOException, InterruptedException {
-    receiving.lockInterruptibly();
-    mutex.lock();
-    try {
-      checkReplayable(flushed().index(), replayable);
-      Open now = open;
-      if (now != null && wouldOpen(now.engine())) {
-        closeEngine();
-        openOrStartEmpty();
-      }
-    } finally {
-      swapped.complete(null);
-      mutex.unlock();
-      endRebuild();
-      rotateIfWanted();
-    }
-  }
-
-  private boolean wouldOpen(StorageEngine engine) throws IOException {
-    Path trial = swap.scratch(CheckpointSwap.FLAWED);
-    try {
-      LogPosition unused = engine.checkpoint(trial);
-      setup.opener().open(trial, new Callbacks()).close();
-      return true;
-    } catch (CorruptionException e) {
-      return false;
-    }
-  }
-
-  /** Whether its engine began empty, in the place of one that could not be opened. */
-  public boolean hasSetAside() throws IOException {
-    return swap.hasSetAside();
-  }
-
-  @GuardedBy("mutex")
-  private void checkReplayable(long index, LongPredicate replayable) throws IOException {
-    if (closed || (index < applied.index() && !replayable.test(index))) {
-      throw new IOException("the log of shard " + shardId + " does not go on from index " + index);
-    }
   }
 
   /**
@@ -632,82 +468,12 @@ public final class ReplicaStore implements AutoCloseable {
     }
   }
 
-  /**
-   * Replaces the engine by a peer's, unless it is sound and reaches an index. Steps that are taken
-   * meanwhile may have to be offered again.
-   *
-   * @throws IOException when no sound copy came; nothing has changed
-   */
-  public void receive(long index, Download download) throws IOException, InterruptedException {
-    receive(index, download, false);
-  }
-
-  /**
-   * As {@link #receive}, but the engine is deleted first, except for the tables that the peer has
-   * too. After a failure the store is empty.
-   */
-  public void receiveInPlace(long index, Download download)
-      throws IOException, InterruptedException {
-    receive(index, download, true);
-  }
-
-  private void receive(long index, Download download, boolean inPlace)
-      throws IOException, InterruptedException {
-    receiving.lockInterruptibly();
-    try {
-      if (damage() != null || !reaches(index)) {
-        long least = Math.max(index, applied.index());
-        LogPosition position;
-        try {
-          SpareTables.offer(setup.files(), swap.engine(), swap.incoming());
-          if (inPlace) {
-            empty();
-          }
-          position = download.into(swap.incoming(), least);
-        } finally {
-          SpareTables.withdraw(setup.files(), swap.incoming());
-        }
-        replace(swap.incoming(), position.index(), damage() != null);
-      }
-    } finally {
-      receiving.unlock();
-    }
-  }
-
-  private void empty() throws IOException {
-    mutex.lock();
-    try {
-      if (!closed) {
-        closeEngine();
-        applied = LogPosition.NONE;
-        swap.discard();
-        openEngine();
-      }
-    } finally {
-      swapped.complete(null);
-      mutex.unlock();
-    }
-  }
-
   /** Size of its tables. */
   public long fileBytes() {
     Open now = open;
     return now == null
         ? 0
         : now.engine().stats().levels().stream().mapToLong(EngineStats.Level::bytes).sum();
-  }
-
-  /**
-   * Checks every byte of received files: they may hold damage that their source did not know.
-   * Deletes them if so.
-   */
-  public void verify(Path received) throws IOException {
-    try {
-      setup.opener().verify(received);
-    } catch (CorruptionException e) {
-      swap.deleteDirectory(received);
-      throw e;
-    }
   }
 
   /** Reads one of its SST or blob files, if it still has it, and takes note of damage. */
@@ -720,84 +486,6 @@ public final class ReplicaStore implements AutoCloseable {
         damaged(cause);
       }
     }
-  }
-
-  /** Frees the space of a checkpoint that nobody receives. */
-  public void dropIncoming() throws IOException {
-    if (receiving.tryLock()) {
-      try {
-        swap.deleteDirectory(swap.incoming());
-      } finally {
-        receiving.unlock();
-      }
-    }
-  }
-
-  /** Swaps in a complete and durable checkpoint if it is ahead, or in any case. */
-  void replace(Path checkpoint, long index, boolean always) throws IOException {
-    mutex.lock();
-    try {
-      if (closed || (!always && open != null && canStore(index))) {
-        swap.deleteDirectory(checkpoint);
-      } else {
-        swapIn(checkpoint);
-      }
-    } finally {
-      mutex.unlock();
-      rotateIfWanted();
-    }
-    appliedUpTo.accept(applied.index());
-  }
-
-  /**
-   * As {@link #replace}, for an early child. Its parent has all its data, so a failure leaves it
-   * empty, and does not end the node.
-   *
-   * @param parentRepaired the parent's {@link #repaired()} before the checkpoint was taken
-   */
-  void openEarly(Path checkpoint, long index, @Nullable CorruptionException parentRepaired)
-      throws IOException {
-    mutex.lock();
-    try {
-      if (!closed && (open == null || !canStore(index))) {
-        repairedBeforeCopy = parentRepaired;
-        swapEngine(checkpoint);
-      }
-    } catch (IOException | RuntimeException failure) {
-      closeEngine();
-      applied = LogPosition.NONE;
-      var unused = swap.delete();
-      throw failure;
-    } finally {
-      swapped.complete(null);
-      mutex.unlock();
-      rotateIfWanted();
-    }
-  }
-
-  @GuardedBy("mutex")
-  private void swapIn(Path checkpoint) throws IOException {
-    try {
-      swapEngine(checkpoint);
-    } catch (IOException | RuntimeException | Error failure) {
-      broken = true;
-      setup.fatal().accept("shard " + shardId + " cannot use a checkpoint", failure);
-      throw failure;
-    } finally {
-      swapped.complete(null);
-    }
-  }
-
-  @GuardedBy("mutex")
-  private void swapEngine(Path checkpoint) throws IOException {
-    if (open != null || !swap.placeFirst(checkpoint)) {
-      swap.commit(checkpoint);
-      closeEngine();
-      swap.finish();
-    }
-    corruption().ifPresent(cause -> repaired = cause);
-    damage.set(null);
-    openOrStartEmpty();
   }
 
   public long shardId() {
@@ -901,7 +589,7 @@ public final class ReplicaStore implements AutoCloseable {
 
   /** Whether the log up to an index is not needed: a copy that is on its way may be older. */
   public boolean hasFlushed(long index) {
-    return flushed().index() >= index && !receiving.isLocked();
+    return flushed().index() >= index && !checkpoints.isReceiving();
   }
 
   boolean isRead() {
@@ -971,15 +659,6 @@ public final class ReplicaStore implements AutoCloseable {
     return repaired;
   }
 
-  /** A split's child links its parent's files, also those that the parent has replaced since. */
-  void inheritDamage(ReplicaStore parent) {
-    parent.corruption().ifPresent(this::damaged);
-    CorruptionException replaced = parent.repaired;
-    if (early && replaced != null && !replaced.equals(repairedBeforeCopy)) {
-      damaged(replaced);
-    }
-  }
-
   /** Counts the shard's part of what is written to logs. */
   public AtomicLong loggedBytes() {
     return loggedBytes;
@@ -988,6 +667,11 @@ public final class ReplicaStore implements AutoCloseable {
   /** Whom to tell the index of each step; must be quick. */
   public void tellApplied(LongConsumer listener) {
     appliedUpTo = listener;
+  }
+
+  /** The engine has been replaced by one that may be ahead. */
+  void announceApplied() {
+    appliedUpTo.accept(applied.index());
   }
 
   /** Closes the engine for good, without flushing: the log holds what is missing. Idempotent. */
@@ -1023,7 +707,7 @@ public final class ReplicaStore implements AutoCloseable {
     StorageEngine engine = setup.opener().open(swap.engine(), new Callbacks());
     ShardState state;
     try {
-      early = earlyMark().exists();
+      early.readMark();
       state = ShardState.decode(engine.attachment(), setup.sessions());
     } catch (IOException | RuntimeException | Error failure) {
       engine.close();
@@ -1102,6 +786,91 @@ public final class ReplicaStore implements AutoCloseable {
       } finally {
         mutex.unlock();
       }
+    }
+  }
+
+  /** Waits for the step that is being applied. No other is taken until the result is closed. */
+  Held hold() {
+    mutex.lock();
+    return new Held();
+  }
+
+  /** What only the holder of the mutex may do. Confined to its thread. */
+  // The mutex is held from its creation to its close, which the check cannot see.
+  @SuppressWarnings("GuardedBy")
+  final class Held implements AutoCloseable {
+    private Held() {}
+
+    /** Whether the store is closed for good. */
+    boolean isClosed() {
+      return closed;
+    }
+
+    @Nullable StorageEngine engine() {
+      Open now = open;
+      return now == null ? null : now.engine();
+    }
+
+    void awaitFlush() {
+      try {
+        LogPosition unused = rotate(Objects.requireNonNull(open)).join();
+      } catch (CompletionException failure) {
+        throw failure.getCause() instanceof EngineException cause ? cause : failure;
+      }
+    }
+
+    /** Opens and closes another engine, which reports damage to this store. */
+    void tryOpening(Path directory) {
+      setup.opener().open(directory, new Callbacks()).close();
+    }
+
+    /** Goes back to the flushed steps. */
+    void reopen() throws IOException {
+      closeEngine();
+      openOrStartEmpty();
+    }
+
+    /** Closes the engine, whose files the caller deletes. */
+    void forget() {
+      closeEngine();
+      applied = LogPosition.NONE;
+    }
+
+    /** Deletes all data, and opens an empty engine. */
+    void empty() throws IOException {
+      forget();
+      swap.discard();
+      openEngine();
+    }
+
+    /** Puts a complete and durable checkpoint in the engine's place. */
+    void swapIn(Path checkpoint) throws IOException {
+      if (open != null || !swap.placeFirst(checkpoint)) {
+        swap.commit(checkpoint);
+        closeEngine();
+        swap.finish();
+      }
+      corruption().ifPresent(cause -> repaired = cause);
+      damage.set(null);
+      openOrStartEmpty();
+    }
+
+    /** As {@link #swapIn}, but a failure ends the node: the store may have lost its only files. */
+    void swapInOrEnd(Path checkpoint) throws IOException {
+      try {
+        swapIn(checkpoint);
+      } catch (IOException | RuntimeException | Error failure) {
+        broken = true;
+        setup.fatal().accept("shard " + shardId + " cannot use a checkpoint", failure);
+        throw failure;
+      }
+    }
+
+    @Override
+    public void close() {
+      swapped.complete(null);
+      mutex.unlock();
+      rotateIfWanted();
     }
   }
 

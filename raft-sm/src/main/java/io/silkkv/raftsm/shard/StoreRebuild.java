@@ -99,7 +99,7 @@ public final class StoreRebuild implements AutoCloseable {
       setup.opener().rebuilder().write(own, patched, keys, store.fileBytes(), sound);
       setup.opener().verify(sound);
     }
-    store.goBackTo(sound, position.index(), replayable);
+    store.rebuilds().goBackTo(sound, position.index(), replayable);
   }
 
   @Override
@@ -111,7 +111,7 @@ public final class StoreRebuild implements AutoCloseable {
         borrowed.close();
       }
     } finally {
-      store.endRebuild();
+      store.rebuilds().end();
     }
   }
 }

@@ -185,7 +185,7 @@ class ReplicaSimulationTest {
     /** What Raft does with a replica that is too far behind. */
     void install(Replica from) throws Exception {
       if (from.index() > index()) {
-        store.receive(from.index(), (into, minIndex) -> receive(from, into));
+        store.checkpoints().receive(from.index(), (into, minIndex) -> receive(from, into));
         assertThat(store.flushed()).isEqualTo(from.store.applied());
       }
     }
@@ -194,7 +194,7 @@ class ReplicaSimulationTest {
     void replace(Replica from) throws Exception {
       int before = index();
       store.damaged(new CorruptionException("000001.sst", 0, "played"));
-      store.receive(before, (into, minIndex) -> receive(from, into));
+      store.checkpoints().receive(before, (into, minIndex) -> receive(from, into));
       assertThat(store.damage()).isNull();
       assertThat(index()).isEqualTo(from.index());
       while (index() < before) {

@@ -160,7 +160,7 @@ class PreparedChangesTest {
     left.create(MARK, IoClass.METADATA).close();
 
     try (SimulatedNode node = new SimulatedNode(left, history.logs)) {
-      assertThat(node.stores.find(5).isEarly()).isFalse();
+      assertThat(node.stores.find(5).earlyChild().isEarly()).isFalse();
       assertThat(left.exists(MARK)).isFalse();
     }
   }
@@ -267,6 +267,7 @@ class PreparedChangesTest {
       history.leader.peer = peer;
       store(shardId).damaged(new CorruptionException("1.sst", 0, "a flipped bit"));
       store(shardId)
+          .checkpoints()
           .receive(0, (into, least) -> history.leader.shard(shardId, "peer", least, into, true));
     }
   }
@@ -382,6 +383,10 @@ class PreparedChangesTest {
             leader.tick();
           }
         }
+      }
+      if (!what.equals("late")) {
+        assertThat(preparations.prepare(divide, () -> {})).as("one poll per tick").isFalse();
+        preparations.tick();
       }
       assertThat(preparations.prepare(divide, () -> {})).isTrue();
     }

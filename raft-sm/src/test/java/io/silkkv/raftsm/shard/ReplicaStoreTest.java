@@ -110,7 +110,7 @@ class ReplicaStoreTest {
     apply(0, 1);
     apply(1, 2);
 
-    assertThatThrownBy(() -> store.goBackTo(Path.of("/rebuilt"), 0, index -> false))
+    assertThatThrownBy(() -> store.rebuilds().goBackTo(Path.of("/rebuilt"), 0, index -> false))
         .hasMessageContaining("does not go on from index 0");
 
     assertThat(store.reaches(1)).isTrue();
@@ -132,9 +132,9 @@ class ReplicaStoreTest {
               .orElseThrow();
       real.corrupt(table, real.size(table) - 30, 1);
 
-      damaged.reopen(index -> true);
+      damaged.rebuilds().reopen(index -> true);
 
-      assertThat(damaged.hasSetAside()).isFalse();
+      assertThat(damaged.rebuilds().hasSetAside()).isFalse();
       assertThat(damaged.applied()).isEqualTo(flushed);
     }
   }
@@ -356,12 +356,14 @@ class ReplicaStoreTest {
 
   /** The engine that is opened next has what is on {@link #disk}. */
   private LogPosition receive() throws Exception {
-    store.receive(
-        50,
-        (directory, minIndex) -> {
-          files.createDirectories(directory);
-          return disk.flushed();
-        });
+    store
+        .checkpoints()
+        .receive(
+            50,
+            (directory, minIndex) -> {
+              files.createDirectories(directory);
+              return disk.flushed();
+            });
     return store.flushed();
   }
 }

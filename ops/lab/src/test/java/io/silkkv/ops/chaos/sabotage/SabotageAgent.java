@@ -76,7 +76,7 @@ public final class SabotageAgent {
       }
       case SESSIONS_LOST_IN_A_SPLIT ->
           change(
-              instrumentation, STORE, named("giveAway").or(named("takeOver")), NotHandedOn.class);
+              instrumentation, STORE, named("giveAway").or(named("flushUpTo")), NotHandedOn.class);
       case NEEDED_LOG_PURGED -> {
         change(instrumentation, STORE, named("hasFlushed"), NeedsNoLog.class);
         change(

@@ -1,0 +1,106 @@
+package io.silkkv.raftsm.shard;
+
+import io.silkkv.engine.api.CorruptionException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store as the child of a split, from the copy of its parent until it has flushed all of the
+ * parent's steps. {@link NewShards} has the order of these. Thread-safe.
+ */
+public final class EarlyChild {
+  /** Held, outside of all mutexes, by whoever copies a parent into the store. */
+  final Object copying = new Object();
+
+  private final ReplicaStore store;
+  private final CheckpointSwap swap;
+  private final EarlyMark mark;
+
+  /** Whether the engine has the mark. Written by any thread. */
+  private volatile boolean early;
+
+  /** The parent's last repaired damage before its files were linked. Written under the mutex. */
+  private volatile @Nullable CorruptionException repairedBeforeCopy;
+
+  EarlyChild(ReplicaStore store, CheckpointSwap swap, EarlyMark mark) {
+    this.store = store;
+    this.swap = swap;
+    this.mark = mark;
+  }
+
+  /** Whether the engine has the {@link EarlyMark}. */
+  public boolean isEarly() {
+    return early;
+  }
+
+  /** For each engine that the store opens. */
+  void readMark() throws IOException {
+    early = mark.exists();
+  }
+
+  /** For a child that has flushed all of its parent's steps. */
+  public void deleteMark() {
+    try {
+      if (early) {
+        mark.delete();
+        early = false;
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Swaps in a checkpoint of the parent if it is ahead. The parent has all the data, so a failure
+   * leaves the store empty, and does not end the node.
+   *
+   * @param parentRepaired the parent's {@link ReplicaStore#repaired} before the checkpoint
+   */
+  void open(Path checkpoint, long index, @Nullable CorruptionException parentRepaired)
+      throws IOException {
+    try (ReplicaStore.Held held = store.hold()) {
+      try {
+        if (!held.isClosed() && (held.engine() == null || !store.canStore(index))) {
+          repairedBeforeCopy = parentRepaired;
+          held.swapIn(checkpoint);
+        }
+      } catch (IOException | RuntimeException failure) {
+        held.forget();
+        var unused = swap.delete();
+        throw failure;
+      }
+    }
+  }
+
+  /** The child links its parent's files, also those that the parent has replaced since. */
+  void inheritDamage(ReplicaStore parent) {
+    parent.corruption().ifPresent(store::damaged);
+    CorruptionException replaced = parent.repaired();
+    if (early && replaced != null && !replaced.equals(repairedBeforeCopy)) {
+      store.damaged(replaced);
+    }
+  }
+
+  /**
+   * Starts to store what the child has got from its parent, up to an index.
+   *
+   * @return its deleted mark. Fails with a {@link CorruptionException}, so that a parent that waits
+   *     for it is repaired: it goes back to its files, and makes the child again
+   */
+  CompletableFuture<EarlyMark> takeOver(long index) {
+    return store
+        .flushUpTo(index)
+        .thenApply(
+            position -> {
+              if (position.index() < index) {
+                throw new CorruptionException(
+                    swap.engine().toString(), -1, "the new shard of a split was not flushed");
+              }
+              deleteMark();
+              return mark;
+            });
+  }
+}

@@ -45,8 +45,7 @@ record GroupRefusals(
     try {
       return admits.test(store.engine())
           ? null
-          : ProposalException.retryAfter(
-              Reason.OVERLOADED,
+          : ProposalException.stalled(
               options.retryMillis(),
               "shard " + shardId + ": flushes or compactions are behind; retry later");
     } catch (EngineClosedException replaced) {

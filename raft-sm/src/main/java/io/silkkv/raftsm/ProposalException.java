@@ -26,10 +26,17 @@ public final class ProposalException extends RuntimeException {
     UNKNOWN_OUTCOME
   }
 
+  /** What lies behind {@link Reason#OVERLOADED}, where a node counts that apart. */
+  private enum Strain {
+    OTHER,
+    SHED,
+    STALL
+  }
+
   private final Reason reason;
   private final boolean maybeApplied;
   private final long retryAfterMillis;
-  private final boolean shed;
+  private final Strain strain;
   private final @Nullable String leaderPeerId;
 
   private ProposalException(
@@ -38,7 +45,7 @@ public final class ProposalException extends RuntimeException {
       long retryAfterMillis,
       @Nullable String leaderPeerId,
       @Nullable Throwable cause) {
-    this(reason, message, retryAfterMillis, leaderPeerId, cause, false);
+    this(reason, message, retryAfterMillis, leaderPeerId, cause, Strain.OTHER);
   }
 
   private ProposalException(
@@ -47,14 +54,14 @@ public final class ProposalException extends RuntimeException {
       long retryAfterMillis,
       @Nullable String leaderPeerId,
       @Nullable Throwable cause,
-      boolean shed) {
+      Strain strain) {
     // Often thrown and never a bug of the thrower: a stack trace would only cost time.
     super(message, cause, true, false);
     this.reason = reason;
     this.maybeApplied = reason == Reason.UNKNOWN_OUTCOME;
     this.retryAfterMillis = retryAfterMillis;
     this.leaderPeerId = leaderPeerId;
-    this.shed = shed;
+    this.strain = strain;
   }
 
   public static ProposalException of(Reason reason, String message) {
@@ -71,7 +78,12 @@ public final class ProposalException extends RuntimeException {
 
   /** The command would wait, or has waited, too long for its caller. */
   public static ProposalException shed(long retryMillis, String message) {
-    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, true);
+    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Strain.SHED);
+  }
+
+  /** The engine is in or near a write stall. */
+  public static ProposalException stalled(long retryMillis, String message) {
+    return new ProposalException(Reason.OVERLOADED, message, retryMillis, null, null, Strain.STALL);
   }
 
   /** Another replica leads, or none is known to. */
@@ -98,7 +110,12 @@ public final class ProposalException extends RuntimeException {
 
   /** Whether it is {@code OVERLOADED} because of the time that commands wait for the log. */
   public boolean isShed() {
-    return shed;
+    return strain == Strain.SHED;
+  }
+
+  /** Whether it is {@code OVERLOADED} because flushes or compactions are behind. */
+  public boolean isStall() {
+    return strain == Strain.STALL;
   }
 
   /** How long to wait before the next attempt; 0 means no advice. */

@@ -31,6 +31,12 @@ public interface ReplicaListener {
   default void serves() {}
 
   /**
+   * A peer, which has served so many calls, asks for the lead of a group. Called from any thread;
+   * must return fast.
+   */
+  default void leadClaimed(long group, String peerId, long calls) {}
+
+  /**
    * A Raft log, a leader's or a follower's, has written and synced entries. Called on that log's
    * thread before they are acknowledged; must not block.
    *

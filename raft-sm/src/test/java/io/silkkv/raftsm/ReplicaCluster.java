@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,6 +75,8 @@ final class ReplicaCluster implements AutoCloseable {
   /** Log syncs that each node has reported. */
   final Map<String, Long> logSyncs = new ConcurrentHashMap<>();
 
+  final Set<String> claims = ConcurrentHashMap.newKeySet();
+
   private final class Listener implements ReplicaListener {
     private final String name;
 
@@ -85,6 +88,11 @@ final class ReplicaCluster implements AutoCloseable {
     public void logSynced(long nanos) {
       logSyncs.merge(name, 1L, Long::sum);
       afterLogSync.accept(name);
+    }
+
+    @Override
+    public void leadClaimed(long group, String peerId, long calls) {
+      claims.add(peerId + " asks " + name + " for " + group + " after " + calls);
     }
 
     @Override

@@ -371,6 +371,16 @@ public final class FakeShard {
     }
 
     @Override
+    public void claimLead(long calls) {
+      // A claim may get lost.
+    }
+
+    @Override
+    public CompletableFuture<Void> grantClaim(String peerId) {
+      return transferLeadership(peerId);
+    }
+
+    @Override
     public List<String> successors() {
       return successors;
     }

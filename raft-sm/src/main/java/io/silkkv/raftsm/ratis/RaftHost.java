@@ -127,7 +127,7 @@ public final class RaftHost implements AutoCloseable {
         new Votes(files, options.raftDirectory(), options::shardDirectory, listener::fatal),
         options.tls(),
         meter,
-        listener::event,
+        listener,
         nanoTime);
   }
 

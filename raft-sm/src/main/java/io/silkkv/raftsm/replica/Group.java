@@ -56,6 +56,20 @@ public interface Group {
 
   CompletableFuture<Void> transferLeadership(String peerId);
 
+  /**
+   * Asks the leader for the lead, which hears of it by {@link
+   * io.silkkv.raftsm.ReplicaListener#leadClaimed}. Returns at once, and the claim may get lost.
+   *
+   * @param calls how many this node has served
+   */
+  void claimLead(long calls);
+
+  /**
+   * As {@link #transferLeadership}, to a peer that has just claimed the lead. Only a whole replica
+   * does that, which saves a question on the client port.
+   */
+  CompletableFuture<Void> grantClaim(String peerId);
+
   /** Peers that can take over the lead now, the best first; empty at a follower. */
   List<String> successors();
 

@@ -2,6 +2,7 @@ package io.silkkv.raftsm.ratis.transport;
 
 import io.silkkv.raftsm.RaftSettings;
 import io.silkkv.raftsm.ReplicaEvent;
+import io.silkkv.raftsm.ReplicaListener;
 import io.silkkv.raftsm.consensus.LeaderWatch;
 import io.silkkv.raftsm.consensus.ReadGate;
 import io.silkkv.raftsm.consensus.StallWatch;
@@ -95,20 +96,20 @@ public final class RaftTransport {
       Votes votes,
       NodeTls tls,
       ReplicationMeter meter,
-      Consumer<ReplicaEvent> events,
+      ReplicaListener listener,
       LongSupplier nanoTime) {
     this.peerId = peerId;
     this.settings = settings;
     this.lease = new LeaseLength(settings);
     this.meter = meter;
-    this.events = events;
+    this.events = listener::event;
     this.stallTimer = Threads.timer(peerId + "-stall-watch", 1);
     this.votes = votes;
     this.tls = tls;
     this.nanoTime = nanoTime;
     this.earlyElections = Threads.timer(peerId + "-early-elections", 1);
     this.streams = Threads.onDemand(Threads.named(peerId + "-raft-stream"));
-    this.trials = new Trials(peerId, this);
+    this.trials = new Trials(peerId, this, listener);
     this.entryStreams = new EntryStreams(this, new QuickReplies(this::readsWait, lease, streams));
   }
 
@@ -307,6 +308,15 @@ public final class RaftTransport {
   public CompletableFuture<Boolean> catchesUp(RaftGroupId group, RaftPeerId follower) {
     LeaderTransfer transfer = transfer(group);
     return CompletableFuture.supplyAsync(() -> transfer.awaitCaughtUp(follower), streams);
+  }
+
+  /** Sends a claim to the leader, if one is known. Returns at once. */
+  public void claimLead(RaftGroupId group, long calls) {
+    RaftServer.Division division = division(group);
+    RaftPeerId leader = division == null ? null : division.getInfo().getLeaderId();
+    if (leader != null && !leader.toString().equals(peerId) && !votesForbidden(group)) {
+      streams.execute(() -> trials.claim(group, leader, calls));
+    }
   }
 
   /** Starts each task at once. */

@@ -41,6 +41,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <caffeine.version>3.3.1</caffeine.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <datasketches.version>6.2.0</datasketches.version>
     <error-prone.version>2.42.0</error-prone.version>
     <grpc.version>1.85.1</grpc.version>
     <gson.version>2.14.0</gson.version>
@@ -56,14 +57,16 @@
     <lz4.version>1.14.0</lz4.version>
     <metrics-core.version>4.0.2</metrics-core.version>
     <micrometer.version>1.17.2</micrometer.version>
-    <netty.version>4.2.17.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
     <protobuf.version>4.36.2</protobuf.version>
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>10.10.1.1</rocksdb.version>
+    <shedlock.version>7.10.1</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-integration.version>7.2.0</spring-integration.version>
     <uplot.version>1.6.30</uplot.version>
     <ycsb.version>0.17.0</ycsb.version>
     <zstd.version>1.5.7-28</zstd.version>
@@ -219,7 +222,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Only jetcd brings Netty unshaded; gRPC's and Vert.x's releases differ. -->
+      <!-- The gateway's Netty, and that of jetcd, whose gRPC and Vert.x bring different releases. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -235,6 +238,12 @@
         <scope>import</scope>
       </dependency>
 
+      <!-- Finds hot keys. From version 7 on, each release runs on only some JDKs. -->
+      <dependency>
+        <groupId>org.apache.datasketches</groupId>
+        <artifactId>datasketches-java</artifactId>
+        <version>${datasketches.version}</version>
+      </dependency>
       <!-- In tests: a cache that is known to be good, beside which ours is judged. -->
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>

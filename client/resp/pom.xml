@@ -24,10 +24,15 @@
       <groupId>io.silkkv</groupId>
       <artifactId>silkkv-router</artifactId>
     </dependency>
-    <!-- The Netty that the client brings anyway, with BoringSSL. -->
     <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty-shaded</artifactId>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+    </dependency>
+    <!-- Netty uses it for TLS where it loads, and the JDK's slower code elsewhere. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.micrometer</groupId>

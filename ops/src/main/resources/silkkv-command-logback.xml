@@ -9,8 +9,10 @@
   </appender>
   <!-- Says at WARN that a channel was closed while it was opened. -->
   <logger name="io.grpc.netty.shaded" level="ERROR"/>
+  <logger name="io.netty" level="ERROR"/>
   <!-- Its warning is the only sign that an event loop of the gateway has ended. -->
   <logger name="io.grpc.netty.shaded.io.netty.util.concurrent.SingleThreadEventExecutor" level="WARN"/>
+  <logger name="io.netty.util.concurrent.SingleThreadEventExecutor" level="WARN"/>
   <root level="WARN">
     <appender-ref ref="stderr"/>
   </root>

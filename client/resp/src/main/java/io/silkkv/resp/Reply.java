@@ -1,6 +1,6 @@
 package io.silkkv.resp;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBuf;
 import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

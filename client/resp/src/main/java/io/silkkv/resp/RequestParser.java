@@ -1,6 +1,6 @@
 package io.silkkv.resp;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBuf;
 import io.silkkv.router.Limits;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.silkkv.resp;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import io.silkkv.client.KvClientBuilder;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.router.tls.ServerKey;

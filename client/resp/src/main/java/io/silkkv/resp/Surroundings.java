@@ -1,6 +1,6 @@
 package io.silkkv.resp;
 
-import io.grpc.netty.shaded.io.netty.channel.EventLoop;
+import io.netty.channel.EventLoop;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

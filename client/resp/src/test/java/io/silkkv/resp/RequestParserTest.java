@@ -2,8 +2,8 @@ package io.silkkv.resp;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.silkkv.engine.testkit.Seeded;
 import java.util.ArrayList;
 import java.util.Collections;

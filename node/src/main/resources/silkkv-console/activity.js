@@ -26,7 +26,7 @@ function placementState(report) {
   return chip(tone, text);
 }
 
-function showPlacement({ placement: report, placementProblem }) {
+export function showPlacement({ placement: report, placementProblem }) {
   fill($("placement-state"), [placementState(report), report && el("span.muted", ` planned by ${report.coordinatorNodeId}`)]);
   if (!report) {
     const why = placementProblem ? `The coordinator does not answer: ${placementProblem}` : "Asking the coordinator.";
@@ -44,7 +44,7 @@ function showPlacement({ placement: report, placementProblem }) {
 }
 
 /** A line of the slow log is in logfmt, and its quoted values hold no quote. */
-function slowRow({ nodeId, line }) {
+function slowRow({ nodeId, line, unixMillis }) {
   const fields = new Map([...line.matchAll(/(\w+)=(?:"([^"]*)"|(\S*))/g)].map((m) => [m[1], m[2] ?? m[3]]));
   const stages = [...fields]
     .filter(([name]) => name.endsWith("_ms") && name !== "total_ms")
@@ -52,13 +52,15 @@ function slowRow({ nodeId, line }) {
     .sort((a, b) => b.seconds - a.seconds);
   const total = fields.get("total_ms") / 1000;
   const key = fields.get("key") ?? "";
-  const late = fields.get("outcome") !== "ok";
+  const outcome = fields.get("outcome");
+  const failure = outcome !== "ok" && `${outcome === "deadline_exceeded" ? "timed out" : words(outcome)}, `;
+  const origin = ["shard", "client", "user", "trace"].filter((name) => fields.has(name)).map((name) => `${name} ${fields.get(name)}`);
   return el("tr",
-    el("td.muted", clock(Date.parse(fields.get("time")))),
+    el("td.muted", clock(unixMillis ?? Date.parse(fields.get("time")))),
     el("td", nodeId),
-    el("td", words(fields.get("call")), fields.has("keys") && el("span.muted", ` ×${fields.get("keys")}`)),
+    titled(el("td", words(fields.get("call")), fields.has("keys") && el("span.muted", ` ×${fields.get("keys")}`)), origin.join("\n")),
     titled(el("td.key", el("code", key)), key),
-    el(late ? "td.n.bad" : "td.n", late && "timed out, ", seconds(total)),
+    el(failure ? "td.n.bad" : "td.n", failure, seconds(total)),
     titled(
       el("td", el("div.usage", meter(stages[0].seconds / total, "amber"), stages[0].name)),
       stages.map((stage) => `${stage.name}: ${seconds(stage.seconds)}`).join("\n")));
@@ -69,9 +71,8 @@ function eventEntry(reported) {
   return entry(el("span.muted", clock(reported.event.unixMillis)), el("b", title), detail);
 }
 
-export function showActivity(view) {
-  showPlacement(view);
-  $("slow-hint").textContent = view.keysShown ? "" : "Keys need the role admin";
+export function showLogs(view, keysShown) {
+  $("slow-hint").textContent = keysShown ? "" : "Keys need the role admin";
   fill($("slow"), view.slowCalls.length ? view.slowCalls.map(slowRow) : [emptyRow(6, "No call was slow.")]);
-  fill($("events"), view.events.length ? view.events.map(eventEntry) : [el("p.empty", "Nothing has happened yet.")]);
+  fill($("events"), view.events.length ? view.events.map(eventEntry) : [el("p.empty", "Nothing has happened in this time.")]);
 }

@@ -1,8 +1,12 @@
-// The last five minutes: latency, calls, and what the I/O scheduler does meanwhile.
+// Latency and calls over time, what disks, CPUs and the collector do meanwhile, and the events.
 
 import { $, el, fill } from "./dom.js";
+import { eventText } from "./events.js";
 import { brief, bytes, clock, count, number, rate, seconds } from "./format.js";
 import { axis, color, figure, fromZero, valueAxis } from "./plot.js";
+
+const cpus = (value) => (number(value) === null ? "–" : String(Number(Number(value).toFixed(2))));
+const percent = (value) => (number(value) === null ? "–" : `${Math.round(100 * value)}%`);
 
 const CHARTS = [
   {
@@ -36,7 +40,61 @@ const CHARTS = [
       { key: "failures", label: "Refused", tone: "bad" },
     ],
   },
+  {
+    caption: "CPUs", format: cpus, least: 1,
+    lines: [
+      { key: "cpu_used", label: "Used", tone: "accent", area: true },
+      { key: "cpu_limit", label: "Allowed", tone: "muted", limit: true },
+    ],
+  },
+  {
+    caption: "Time lost to pauses", format: percent, least: 0.1,
+    lines: [
+      { key: "cpu_wait", label: "No CPU", tone: "bad" },
+      { key: "gc", label: "GC", tone: "amber", area: true },
+    ],
+  },
+  {
+    caption: "Longest GC pause", format: seconds, least: 0.01,
+    lines: [{ key: "longest_gc", label: "Pause", tone: "amber" }],
+  },
+  {
+    caption: "Fsync time", format: seconds, least: 0.01,
+    lines: [
+      { key: "fsync", label: "Raft log", tone: "accent" },
+      { key: "disk_probe", label: "Probe", tone: "muted", dashed: true },
+    ],
+  },
 ];
+
+const TIME_STEPS = [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 21600];
+
+/** Events as { seconds, title }, and slow periods as { from, to } in seconds. */
+let marks = [];
+let periods = [];
+
+function drawMarks(plot) {
+  const { ctx, bbox: { left, top, width, height } } = plot;
+  const x = (time) => plot.valToPos(time, "x", true);
+  const size = 4 * devicePixelRatio;
+  ctx.save();
+  ctx.beginPath();
+  ctx.rect(left, top, width, height);
+  ctx.clip();
+  ctx.fillStyle = color("bad", 0.09)();
+  periods.forEach(({ from, to }) => ctx.fillRect(x(from), top, Math.max(size / 2, x(to) - x(from)), height));
+  for (const mark of marks) {
+    ctx.fillStyle = color("muted", 0.25)();
+    ctx.fillRect(x(mark.seconds), top, devicePixelRatio, height);
+    ctx.fillStyle = color("muted")();
+    ctx.fill(new Path2D(`M${x(mark.seconds) - size} ${top}h${2 * size}l${-size} ${1.5 * size}z`));
+  }
+  ctx.restore();
+}
+
+/** The events whose marks are under the pointer. */
+const pointedMarks = (plot) =>
+  marks.filter((mark) => Math.abs(plot.valToPos(mark.seconds, "x") - plot.cursor.left) < 5).map((mark) => mark.title);
 
 /** A value between two gaps has no line, so it gets a dot. */
 const lonely = (plot, series) =>
@@ -49,6 +107,7 @@ function create(chart) {
     const pointed = plot.cursor.idx ?? null;
     const at = pointed ?? plot.data[0].length - 1;
     when.textContent = pointed === null ? "" : ` at ${clock(1000 * plot.data[0][at])}`;
+    plot.over.title = pointed === null ? "" : pointedMarks(plot).slice(0, 8).join("\n");
     fill(legend, chart.lines.map((line, i) => {
       const mark = el(line.dashed ? "i.dashed" : "i");
       mark.style.color = `var(--${line.tone})`;
@@ -56,13 +115,13 @@ function create(chart) {
     }));
   };
   const { place, plot } = figure($("charts"), [chart.caption, when], {
-    height: 150,
+    height: 130,
     padding: [8, 8, 0, 0],
     cursor: { y: false, drag: { x: false }, points: { show: false }, sync: { key: "time" } },
     scales: { y: fromZero(chart.least) },
     axes: [
       axis({
-        size: 26, gap: 8, space: 44, incrs: [60, 120], grid: { show: false },
+        size: 26, gap: 8, space: 44, incrs: TIME_STEPS, grid: { show: false },
         values: (_, ticks) => ticks.map((tick) => clock(1000 * tick).slice(-8, -3)),
       }),
       valueAxis(chart.ticks ?? chart.format, chart.binary),
@@ -75,7 +134,7 @@ function create(chart) {
       dash: line.dashed ? [3, 3] : undefined,
       points: { show: false, filter: lonely, size: 3 },
     }))],
-    hooks: { setCursor: [showValues], setData: [showValues] },
+    hooks: { setCursor: [showValues], setData: [showValues], drawAxes: [drawMarks] },
   });
   place.append(legend);
   return plot;
@@ -83,20 +142,25 @@ function create(chart) {
 
 const plots = CHARTS.map(create);
 
-export function showCurves(view, chosen) {
+export function showChoice(view, chosen) {
   const option = (value, text) => Object.assign(el("option", text), { value });
   fill($("chosen"), [option("", "All nodes"), ...view.nodes.map((node) => option(node.nodeId, node.nodeId))]);
   $("chosen").value = chosen;
   const policy = view.nodes.find((node) => node.nodeId === chosen)?.status?.io?.policy;
-  $("scope").textContent = chosen ? (policy ? `I/O policy ${policy}` : "") : "Latency of the slowest node; all else summed";
+  $("scope").textContent = chosen ? (policy ? `I/O policy ${policy}` : "") : "Times of the slowest node; all else summed";
+}
 
-  const curves = chosen ? view.nodeCurves : view.curves;
-  // The time before the first value is left out, as long as a minute remains.
+/**
+ * @param shown has curves that end at its endMillis, its events, and its slow periods
+ * @param trimmed whether the time before the first value is left out, as long as a minute remains
+ */
+export function showCurves({ curves, endMillis, periodMillis, events, slowPeriods }, trimmed) {
+  marks = events.map((each) => ({ seconds: each.event.unixMillis / 1000, title: eventText(each)[0] }));
+  periods = slowPeriods.map((period) => ({ from: period.fromMillis / 1000, to: period.toMillis / 1000 }));
   const calls = curves.reads?.values.map(number) ?? [];
-  const first = Math.max(0, Math.min(calls.findIndex((value) => value !== null), calls.length - 60000 / view.periodMillis));
+  const first = trimmed ? Math.max(0, Math.min(calls.findIndex((value) => value !== null), calls.length - 60000 / periodMillis)) : 0;
+  const times = calls.slice(first).map((_, at, all) => (endMillis - (all.length - 1 - at) * periodMillis) / 1000);
   CHARTS.forEach((chart, i) => {
-    const lines = chart.lines.map((line) => curves[line.key]?.values.slice(first).map(number) ?? []);
-    const times = lines[0].map((_, at, all) => (view.unixMillis - (all.length - 1 - at) * view.periodMillis) / 1000);
-    plots[i].setData([times, ...lines]);
+    plots[i].setData([times, ...chart.lines.map((line) => curves[line.key]?.values.slice(first).map(number) ?? [])]);
   });
 }

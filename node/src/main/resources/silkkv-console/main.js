@@ -1,16 +1,19 @@
 // Asks the node that served the page, and says so when it cannot.
 
-import { showActivity } from "./activity.js";
-import { showCurves } from "./curves.js";
+import { showLogs, showPlacement } from "./activity.js";
+import { showChoice, showCurves } from "./curves.js";
 import { $, el, fill } from "./dom.js";
 import { clock } from "./format.js";
 import { showShards, storedBytes } from "./keyspace.js";
 import { showNodes } from "./nodes.js";
 import { recolor } from "./plot.js";
 import { showSummary } from "./summary.js";
+import { isLive, onTimeChange, query, refreshMillis } from "./time.js";
+import { showWhy, showWhyFailure } from "./why.js";
 
 const RETRY_MILLIS = 2000;
 const TIMEOUT_MILLIS = 8000;
+const PAST_TIMEOUT_MILLIS = 30_000;
 const main = document.querySelector("main");
 
 let chosen = "";
@@ -20,12 +23,17 @@ let round = 0;
 let shownAt = null;
 let shardsDueAt = 0;
 let otherNodes = [];
+/** The chosen time as the nodes have recorded it, and when to ask for it again. */
+let past = null;
+let pastDueAt = 0;
+/** Counts the questions, so that an overtaken one shows nothing. */
+let pastRound = 0;
 
-async function get(path) {
+async function get(path, timeoutMillis = TIMEOUT_MILLIS) {
   const token = sessionStorage.getItem("token");
   const response = await fetch(`console/${path}`, {
     headers: token ? { Authorization: `Bearer ${token}` } : {},
-    signal: AbortSignal.timeout(TIMEOUT_MILLIS),
+    signal: AbortSignal.timeout(timeoutMillis),
   });
   if (!response.ok) {
     throw Object.assign(new Error((await response.text()).trim()), { status: response.status });
@@ -35,10 +43,10 @@ async function get(path) {
 
 /** Refusals are audited, so a tab asks for keys only once. */
 async function getView() {
-  const query = `?node=${encodeURIComponent(chosen)}`;
+  const node = `?node=${encodeURIComponent(chosen)}`;
   if (!sessionStorage.getItem("no-keys")) {
     try {
-      return await get(`admin${query}`);
+      return await get(`admin${node}`);
     } catch (failure) {
       if (failure.status !== 403) {
         throw failure;
@@ -46,7 +54,7 @@ async function getView() {
       sessionStorage.setItem("no-keys", "true");
     }
   }
-  return get(`cluster${query}`);
+  return get(`cluster${node}`);
 }
 
 function setLive(tone, text, warning = []) {
@@ -54,6 +62,28 @@ function setLive(tone, text, warning = []) {
   fill($("stale"), warning);
   $("stale").hidden = warning.length === 0;
   document.body.classList.toggle("stale", warning.length > 0);
+}
+
+/** Beside the rounds of the present, which must not wait for a day to be read. */
+async function refreshPast(view) {
+  const own = ++pastRound;
+  pastDueAt = Infinity;
+  const path = `${view.keysShown ? "past-admin" : "past"}?${query(Number(view.unixMillis))}&node=${encodeURIComponent(chosen)}`;
+  const answer = await get(path, PAST_TIMEOUT_MILLIS).catch((failure) => ({ failure }));
+  if (own !== pastRound) {
+    return;
+  }
+  pastDueAt = Date.now() + (answer.failure ? RETRY_MILLIS : refreshMillis());
+  if (answer.failure) {
+    showWhyFailure(`The past cannot be read now: ${answer.failure.message}. Trying again.`);
+    return;
+  }
+  past = answer;
+  showWhy(past.report);
+  if (!isLive()) {
+    showCurves({ ...past, endMillis: past.report.toMillis, slowPeriods: past.report.periods }, false);
+    showLogs(past, view.keysShown);
+  }
 }
 
 function show(view, keySpace) {
@@ -68,9 +98,17 @@ function show(view, keySpace) {
     chosen = "";
   }
   showSummary(view, storedBytes());
-  showCurves(view, chosen);
+  showChoice(view, chosen);
   showNodes(view, chosen);
-  showActivity(view);
+  showPlacement(view);
+  if (isLive()) {
+    const curves = chosen ? view.nodeCurves : view.curves;
+    showCurves({ ...view, curves, endMillis: view.unixMillis, slowPeriods: past?.report.periods ?? [] }, true);
+    showLogs(view, view.keysShown);
+  }
+  if (Date.now() >= pastDueAt) {
+    refreshPast(view);
+  }
   otherNodes = view.nodes.filter((node) => node.nodeId !== view.nodeId && node.httpAddress);
   shownAt = Date.now();
   setLive("good", "Live");
@@ -123,6 +161,11 @@ async function refresh() {
 
 function choose(node) {
   chosen = node;
+  refreshAll();
+}
+
+function refreshAll() {
+  pastDueAt = 0;
   refresh();
 }
 
@@ -141,6 +184,7 @@ $("theme").addEventListener("click", () => {
   }
   applyTheme();
 });
+onTimeChange(refreshAll);
 $("chosen").addEventListener("change", (event) => choose(event.target.value));
 $("nodes").addEventListener("click", ({ target: { dataset: { node } } }) => {
   if (node) {
@@ -151,7 +195,7 @@ $("sign-in").addEventListener("submit", (event) => {
   event.preventDefault();
   sessionStorage.setItem("token", $("token").value.trim());
   $("token").value = "";
-  refresh();
+  refreshAll();
 });
 $("sign-out").addEventListener("click", () => {
   sessionStorage.clear();

@@ -125,7 +125,7 @@ final class ClientCore {
   <T> CompletableFuture<T> callAsync(Operation<T> operation, boolean waits) {
     operation.movable();
     boolean nested = CallFuture.inCallback();
-    CallListener.Call call = options.hooks().listener().started(operation.name());
+    CallListener.Call call = started(operation);
     // A callback cannot wait for the callbacks.
     if (nested ? callbacksLag() || callbacks.isCrowded() : !waits && callbacksLag()) {
       refuse(operation, "callbacks do not keep up: make them quicker, or start fewer calls");
@@ -250,9 +250,15 @@ final class ClientCore {
     return operation.future();
   }
 
+  /** Runs the application's hooks, on the thread that makes the call. */
+  private CallListener.Call started(Operation<?> operation) {
+    operation.trace(options.hooks().traceIds().get());
+    return options.hooks().listener().started(operation.name());
+  }
+
   /** Starts a call when there is room and waits for its outcome. */
   <T> T call(Operation<T> operation) {
-    CallListener.Call call = options.hooks().listener().started(operation.name());
+    CallListener.Call call = started(operation);
     RuntimeException failure = null;
     try {
       operation.awaited();

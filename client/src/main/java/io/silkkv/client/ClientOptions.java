@@ -3,6 +3,8 @@ package io.silkkv.client;
 import io.grpc.ChannelCredentials;
 import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a client was built with; see {@link KvClientBuilder} for meanings and defaults.
@@ -44,8 +46,10 @@ record ClientOptions(
 
   /**
    * @param callbackExecutor is handed tasks by a thread of {@link Callbacks}
+   * @param traceIds asked on the thread that makes a call
    */
-  record Hooks(Executor callbackExecutor, CallListener listener) {}
+  record Hooks(
+      Executor callbackExecutor, CallListener listener, Supplier<@Nullable String> traceIds) {}
 
   /**
    * @param onDemand whether the count is only a limit, and the load decides

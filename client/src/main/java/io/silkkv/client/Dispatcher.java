@@ -317,6 +317,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     RequestHeader.Builder header =
         RequestHeader.newBuilder()
             .setTimeoutMillis((int) Math.max(1, millis))
+            .setTraceId(operation.traceId())
             .setBackground(options.background() && !operation.isUrgent());
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());

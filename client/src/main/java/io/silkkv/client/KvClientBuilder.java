@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Settings of a client. Not thread-safe. {@link #build} does not connect yet. */
@@ -40,6 +41,7 @@ public final class KvClientBuilder {
           Math.min(MAX_IO_THREADS, Runtime.getRuntime().availableProcessors() / 2), true);
   private Executor callbackExecutor = Runnable::run;
   private CallListener listener = operation -> (retries, failure) -> {};
+  private Supplier<@Nullable String> traceIds = () -> null;
   private boolean tls;
   private @Nullable Path ca;
   private @Nullable Path cert;
@@ -247,6 +249,17 @@ public final class KvClientBuilder {
   }
 
   /**
+   * Sends a trace id with each call, which nodes show in their slow log.
+   *
+   * @param current asked on the thread that makes a call; returns null outside of a trace. Ids are
+   *     cut after 64 characters
+   */
+  public KvClientBuilder traceIds(Supplier<@Nullable String> current) {
+    traceIds = Objects.requireNonNull(current, "traceIds");
+    return this;
+  }
+
+  /**
    * A client with these settings.
    *
    * @throws IllegalArgumentException when no endpoint was given, or a TLS file cannot be used
@@ -271,7 +284,7 @@ public final class KvClientBuilder {
         background ? 0 : hedgePercent,
         background,
         threads,
-        new ClientOptions.Hooks(callbackExecutor, listener),
+        new ClientOptions.Hooks(callbackExecutor, listener, traceIds),
         credentials());
   }
 

@@ -26,12 +26,15 @@ abstract sealed class Operation<T>
         ReleaseViewOperation,
         FenceOperation,
         CloseSessionOperation {
+  private static final int TRACE_ID_CHARS = 64;
+
   private final CompletableFuture<T> future = new CompletableFuture<>();
   private final int weight;
 
   // Also read by a caller that waits.
   private volatile long deadlineNanos;
 
+  private String traceId = "";
   private boolean awaited;
   private boolean own;
   private boolean movable;
@@ -237,6 +240,17 @@ abstract sealed class Operation<T>
   /** For listeners, once the future is done. */
   final int retries() {
     return Math.max(0, attempts - 1);
+  }
+
+  /** Before it starts. */
+  final void trace(@Nullable String id) {
+    traceId = id == null ? "" : id.substring(0, Math.min(id.length(), TRACE_ID_CHARS));
+  }
+
+  /** Empty outside of a trace. */
+  final String traceId() {
+    Operation<?> whole = parent();
+    return whole == null ? traceId : whole.traceId();
   }
 
   final int attempts() {

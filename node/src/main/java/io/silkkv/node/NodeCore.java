@@ -47,6 +47,8 @@ import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.node.figures.LoadSampler;
 import io.silkkv.node.health.Evacuation;
 import io.silkkv.node.health.HealthMonitor;
+import io.silkkv.node.health.LeadingNode;
+import io.silkkv.node.health.LostLeads;
 import io.silkkv.node.health.Sensors;
 import io.silkkv.node.ingest.IngestService;
 import io.silkkv.node.member.Coordinator;
@@ -60,6 +62,10 @@ import io.silkkv.node.member.SoloSplitter;
 import io.silkkv.node.placement.Journal;
 import io.silkkv.node.placement.PlacementMeters;
 import io.silkkv.node.placement.Placer;
+import io.silkkv.node.recorder.DiagnosticsService;
+import io.silkkv.node.recorder.Pulse;
+import io.silkkv.node.recorder.Recorder;
+import io.silkkv.node.recorder.RecordingFiles;
 import io.silkkv.node.request.Foreground;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.runtime.ControlLoop;
@@ -140,7 +146,9 @@ public final class NodeCore implements AutoCloseable {
   private final WatchService watches;
   private final AccessControl access;
   private final StatusReport status;
+  private final LostLeads lostLeads;
   private final VitalsService vitals;
+  private final DiagnosticsService diagnostics;
   private final List<BindableService> services;
 
   /** Set by {@link #start}. */
@@ -200,7 +208,18 @@ public final class NodeCore implements AutoCloseable {
     watches = closers.add("watches", watchService());
     access = closers.add("access control", accessControl());
     status = new StatusReport(facts(), replicas, maps, state, data, nanoTime);
-    vitals = new VitalsService(data.counters(), status, state::health, events::recent, nanoTime);
+    var leading =
+        new LeadingNode(
+            data.background().foreground(),
+            data.overload(),
+            health::verdict,
+            replicas,
+            loop.lane());
+    lostLeads = new LostLeads(peerId, leading, nanoTime);
+    listener.tell(lostLeads);
+    Recorder recorder = recorder();
+    vitals = new VitalsService(data.counters(), status, state::health, events::recent, recorder);
+    diagnostics = diagnosticsService(recorder);
     services = allServices();
   }
 
@@ -255,17 +274,20 @@ public final class NodeCore implements AutoCloseable {
             disks::figures,
             () -> Traffic.diskBytes(volumes.io(), server),
             () -> resources.io().deviceRate());
-    var cpu = new Sensors.Cpu(machine.processCpu(), machine.idleCpu(), machine.cpuLimit());
     // The request path is made later, but before the first sample.
     BooleanSupplier overloaded = () -> data().overload().isOverloaded();
     return new HealthMonitor(
         nodeId,
         config.get(Setting.NODE_SLOW_MILLIS),
-        new Sensors(disk, cpu, config.capacity().processors(), overloaded),
+        new Sensors(disk, cpu(), config.capacity().processors(), overloaded),
         maps,
         client,
         (kind, details) -> events.add(kind, 0, details),
         loop.platform());
+  }
+
+  private Sensors.Cpu cpu() {
+    return new Sensors.Cpu(machine.processCpu(), machine.idleCpu(), machine.cpuLimit());
   }
 
   private DataPlane dataPlane() {
@@ -306,12 +328,37 @@ public final class NodeCore implements AutoCloseable {
         config.capacity().processors());
   }
 
+  private Recorder recorder() {
+    var files =
+        new RecordingFiles(
+            volumes.data().mount(),
+            volumes.data().root().resolve("diagnostics"),
+            volumes.sizes().diagnosticsBytes());
+    var made = new Recorder(files, config.get(Setting.REQUESTS_SLOW_MILLIS) > 0);
+    events.tell(made::add);
+    data.counters().waits().slowLog().tell(made::add);
+    return made;
+  }
+
+  private DiagnosticsService diagnosticsService(Recorder recorder) {
+    var meters =
+        new Pulse.Meters(
+            status::withIo,
+            data.counters(),
+            data.loads().hotKeys(),
+            cpu(),
+            listener.syncTimes(),
+            health.roundTrips());
+    return new DiagnosticsService(
+        recorder, new Pulse(meters), () -> disks.figures().full(), config::describe, loop);
+  }
+
   private List<BindableService> allServices() throws IOException {
     List<BindableService> all = new ArrayList<>(data.services());
     all.add(new AdminService(facts(), replicas, maps, status, data, client, loop));
     all.add(placementService());
     all.addAll(List.of(health, watches, watches.historyService(), access.service(), vitals));
-    all.add(server.transferService());
+    all.addAll(List.of(diagnostics, server.transferService()));
     all.add(closers.add("ingest", ingestService()));
     all.add(closers.add("backups", backupService()));
     return List.copyOf(all);
@@ -360,7 +407,7 @@ public final class NodeCore implements AutoCloseable {
     loop.every("foreground", ForegroundPolls.PERIOD, polls::tick);
     watchHealth();
     access.start();
-    vitals.start(loop);
+    diagnostics.start();
   }
 
   private MemberTasks.Parts parts() {
@@ -398,8 +445,10 @@ public final class NodeCore implements AutoCloseable {
             Duration.ofSeconds(1),
             () -> Evacuation.isDue(health.verdict()),
             evacuation::step);
+    loop.blocking("lost leads", Duration.ofSeconds(1), lostLeads::isDue, lostLeads::step);
     listener.tellAbdications(health::abdicated);
-    health.start(data.background().foreground()::calls, steps::wake);
+    health.start(
+        data.background().foreground()::calls, steps::wake, data.counters().waits().pauses());
   }
 
   /** Registers the meters of all parts. */
@@ -436,7 +485,7 @@ public final class NodeCore implements AutoCloseable {
 
   /** What the HTTP port shows of the whole cluster. */
   ClusterConsole console() {
-    Questions questions = new Questions(nodeId, vitals, client);
+    Questions questions = new Questions(nodeId, vitals, client, loop.platform().wallClock());
     return new ClusterConsole(nodeId, maps::map, questions, loop.platform().wallClock(), nanoTime);
   }
 
@@ -496,6 +545,7 @@ public final class NodeCore implements AutoCloseable {
     try {
       new GracefulShutdown(nodeId, replicas, maps, peers, data::warm, loop)
           .run(config.get(Setting.NODE_SHUTDOWN_MILLIS), data::beginShutdown);
+      diagnostics.finish();
     } catch (RuntimeException e) {
       // After a fault, groups close by themselves meanwhile.
       LOG.info("handing over failed; the stop goes on: {}", e.toString());

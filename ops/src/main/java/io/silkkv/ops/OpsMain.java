@@ -23,6 +23,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.ZoneId;
 import java.util.ServiceLoader;
 import java.util.logging.Level;
 import java.util.logging.Logger;
@@ -102,6 +103,8 @@ public final class OpsMain {
             .addSubcommand(new LockCommand(console))
             .addSubcommand(new StatusCommand(console))
             .addSubcommand(new EventsCommand(console))
+            .addSubcommand(new WhyCommand(console, localClock()))
+            .addSubcommand(new SlowCommand(console, localClock()))
             .addSubcommand(new OptionsCommand(console))
             .addSubcommand(ShardCommand.commandLine(console))
             .addSubcommand(PlacementCommand.commandLine(console))
@@ -196,6 +199,11 @@ public final class OpsMain {
     }
     failure.printStackTrace(console.err());
     return ExitCode.FAULT;
+  }
+
+  @SuppressForbidden(reason = "people type and read times in their own zone")
+  private static Clock localClock() {
+    return Clock.system(ZoneId.systemDefault());
   }
 
   /** The real world; the only place that reads the process's clock. */

@@ -8,6 +8,8 @@ import io.silkkv.client.micrometer.KvMetrics;
 import java.time.Duration;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.MDC;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -16,6 +18,8 @@ import org.springframework.boot.context.properties.ConfigurationPropertiesBindHa
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.core.io.ResourceLoader;
 
@@ -58,6 +62,23 @@ public final class SilkKvAutoConfiguration {
       LOG.warn("Cannot connect to SilkKV yet; the first call will try again: " + e.getMessage());
     }
     return client;
+  }
+
+  /** Micrometer Tracing and OpenTelemetry's agent both keep the trace id in the logging context. */
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MDC.class)
+  static class Traces {
+    /** First, so that a customizer of the application can replace it. */
+    @Bean
+    @Order(Ordered.HIGHEST_PRECEDENCE)
+    KvClientCustomizer silkkvTraceIds() {
+      return builder -> builder.traceIds(Traces::traceId);
+    }
+
+    private static @Nullable String traceId() {
+      String id = MDC.get("traceId");
+      return id == null ? MDC.get("trace_id") : id;
+    }
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -79,6 +79,21 @@ public final class Caller {
     return identity().name();
   }
 
+  /** The other end of the connection, as {@code host:port}. */
+  public String address() {
+    String text = String.valueOf(remote);
+    return text.substring(text.lastIndexOf('/') + 1);
+  }
+
+  /** Whether it may see all keys. The question is not audited. */
+  public boolean isAdmin() {
+    Identity identity = identity();
+    User user = validUser(identity);
+    boolean allowed =
+        !identity.policy().enforced() || (user != null && user.lacks(Right.ADMIN) == null);
+    return isNode() || (identity.policy().confirmed() && allowed);
+  }
+
   /** The id that a user's session has in the log. No other user can choose one that leads to it. */
   public static ByteString sessionId(String user, ByteString clientId) {
     // A malformed id is left for the request's own checks.
@@ -241,7 +256,7 @@ public final class Caller {
     } else if (peer instanceof Peer.Client) {
       via = "certificate";
     }
-    return new AuditLog.Origin(name(), via, String.valueOf(remote).replaceFirst(".*/", ""), call);
+    return new AuditLog.Origin(name(), via, address(), call);
   }
 
   private @Nullable User validUser(Identity identity) {

@@ -23,8 +23,9 @@ enum Right {
   static {
     need(PUBLIC, "", "", "livez", "readyz");
     need(MONITOR, "", "status", "events", "metrics");
-    need(ADMIN, "", "slow", "console/admin");
-    need(MONITOR, "", "console/cluster", "console/shards");
+    need(ADMIN, "", "slow", "console/admin", "console/past-admin");
+    need(MONITOR, "", "console/cluster", "console/shards", "console/past");
+    need(MONITOR, "silkkv.v1.Diagnostics", "GetRecording");
     need(NODE, "silkkv.v1.Console", "GetVitals");
     need(NODE, "silkkv.v1.PeerHealth", "GetDelays");
     need(PUBLIC, "grpc.health.v1.Health", "Check", "Watch");

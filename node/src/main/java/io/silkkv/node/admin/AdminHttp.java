@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -56,6 +57,8 @@ public final class AdminHttp implements AutoCloseable {
 
   private static final String NAME = "name[]=";
   private static final String NODE = "node=";
+  private static final Pattern PAST =
+      Pattern.compile("millis=(\\d{1,10})&ago=(\\d{1,12})&node=(.*)");
 
   /** A kubelet has no certificate. */
   private static final Set<String> PROBES = Set.of("/livez", "/readyz");
@@ -125,6 +128,8 @@ public final class AdminHttp implements AutoCloseable {
     serve("/metrics", uri -> page(shown -> new Metrics(shown.metrics().apply(names(query(uri))))));
     serve("/console/cluster", uri -> console(data -> data.cluster(chosenNode(uri), false)));
     serve("/console/admin", uri -> console(data -> data.cluster(chosenNode(uri), true)));
+    serve("/console/past", uri -> past(uri, false));
+    serve("/console/past-admin", uri -> past(uri, true));
     serve("/console/shards", uri -> console(ConsoleData::shards));
     serve("/", AdminHttp::file);
   }
@@ -207,6 +212,23 @@ public final class AdminHttp implements AutoCloseable {
   private Reply console(Function<ConsoleData, String> document) {
     ConsoleData data = console;
     return data == null ? readiness(NOT_SERVING, true) : json(document.apply(data));
+  }
+
+  private Reply past(URI uri, boolean withKeys) {
+    ConsoleData data = console;
+    Matcher asked = PAST.matcher(query(uri));
+    if (data == null) {
+      return readiness(NOT_SERVING, true);
+    }
+    if (!asked.matches()) {
+      return new Answer(400, TEXT, "ask for ?millis=NUMBER&ago=NUMBER&node=\n");
+    }
+    var stretch =
+        new ConsoleData.Stretch(Long.parseLong(asked.group(1)), Long.parseLong(asked.group(2)));
+    String found = data.past(stretch, asked.group(3), withKeys);
+    return found == null
+        ? new Answer(503, TEXT, "other pages are asking for the past\n")
+        : json(found);
   }
 
   private static String chosenNode(URI uri) {

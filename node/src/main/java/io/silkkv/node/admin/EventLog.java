@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +30,9 @@ public final class EventLog {
 
   @GuardedBy("newest")
   private final Deque<Event> newest = new ArrayDeque<>();
+
+  @GuardedBy("newest")
+  private Consumer<Event> listener = event -> {};
 
   public EventLog(InstantSource clock) {
     this.clock = clock;
@@ -57,6 +61,15 @@ public final class EventLog {
         newest.removeFirst();
       }
       newest.addLast(message.build());
+      listener.accept(newest.getLast());
+    }
+  }
+
+  /** This gets the events so far, and all further ones, in order. It must not wait. */
+  public void tell(Consumer<Event> events) {
+    synchronized (newest) {
+      newest.forEach(events);
+      listener = events;
     }
   }
 

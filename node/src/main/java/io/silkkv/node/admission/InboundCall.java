@@ -40,6 +40,10 @@ public final class InboundCall {
   private static final int PREFIX_BYTES = StaleCalls.PREFIX_BYTES;
   private static final Context.Key<InboundCall> CURRENT = Context.key("silkkv-inbound-call");
 
+  /** W3C Trace Context: version, trace id, parent id and flags, with hyphens between them. */
+  private static final Metadata.Key<String> TRACE_PARENT =
+      Metadata.Key.of("traceparent", Metadata.ASCII_STRING_MARSHALLER);
+
   /** Carries the call from the context that opens it into the one that gRPC serves it in. */
   static final ServerStreamTracer.Factory INTO_CONTEXT =
       new ServerStreamTracer.Factory() {
@@ -47,6 +51,7 @@ public final class InboundCall {
         public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
           InboundCall call = current();
           call.asksReceiving = headers.containsKey(Link.TELL_RECEIVING);
+          call.traceParent = headers.get(TRACE_PARENT);
           return new ServerStreamTracer() {
             @Override
             public Context filterContext(Context context) {
@@ -76,6 +81,7 @@ public final class InboundCall {
 
   // Set while the call opens.
   private volatile boolean asksReceiving;
+  private volatile @Nullable String traceParent;
   private volatile @Nullable ReceivingTime receiving;
   private volatile @Nullable StaleCalls stale;
 
@@ -100,6 +106,13 @@ public final class InboundCall {
   /** How long the latest message may have waited in the socket. */
   public long socketNanos() {
     return connection.socketWait().nanos();
+  }
+
+  /** Of the trace that the call belongs to; empty if it names none. */
+  public String traceId() {
+    String header = traceParent;
+    String[] parts = header == null ? new String[0] : header.split("-", 3);
+    return parts.length == 3 ? parts[1] : "";
   }
 
   /** Whether the connection is being closed for want of memory. */

@@ -15,6 +15,7 @@ public final class SmallVolumes {
   private static final int TABLES_PER_VOLUME = 128;
   private static final int LOGS_PER_VOLUME = 16;
   private static final long SMALLEST_BYTES = 1 << 20;
+  private static final long DEFAULT_DIAGNOSTICS_BYTES = 64 << 20;
 
   private final NodeConfig config;
   private final ToLongFunction<Path> totalBytes;
@@ -56,6 +57,14 @@ public final class SmallVolumes {
     long given = config.get(Setting.RAFT_UNFLUSHED_LOG_BYTES);
     return given == ReplicaOptions.DEFAULT.unflushedLogBytes()
         ? Math.min(given, part(logRoot, LOGS_PER_VOLUME))
+        : given;
+  }
+
+  /** The size of the recording for {@code silkkv why}. */
+  public long diagnosticsBytes() {
+    long given = config.get(Setting.DIAGNOSTICS_BYTES);
+    return given == DEFAULT_DIAGNOSTICS_BYTES
+        ? Math.min(given, part(config.get(Setting.NODE_DATA_DIR), TABLES_PER_VOLUME))
         : given;
   }
 

@@ -37,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -177,10 +178,20 @@ public record PeerClient(NodeChannels channels) implements Peers {
       Function<Channel, S> service,
       long seconds,
       BiConsumer<S, StreamObserver<R>> method) {
+    return call(
+        nodeId,
+        () ->
+            service
+                .apply(channels.channel(nodeId, link))
+                .withDeadlineAfter(seconds, TimeUnit.SECONDS),
+        method);
+  }
+
+  static <S, R> CompletableFuture<R> call(
+      String nodeId, Supplier<S> stub, BiConsumer<S, StreamObserver<R>> method) {
     CompletableFuture<R> answer = new CompletableFuture<>();
     try {
-      S stub = service.apply(channels.channel(nodeId, link));
-      method.accept(stub.withDeadlineAfter(seconds, TimeUnit.SECONDS), new One<>(nodeId, answer));
+      method.accept(stub.get(), new One<>(nodeId, answer));
     } catch (IllegalArgumentException | IllegalStateException gone) {
       LOG.debug("{} cannot be asked", nodeId, gone);
       answer.completeExceptionally(gone);

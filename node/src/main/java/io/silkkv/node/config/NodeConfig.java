@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -43,6 +44,20 @@ public final class NodeConfig {
   @SuppressWarnings("unchecked") // Each value was read by the setting that is its key.
   public <T> T get(Setting<T> setting) {
     return (T) Objects.requireNonNull(values.get(setting)).apply(this);
+  }
+
+  /** All values as text, by key. None is a secret: keys and tokens are named by their files. */
+  public Map<String, String> describe() {
+    Map<String, String> texts = new TreeMap<>();
+    for (Setting<?> setting : Setting.values()) {
+      Object value = get(setting);
+      texts.put(
+          setting.key(),
+          value instanceof Optional<?> optional
+              ? optional.map(Object::toString).orElse("")
+              : value.toString());
+    }
+    return texts;
   }
 
   /** The text of a single value, if the user gave one. */

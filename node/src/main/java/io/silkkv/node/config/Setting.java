@@ -607,7 +607,16 @@ public final class Setting<T> {
           "requests.slow-millis",
           millis(0),
           "100ms",
-          "Calls that take at least this long are logged, with their first key; 0:" + " none.");
+          "Calls that take at least this long are logged, with their first key. 0: none, and no"
+              + " key is recorded for `silkkv why` either.");
+
+  public static final Setting<Long> DIAGNOSTICS_BYTES =
+      of(
+          "diagnostics.bytes",
+          size(0L),
+          "64MiB",
+          "Maximum disk space per node for the recording that `silkkv why` reads. The default"
+              + " holds at least a day. 0: only five minutes are kept, in memory.");
 
   public static final Setting<Integer> VIEWS_LEASE_MILLIS =
       of(

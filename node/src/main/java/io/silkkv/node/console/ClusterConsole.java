@@ -6,6 +6,8 @@ import com.google.protobuf.MessageOrBuilder;
 import com.google.protobuf.util.JsonFormat;
 import io.silkkv.node.admin.ConsoleData;
 import io.silkkv.node.console.Polled.Reading;
+import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.node.diagnosis.Intervals;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -24,8 +26,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The whole cluster, for the pages that are open on this node. They share all answers, and a larger
@@ -40,11 +44,17 @@ public final class ClusterConsole implements ConsoleData {
 
   private static final int KEY_BYTES = 128;
 
+  /** At a time. Each holds an HTTP thread, and a part of every node's recording. */
+  private static final int MOST_INQUIRIES = 2;
+
   /** Where the figures come from. Each answer completes within seconds. */
   public interface Sources {
     CompletableFuture<Vitals> vitals(String nodeId);
 
     CompletableFuture<PlacementReport> placement(boolean withShards);
+
+    /** For one inquiry. */
+    Inquiry.Source recordings();
   }
 
   private final String self;
@@ -59,6 +69,7 @@ public final class ClusterConsole implements ConsoleData {
   private final Polled<PlacementReport> plan;
   private final Polled<PlacementReport> measured;
   private final Polled<String> keySpace;
+  private final Semaphore inquiries = new Semaphore(MOST_INQUIRIES);
 
   public ClusterConsole(
       String self,
@@ -79,7 +90,8 @@ public final class ClusterConsole implements ConsoleData {
   @Override
   public String cluster(String chosenNode, boolean withKeys) {
     ShardMap map = maps.get();
-    Duration interval = Pulse.PERIOD.multipliedBy(1 + (map.nodes().size() - 1) / NODES_PER_PERIOD);
+    Duration interval =
+        Intervals.PERIOD.multipliedBy(1 + (map.nodes().size() - 1) / NODES_PER_PERIOD);
     Map<String, Polled<Vitals>> polled = new TreeMap<>();
     for (NodeInfo node : map.nodes()) {
       polled.put(
@@ -112,6 +124,21 @@ public final class ClusterConsole implements ConsoleData {
   }
 
   @Override
+  public @Nullable String past(Stretch stretch, String chosenNode, boolean withKeys) {
+    if (!inquiries.tryAcquire()) {
+      return null;
+    }
+    try {
+      List<String> all = maps.get().nodes().stream().map(NodeInfo::nodeId).toList();
+      long to = clock.millis() - stretch.agoMillis();
+      Inquiry inquiry = new Inquiry(all, sources.recordings(), clock, withKeys);
+      return json(ConsolePast.of(inquiry, to - stretch.millis(), to, chosenNode));
+    } finally {
+      inquiries.release();
+    }
+  }
+
+  @Override
   public String shards() {
     Duration interval = shardsInterval();
     measured.refresh(interval).join();
@@ -122,7 +149,7 @@ public final class ClusterConsole implements ConsoleData {
   }
 
   private Duration shardsInterval() {
-    return Pulse.PERIOD.multipliedBy(2 + maps.get().shards().size() / SHARDS_PER_PERIOD);
+    return Intervals.PERIOD.multipliedBy(2 + maps.get().shards().size() / SHARDS_PER_PERIOD);
   }
 
   /** Without the coordinator's figures, the map still says where each shard is. */

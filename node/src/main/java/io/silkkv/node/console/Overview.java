@@ -1,6 +1,9 @@
 package io.silkkv.node.console;
 
 import io.silkkv.node.console.Polled.Reading;
+import io.silkkv.node.diagnosis.Figure;
+import io.silkkv.node.diagnosis.Intervals;
+import io.silkkv.node.recorder.Recorder;
 import io.silkkv.router.Group;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
@@ -44,7 +47,7 @@ final class Overview {
     ConsoleView.Builder view =
         ConsoleView.newBuilder()
             .setClusterId(map.clusterId().toString())
-            .setPeriodMillis((int) Pulse.PERIOD.toMillis())
+            .setPeriodMillis((int) Intervals.PERIOD.toMillis())
             .setShards(map.shards().size())
             .putAllCurves(curves(readings.values()));
     for (NodeInfo node : map.nodes()) {
@@ -146,16 +149,16 @@ final class Overview {
   /** Curves end now, whatever the nodes' clocks say. Those of a silent node end when it did. */
   private static Map<String, Curve> curves(Collection<Reading<Vitals>> readings) {
     Map<String, Curve> curves = new HashMap<>();
-    for (Figure figure : Figure.values()) {
-      float[] all = new float[Pulse.KEPT];
+    for (Figure figure : Figure.DRAWN) {
+      float[] all = new float[Recorder.KEPT];
       Arrays.fill(all, Float.NaN);
       for (Reading<Vitals> reading : readings) {
         Vitals vitals = reading.value();
         if (vitals != null) {
           Curve own = vitals.getCurvesOrDefault(figure.key(), Curve.getDefaultInstance());
-          long missed = reading.current() ? 0 : reading.age().dividedBy(Pulse.PERIOD);
-          long first = Pulse.KEPT - missed - own.getValuesCount();
-          for (long at = Math.max(0, first); at < Pulse.KEPT - missed; at++) {
+          long missed = reading.current() ? 0 : reading.age().dividedBy(Intervals.PERIOD);
+          long first = Recorder.KEPT - missed - own.getValuesCount();
+          for (long at = Math.max(0, first); at < Recorder.KEPT - missed; at++) {
             all[(int) at] = figure.combine(all[(int) at], own.getValues((int) (at - first)));
           }
         }
@@ -184,15 +187,20 @@ final class Overview {
             }
           }
         });
-    once(events).stream()
-        .sorted(Comparator.comparingLong(each -> -each.getEvent().getUnixMillis()))
-        .limit(EVENTS)
-        .forEach(view::addEvents);
+    view.addAllEvents(newest(events, EVENTS));
     // A line begins with its time.
     calls.stream()
         .sorted(Comparator.comparing(ConsoleSlowCall::getLine).reversed())
         .limit(SLOW_CALLS)
         .forEach(view::addSlowCalls);
+  }
+
+  /** The newest first, each once. */
+  static List<ConsoleEvent> newest(List<ConsoleEvent> reports, int most) {
+    return once(reports).stream()
+        .sorted(Comparator.comparingLong(each -> -each.getEvent().getUnixMillis()))
+        .limit(most)
+        .toList();
   }
 
   /**

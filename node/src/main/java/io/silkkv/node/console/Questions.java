@@ -2,15 +2,21 @@ package io.silkkv.node.console;
 
 import io.grpc.Status;
 import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.cluster.Recordings;
+import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.router.Link;
 import io.silkkv.v1.ExplainPlacementRequest;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.Vitals;
+import java.time.Duration;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 
 /** What a console asks of the nodes. Thread-safe. */
-public record Questions(String self, VitalsService own, PeerClient peers)
+public record Questions(String self, VitalsService own, PeerClient peers, InstantSource clock)
     implements ClusterConsole.Sources {
   private static final long SECONDS = 3;
+  private static final Duration READING = Duration.ofSeconds(10);
 
   @Override
   public CompletableFuture<Vitals> vitals(String nodeId) {
@@ -31,6 +37,11 @@ public record Questions(String self, VitalsService own, PeerClient peers)
         .status(nodeId, SECONDS)
         .thenApply(
             status -> Vitals.newBuilder().setStatus(status.toBuilder().clearReplicas()).build());
+  }
+
+  @Override
+  public Inquiry.Source recordings() {
+    return new Recordings(node -> peers.channels().channel(node, Link.BULK), READING, clock);
   }
 
   @Override

@@ -3,15 +3,14 @@ package io.silkkv.node.console;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admin.Health;
 import io.silkkv.node.api.StatusReport;
+import io.silkkv.node.recorder.Recorder;
 import io.silkkv.node.rpc.CallCounters;
-import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.v1.ConsoleGrpc;
 import io.silkkv.v1.GetEventsResponse;
 import io.silkkv.v1.GetVitalsRequest;
 import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.Vitals;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** {@code silkkv.v1.Console}: tells the consoles of all nodes how this one is. Thread-safe. */
@@ -22,29 +21,19 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
   private final StatusReport report;
   private final Supplier<Health> health;
   private final Supplier<GetEventsResponse> events;
-  private final LongSupplier nanoTime;
-  private final Pulse pulse = new Pulse();
+  private final Recorder recorder;
 
   public VitalsService(
       CallCounters counters,
       StatusReport report,
       Supplier<Health> health,
       Supplier<GetEventsResponse> events,
-      LongSupplier nanoTime) {
+      Recorder recorder) {
     this.counters = counters;
     this.report = report;
     this.health = health;
     this.events = events;
-    this.nanoTime = nanoTime;
-  }
-
-  /** Begins to take the node's pulse. */
-  public void start(ControlLoop loop) {
-    loop.every("pulse", Pulse.PERIOD, this::takePulse);
-  }
-
-  private void takePulse() {
-    pulse.take(Pulse.Totals.of(counters), report.withIo(), nanoTime.getAsLong());
+    this.recorder = recorder;
   }
 
   @Override
@@ -69,7 +58,7 @@ public final class VitalsService extends ConsoleGrpc.ConsoleImplBase {
                 .limit(PROBLEMS)
                 .map(check -> check.name() + ": " + check.detail())
                 .toList())
-        .putAllCurves(pulse.curves())
+        .putAllCurves(recorder.curves())
         .addAllEvents(last(events.get().getEventsList(), Overview.EVENTS))
         .addAllSlowCalls(last(slowCalls, Overview.SLOW_CALLS))
         .build();

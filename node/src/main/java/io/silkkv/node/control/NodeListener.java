@@ -2,9 +2,11 @@ package io.silkkv.node.control;
 
 import io.silkkv.node.admin.EventLog;
 import io.silkkv.node.fault.FaultHandler;
+import io.silkkv.node.health.LostLeads;
 import io.silkkv.node.health.SyncTimes;
 import io.silkkv.raftsm.ReplicaEvent;
 import io.silkkv.raftsm.ReplicaListener;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
@@ -21,6 +23,7 @@ public final class NodeListener implements ReplicaListener {
   private volatile Runnable whenChanged = () -> {};
   private volatile Runnable whenRosterChanged = () -> {};
   private volatile Runnable whenAbdicated = () -> {};
+  private volatile Optional<LostLeads> lostLeads = Optional.empty();
 
   /**
    * @param logSyncs told the nanoseconds of each sync of a log; must not block
@@ -56,6 +59,11 @@ public final class NodeListener implements ReplicaListener {
     whenAbdicated = listener;
   }
 
+  /** From now on this is told of events and claims. */
+  public void tell(LostLeads leads) {
+    lostLeads = Optional.of(leads);
+  }
+
   public SyncTimes syncTimes() {
     return syncTimes;
   }
@@ -87,6 +95,11 @@ public final class NodeListener implements ReplicaListener {
   }
 
   @Override
+  public void leadClaimed(long group, String peerId, long calls) {
+    lostLeads.ifPresent(leads -> leads.claimed(group, peerId, calls));
+  }
+
+  @Override
   public void serves() {
     whenChanged.run();
   }
@@ -105,5 +118,6 @@ public final class NodeListener implements ReplicaListener {
       case ABDICATED -> whenAbdicated.run();
       default -> {}
     }
+    lostLeads.ifPresent(leads -> leads.note(event));
   }
 }

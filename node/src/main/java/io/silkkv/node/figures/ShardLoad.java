@@ -1,5 +1,6 @@
 package io.silkkv.node.figures;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyOrder;
 import java.util.ArrayList;
@@ -33,20 +34,25 @@ final class ShardLoad {
   private double readRate;
   private double writeRate;
 
-  void read(ByteString key) {
-    sample(reads.incrementAndGet(), key);
+  /** Returns the number of reads so far. */
+  @CanIgnoreReturnValue
+  long read(ByteString key) {
+    return sample(reads.incrementAndGet(), key);
   }
 
-  void written(ByteString key) {
-    sample(writes.incrementAndGet(), key);
+  /** Returns the number of writes so far. */
+  @CanIgnoreReturnValue
+  long written(ByteString key) {
+    return sample(writes.incrementAndGet(), key);
   }
 
-  private void sample(long call, ByteString key) {
+  private long sample(long call, ByteString key) {
     long every = stride;
     if (every > 0 && call % every == 0) {
       // A copy, because the key may share its array with a whole request.
       ring.set((int) (sampled.getAndIncrement() % SAMPLES), ByteString.copyFrom(key.toByteArray()));
     }
+    return call;
   }
 
   /**

@@ -13,14 +13,20 @@ public final class ShardLoads {
   /** By shard id; no more than the map has shards. */
   private final Map<Long, Counted> loads = new ConcurrentHashMap<>();
 
+  private final HotKeys hotKeys = new HotKeys();
+
   /** A read, with its first key. */
   public void read(Shard shard, ByteString key) {
-    of(shard).read(key);
+    hotKeys.called(of(shard).read(key), key);
   }
 
   /** A write, with its first key. */
   public void written(Shard shard, ByteString key) {
-    of(shard).written(key);
+    hotKeys.called(of(shard).written(key), key);
+  }
+
+  public HotKeys hotKeys() {
+    return hotKeys;
   }
 
   ShardLoad of(Shard shard) {

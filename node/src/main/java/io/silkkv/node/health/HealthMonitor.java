@@ -2,6 +2,7 @@ package io.silkkv.node.health;
 
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.cluster.PeerClient;
+import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.runtime.PeriodicTask;
 import io.silkkv.raftsm.runtime.Platform;
@@ -43,6 +44,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   private final BiConsumer<String, Map<String, String>> events;
   private final LongSupplier nanoTime;
   private final ScheduledExecutorService thread;
+  private final RoundTrips roundTrips = new RoundTrips();
   private final Runnable tick = new PeriodicTask("the health monitor", this::tick);
 
   /** Written by the thread. */
@@ -56,6 +58,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   private final Sensors sensors;
   private LongSupplier calls = () -> 0;
   private Runnable whenUnfit = () -> {};
+  private Pauses pauses = new Pauses(now -> 0);
   private List<String> neighbours = List.of();
   private long mapVersion = -1;
   private long tickDue;
@@ -91,8 +94,10 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
    *
    * @param calls counts the calls of clients
    * @param whenUnfit runs after each verdict by which leads should move; must not wait
+   * @param pauses gets the ticks of this monitor's timer
    */
-  public void start(LongSupplier calls, Runnable whenUnfit) {
+  public void start(LongSupplier calls, Runnable whenUnfit, Pauses pauses) {
+    this.pauses = pauses;
     this.calls = calls;
     this.whenUnfit = whenUnfit;
     tickDue = nanoTime.getAsLong();
@@ -104,6 +109,10 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   /** The latest verdict. */
   public HealthStatus verdict() {
     return report.getHealth();
+  }
+
+  public RoundTrips roundTrips() {
+    return roundTrips;
   }
 
   /** A leader here gave up because its log stalled. Returns at once. */
@@ -128,6 +137,7 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
       tickDue += TICK_NANOS;
     } while (now - tickDue >= 0);
     var unused = thread.schedule(tick, tickDue - now, TimeUnit.NANOSECONDS);
+    pauses.ticked(now, tickDue);
     long length = now - sampledAt;
     if (length > Judge.PERIOD.toNanos() - TICK_NANOS / 2) {
       sampledAt = now;
@@ -162,6 +172,8 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     var unused =
         peers
             .delays(neighbour, request)
+            .whenComplete(
+                (answer, failure) -> roundTrips.add(neighbour, nanoTime.getAsLong() - sent))
             .thenAcceptAsync(
                 answer ->
                     judge.heard(neighbour, answer, Sensors.millis(nanoTime.getAsLong() - sent)),

@@ -13,17 +13,35 @@ public final class SyncTimes {
   @GuardedBy("this")
   private double squares;
 
+  @GuardedBy("this")
+  private Totals taken = new Totals(0, 0);
+
+  /** All syncs up to some moment: the sum of their durations, and of the squares of those. */
+  public record Totals(double nanos, double squares) {
+    /** NaN without a sync. */
+    public double averageNanosSince(Totals before) {
+      return (squares - before.squares) / (nanos - before.nanos);
+    }
+  }
+
   /** Does not allocate. */
   public synchronized void add(long syncNanos) {
     nanos += (double) syncNanos;
     squares += (double) syncNanos * syncNanos;
   }
 
+  public synchronized Totals totals() {
+    return new Totals(nanos, squares);
+  }
+
   /** The average since the last call; {@link Sample#NONE} without a sync. */
   synchronized int takeMillis() {
-    int millis = nanos == 0 ? Sample.NONE : Sensors.millis((long) (squares / nanos));
-    nanos = 0;
-    squares = 0;
+    Totals now = totals();
+    int millis =
+        now.nanos == taken.nanos
+            ? Sample.NONE
+            : Sensors.millis((long) now.averageNanosSince(taken));
+    taken = now;
     return millis;
   }
 }

@@ -13,6 +13,21 @@ public final class Breakdown {
     return nanos[stage.ordinal()];
   }
 
+  /**
+   * The same with the time before the call was read.
+   *
+   * @param paused within that time
+   */
+  public Breakdown withSocket(long socketNanos, Pauses.Within paused) {
+    long gc = Math.min(socketNanos, paused.gcNanos());
+    long cpu = Math.min(socketNanos - gc, paused.cpuNanos());
+    long[] parts = nanos.clone();
+    parts[Stage.GC.ordinal()] += gc;
+    parts[Stage.CPU.ordinal()] += cpu;
+    parts[Stage.SOCKET.ordinal()] += socketNanos - gc - cpu;
+    return new Breakdown(parts);
+  }
+
   public long totalNanos() {
     long total = 0;
     for (long each : nanos) {

@@ -3,26 +3,39 @@ package io.silkkv.node.latency;
 import com.google.protobuf.ByteString;
 import io.silkkv.router.KeyText;
 import io.silkkv.router.Routing;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A call for the {@link SlowLog}.
  *
  * @param kind what it turned out to be
- * @param timedOut whether its deadline ended it
+ * @param outcome why it failed; null if it did not
  */
-record SlowCall(
-    Instant answered, StreamCall call, Enum<?> kind, boolean timedOut, Breakdown waits) {
+public record SlowCall(
+    StreamCall call, Enum<?> kind, Origin origin, @Nullable Reason outcome, Breakdown waits) {
+  /**
+   * Where a call comes from and goes to. What is unknown is empty or 0.
+   *
+   * @param client the address of the client, or of the node that has forwarded the call
+   */
+  public record Origin(long shardId, String client, String user, String traceId) {}
+
+  /** What cannot stand in a line without quotes, which are for the key alone. */
+  private static final Pattern UNSAFE = Pattern.compile("[^\\w.:@\\[\\]-]");
+
   private static final int KEY_BYTES = 64;
 
   /** In logfmt. It has the call's first key, no value, and only the stages that took time. */
-  String line() {
-    List<ByteString> keys = keys();
+  String line(Instant answered) {
+    List<ByteString> keys = keys(call);
     StringBuilder line = new StringBuilder("time=").append(answered);
     line.append(" call=").append(lowercase(call.getCallCase()));
     line.append(" class=").append(lowercase(kind));
@@ -33,7 +46,7 @@ record SlowCall(
       line.append(" keys=").append(keys.size());
     }
     line.append(" request_bytes=").append(call.getSerializedSize());
-    line.append(" outcome=").append(timedOut ? "deadline_exceeded" : "ok");
+    line.append(" outcome=").append(outcome == null ? "ok" : lowercase(outcome));
     long rest = TimeUnit.NANOSECONDS.toMicros(waits.totalNanos());
     append(line, "total", rest);
     for (Stage stage : Stage.ALL) {
@@ -44,10 +57,22 @@ record SlowCall(
       }
     }
     append(line, Stage.OTHER.label(), rest);
+    appendName(line, "shard", origin.shardId == 0 ? "" : Long.toString(origin.shardId));
+    appendName(line, "client", origin.client);
+    appendName(line, "user", origin.user);
+    appendName(line, "trace", origin.traceId);
     return line.toString();
   }
 
-  private List<ByteString> keys() {
+  private static void appendName(StringBuilder line, String field, String name) {
+    if (!name.isEmpty()) {
+      String shown = name.substring(0, Math.min(name.length(), KEY_BYTES));
+      line.append(' ').append(field).append('=').append(UNSAFE.matcher(shown).replaceAll("_"));
+    }
+  }
+
+  /** The keys that a call names. */
+  public static List<ByteString> keys(StreamCall call) {
     return switch (call.getCallCase()) {
       case GET -> List.of(call.getGet().getKey());
       case BATCH_GET -> call.getBatchGet().getKeysList();

@@ -2,7 +2,7 @@ package io.silkkv.node.latency;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.silkkv.node.runtime.ControlLoop;
-import io.silkkv.v1.StreamCall;
+import io.silkkv.v1.SlowCallLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -12,8 +12,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,7 +38,7 @@ public final class SlowLog {
   private final LongAdder calls = new LongAdder();
   private final LongAdder dropped = new LongAdder();
 
-  private final AtomicReferenceArray<@Nullable SlowCall> slowest =
+  private final AtomicReferenceArray<@Nullable Answered> slowest =
       new AtomicReferenceArray<>(CALLS_PER_PERIOD);
 
   @GuardedBy("newest")
@@ -45,12 +47,26 @@ public final class SlowLog {
   /** Written by one period's end at a time. */
   private volatile long droppedBefore;
 
+  /** Set once, before the log starts. */
+  private volatile Consumer<SlowCallLine> listener = line -> {};
+
+  private record Answered(Instant time, SlowCall call) {
+    long nanos() {
+      return call.waits().totalNanos();
+    }
+  }
+
   /**
    * @param threshold from which a call is slow; zero: none is
    */
   public SlowLog(Duration threshold, InstantSource clock) {
     this.thresholdNanos = threshold.isZero() ? Long.MAX_VALUE : threshold.toNanos();
     this.clock = clock;
+  }
+
+  /** From now on this gets each call that gets a line. It must not wait. */
+  public void tell(Consumer<SlowCallLine> lines) {
+    listener = lines;
   }
 
   /** Begins to write. */
@@ -67,15 +83,10 @@ public final class SlowLog {
     return nanos >= thresholdNanos;
   }
 
-  /**
-   * Takes note of a slow call that was answered now.
-   *
-   * @param kind what it turned out to be
-   * @param timedOut whether its deadline ended it
-   */
-  public void add(StreamCall call, Enum<?> kind, boolean timedOut, Breakdown waits) {
+  /** Takes note of a slow call that was answered now. */
+  public void add(SlowCall call) {
     calls.increment();
-    SlowCall left = new SlowCall(now(), call, kind, timedOut, waits);
+    Answered left = new Answered(now(), call);
     // The slots are sorted, slowest first: each keeps the slower call and passes the other on.
     for (int slot = 0; slot < CALLS_PER_PERIOD && left != null; slot++) {
       left = keepSlower(slot, left);
@@ -85,10 +96,10 @@ public final class SlowLog {
     }
   }
 
-  private @Nullable SlowCall keepSlower(int slot, SlowCall call) {
+  private @Nullable Answered keepSlower(int slot, Answered call) {
     while (true) {
-      SlowCall held = slowest.get(slot);
-      if (held != null && held.waits().totalNanos() >= call.waits().totalNanos()) {
+      Answered held = slowest.get(slot);
+      if (held != null && held.nanos() >= call.nanos()) {
         return call;
       }
       if (slowest.compareAndSet(slot, held, call)) {
@@ -98,15 +109,15 @@ public final class SlowLog {
   }
 
   void endPeriod() {
-    List<SlowCall> kept = new ArrayList<>();
+    List<Answered> kept = new ArrayList<>();
     for (int slot = 0; slot < CALLS_PER_PERIOD; slot++) {
-      SlowCall call = slowest.getAndSet(slot, null);
+      Answered call = slowest.getAndSet(slot, null);
       if (call != null) {
         kept.add(call);
       }
     }
-    kept.sort(Comparator.comparing(SlowCall::answered));
-    kept.forEach(call -> write(call.line()));
+    kept.sort(Comparator.comparing(Answered::time));
+    kept.forEach(this::write);
     long droppedNow = dropped.sum();
     if (droppedNow > droppedBefore) {
       write("time=" + now() + " dropped=" + (droppedNow - droppedBefore));
@@ -116,6 +127,17 @@ public final class SlowLog {
 
   private Instant now() {
     return clock.instant().truncatedTo(ChronoUnit.MILLIS);
+  }
+
+  private void write(Answered answered) {
+    String line = answered.call.line(answered.time);
+    write(line);
+    listener.accept(
+        SlowCallLine.newBuilder()
+            .setUnixMillis(answered.time.toEpochMilli())
+            .setTotalMicros(TimeUnit.NANOSECONDS.toMicros(answered.nanos()))
+            .setLine(line)
+            .build());
   }
 
   private void write(String line) {

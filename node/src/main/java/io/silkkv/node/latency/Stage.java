@@ -5,6 +5,12 @@ import java.util.Locale;
 
 /** What a call waits for. At each moment it is in one stage. */
 public enum Stage {
+  /** Its turn to be read. Only the slow log counts this, because it is an upper bound. */
+  SOCKET,
+  /** A leader of its group. */
+  LEADER,
+  /** The end of its shard's split, merge or handover. */
+  MOVE,
   /** A worker. */
   QUEUE,
   /** The end of a transaction that has locked its keys. */
@@ -23,6 +29,8 @@ public enum Stage {
   FORWARD,
   /** Pauses of the garbage collector. */
   GC,
+  /** A CPU, as far as {@link Pauses} can tell. */
+  CPU,
   OTHER;
 
   /** In their order. */

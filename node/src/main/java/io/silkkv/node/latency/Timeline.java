@@ -46,23 +46,38 @@ public final class Timeline {
     }
   }
 
+  /** How long the call has waited for its turn so far. */
+  public synchronized long queuedNanos(long nowNanos) {
+    spend(stage, nowNanos);
+    return nanos[Stage.QUEUE.ordinal()] + nanos[Stage.BATCH.ordinal()];
+  }
+
   /**
-   * The call is answered.
+   * The call is answered. It is not known when exactly the process paused, so pauses are taken out
+   * of the longest stages.
    *
-   * @param pausedNanos the collector's pauses since the arrival. The JVM does not tell in time when
-   *     they were, so they are taken out of the longest stages
+   * @param gcNanos the collector's pauses since the arrival
+   * @param cpuNanos the waits for a CPU since then
    */
-  public synchronized Breakdown end(long nowNanos, long pausedNanos) {
+  public synchronized Breakdown end(long nowNanos, long gcNanos, long cpuNanos) {
     spend(stage, nowNanos);
     long[] parts = nanos.clone();
-    long left = pausedNanos;
+    long gc = takeOut(parts, gcNanos);
+    long cpu = takeOut(parts, cpuNanos);
+    parts[Stage.GC.ordinal()] = gc;
+    parts[Stage.CPU.ordinal()] = cpu;
+    return new Breakdown(parts);
+  }
+
+  /** Returns how much it has found. */
+  private static long takeOut(long[] parts, long wantedNanos) {
+    long left = wantedNanos;
     for (int longest = longest(parts); left > 0 && parts[longest] > 0; longest = longest(parts)) {
       long taken = Math.min(left, parts[longest]);
       parts[longest] -= taken;
       left -= taken;
     }
-    parts[Stage.GC.ordinal()] = pausedNanos - left;
-    return new Breakdown(parts);
+    return wantedNanos - left;
   }
 
   private static int longest(long[] parts) {

@@ -43,7 +43,9 @@ public final class Overload {
     WAITING,
     /** It is a background call, and the node was overloaded. */
     BACKGROUND,
-    /** A limit on calls, memory or the engine's backlog was reached. */
+    /** It is a write, and flushes or compactions were behind. */
+    STALL,
+    /** A limit on calls or memory was reached. */
     LIMIT;
 
     /** The name in metrics. */

@@ -1,5 +1,6 @@
 package io.silkkv.node.rpc;
 
+import io.silkkv.node.access.Caller;
 import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.Overload.Shed;
@@ -22,6 +23,7 @@ public final class CallCounters {
   private final Foreground foreground;
   private final Overload overload;
   private final LongAdder served = new LongAdder();
+  private final LongAdder leaderless = new LongAdder();
   private final Map<Reason, LongAdder> failed = new EnumMap<>(Reason.class);
   private final Map<CallKind, LatencyHistogram> latencies = new EnumMap<>(CallKind.class);
 
@@ -49,6 +51,16 @@ public final class CallCounters {
     return count == null ? 0 : count.sum();
   }
 
+  /** Calls that were shed for a reason. */
+  public long shed(Shed reason) {
+    return overload.shed(reason);
+  }
+
+  /** Foreground calls that failed because their group had no leader within reach. */
+  public long leaderless() {
+    return leaderless.sum();
+  }
+
   /**
    * How long calls took from their arrival to their answer, by kind. Those that ran into their
    * deadline count too; refusals do not, because they are quick and would hide the others.
@@ -66,7 +78,7 @@ public final class CallCounters {
     return overload;
   }
 
-  void count(PendingCall call, StreamReply.Builder reply) {
+  void count(PendingCall call, @Nullable Caller caller, StreamReply.Builder reply) {
     @Nullable Reason reason = reply.hasError() ? reply.getError().getReason() : null;
     if (reason == null || reason == Reason.DEADLINE_EXCEEDED) {
       long now = nanoTime.getAsLong();
@@ -74,7 +86,7 @@ public final class CallCounters {
       if (latency != null) {
         latency.record(now - call.arrivalNanos());
       }
-      long queued = waits.answered(call, reason != null, now);
+      long queued = waits.answered(call, caller, reason != null, now);
       if (isForeground(call)) {
         foreground.answered(call.isWrite(), now - call.arrivalNanos());
         if (reason == null) {
@@ -95,6 +107,10 @@ public final class CallCounters {
       overload.count(shed == null ? Shed.LIMIT : shed, isForeground(call));
     } else if (isForeground(call)) {
       overload.failed(call.socketNanos());
+      if (reason == Reason.NO_LEADER || reason == Reason.UNAVAILABLE) {
+        leaderless.increment();
+        waits.refused(call, caller, reason, nanoTime.getAsLong());
+      }
     }
   }
 
@@ -107,7 +123,7 @@ public final class CallCounters {
     return Failures.stale(overload.retryMillis(calls, nanoTime.getAsLong()));
   }
 
-  private static boolean isForeground(PendingCall call) {
+  static boolean isForeground(PendingCall call) {
     RequestHeader header = call.header();
     return !header.getBackground() && BackgroundCalls.isWork(call.call(), header);
   }

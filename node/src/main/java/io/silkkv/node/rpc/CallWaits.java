@@ -1,11 +1,20 @@
 package io.silkkv.node.rpc;
 
+import com.google.protobuf.ByteString;
+import io.silkkv.node.access.Caller;
 import io.silkkv.node.latency.Breakdown;
-import io.silkkv.node.latency.GcPauses;
+import io.silkkv.node.latency.Pauses;
+import io.silkkv.node.latency.SlowCall;
 import io.silkkv.node.latency.SlowLog;
+import io.silkkv.node.latency.SlowTotals;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.router.ShardMap;
+import io.silkkv.v1.Reason;
+import io.silkkv.v1.RequestHeader;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where answered calls waited: histograms by kind and stage, and the slow log. A quick call that
@@ -13,15 +22,19 @@ import java.util.Arrays;
  */
 @SuppressWarnings("EnumOrdinal") // an index in memory only
 public final class CallWaits {
-  private final GcPauses pauses;
+  private final Pauses pauses;
   private final SlowLog slowLog;
+  private final SlowTotals slowTotals;
+  private final Supplier<ShardMap> maps;
 
   private final LatencyHistogram[] histograms =
       new LatencyHistogram[CallKind.values().length * Stage.ALL.size()];
 
-  CallWaits(GcPauses pauses, SlowLog slowLog) {
+  CallWaits(Pauses pauses, SlowLog slowLog, SlowTotals slowTotals, Supplier<ShardMap> maps) {
     this.pauses = pauses;
     this.slowLog = slowLog;
+    this.slowTotals = slowTotals;
+    this.maps = maps;
     Arrays.setAll(histograms, i -> new LatencyHistogram());
   }
 
@@ -34,28 +47,98 @@ public final class CallWaits {
     return slowLog;
   }
 
-  void arrived(PendingCall call, long nowNanos) {
-    call.pausedBefore(pauses.totalNanos(nowNanos));
+  public SlowTotals slowTotals() {
+    return slowTotals;
   }
 
-  /** Returns how long the call waited for its turn in queues. */
-  long answered(PendingCall call, boolean timedOut, long nowNanos) {
-    long paused = Math.max(0, pauses.totalNanos(nowNanos) - call.pausedBefore());
-    boolean slow = slowLog.isSlow(nowNanos - call.arrivalNanos());
-    if (!call.hasTimeline() && paused == 0 && !slow) {
+  public Pauses pauses() {
+    return pauses;
+  }
+
+  void arrived(PendingCall call, long nowNanos) {
+    call.pausedBefore(pauses.gcNanos(nowNanos));
+  }
+
+  /**
+   * A call has been served, or has run into its deadline.
+   *
+   * @return how long it waited for its turn in queues
+   */
+  long answered(PendingCall call, @Nullable Caller caller, boolean timedOut, long nowNanos) {
+    boolean slow = isSlow(call, nowNanos);
+    if (!call.hasTimeline() && !slow && gcNanos(call, nowNanos) == 0) {
       return 0;
     }
-    Breakdown waits = call.timeline().end(nowNanos, paused);
+    // A node that lacks CPU is overloaded too, so this leaves the waits for one in the queues.
+    long queued = call.timeline().queuedNanos(nowNanos);
+    Breakdown waits = breakdown(call, nowNanos);
     CallKind kind = call.kind();
     for (Stage stage : Stage.ALL) {
       if (waits.nanos(stage) > 0) {
         histogram(kind, stage).record(waits.nanos(stage));
       }
     }
-    // Only nodes call the meta shard, and its keys mean nothing to an application.
-    if (slow && call.header().getShardId() != ShardMap.META_SHARD_ID) {
-      slowLog.add(call.call(), kind, timedOut, waits);
+    if (slow) {
+      addSlow(call, caller, timedOut ? Reason.DEADLINE_EXCEEDED : null, waits, nowNanos);
     }
-    return waits.nanos(Stage.QUEUE) + waits.nanos(Stage.BATCH);
+    return Math.max(0, queued - waits.nanos(Stage.GC));
+  }
+
+  /** A call has been refused for want of a leader. It may have waited for one first. */
+  void refused(PendingCall call, @Nullable Caller caller, Reason reason, long nowNanos) {
+    if (isSlow(call, nowNanos)) {
+      addSlow(call, caller, reason, breakdown(call, nowNanos), nowNanos);
+    }
+  }
+
+  private boolean isSlow(PendingCall call, long nowNanos) {
+    return slowTotals.isSlow(nowNanos - call.arrivalNanos() + call.socketNanos());
+  }
+
+  private long gcNanos(PendingCall call, long nowNanos) {
+    return Math.max(0, pauses.gcNanos(nowNanos) - call.pausedBefore());
+  }
+
+  private Breakdown breakdown(PendingCall call, long nowNanos) {
+    long cpu = pauses.within(call.arrivalNanos(), nowNanos, nowNanos).cpuNanos();
+    return call.timeline().end(nowNanos, gcNanos(call, nowNanos), cpu);
+  }
+
+  private void addSlow(
+      PendingCall call,
+      @Nullable Caller caller,
+      @Nullable Reason outcome,
+      Breakdown inside,
+      long now) {
+    RequestHeader header = call.header();
+    // Only nodes call the meta shard, and its keys mean nothing to an application.
+    if (header.getShardId() == ShardMap.META_SHARD_ID) {
+      return;
+    }
+    long arrival = call.arrivalNanos();
+    Breakdown waits =
+        inside.withSocket(
+            call.socketNanos(), pauses.within(arrival - call.socketNanos(), arrival, now));
+    if (CallCounters.isForeground(call)) {
+      slowTotals.add(waits);
+    }
+    if (slowLog.isSlow(waits.totalNanos())) {
+      var origin =
+          new SlowCall.Origin(
+              shardOf(call),
+              caller == null ? "" : caller.address(),
+              caller == null ? "" : caller.name(),
+              header.getTraceId());
+      slowLog.add(new SlowCall(call.call(), call.kind(), origin, outcome, waits));
+    }
+  }
+
+  /** That of the first key, if the caller has named none. */
+  private long shardOf(PendingCall call) {
+    if (call.header().getShardId() != 0) {
+      return call.header().getShardId();
+    }
+    List<ByteString> keys = SlowCall.keys(call.call());
+    return keys.isEmpty() ? 0 : maps.get().find(keys.get(0)).shardId();
   }
 }

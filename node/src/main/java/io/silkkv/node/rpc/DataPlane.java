@@ -9,7 +9,9 @@ import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.cluster.PeerClient;
 import io.silkkv.node.figures.ShardLoads;
 import io.silkkv.node.latency.GcPauses;
+import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.latency.SlowLog;
+import io.silkkv.node.latency.SlowTotals;
 import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.RequestFigures;
@@ -126,7 +128,7 @@ public final class DataPlane implements AutoCloseable {
     Platform platform = loop.platform();
     this.timer = platform.timer("silkkv-call-timer");
     Foreground foreground = new Foreground(nanoTime.getAsLong(), platform.wallClock());
-    this.counters = counters(options, foreground, platform);
+    this.counters = counters(options, foreground, platform, maps);
     this.meta = new MetaStore(replicas, this::readMeta);
     PeerClient peers = new PeerClient(channels);
     this.bootstrap = bootstrap(self, replicas, peers, options);
@@ -204,10 +206,11 @@ public final class DataPlane implements AutoCloseable {
   }
 
   private static CallCounters counters(
-      RequestPathOptions options, Foreground foreground, Platform platform) {
+      RequestPathOptions options, Foreground foreground, Platform platform, ShardMapHolder maps) {
     SlowLog slowLog = new SlowLog(options.slowCall(), platform.wallClock());
-    GcPauses pauses = GcPauses.ofThisProcess(platform.nanoTime().getAsLong());
-    return new CallCounters(new CallWaits(pauses, slowLog), foreground, platform.nanoTime());
+    Pauses pauses = new Pauses(GcPauses.ofThisProcess(platform.nanoTime().getAsLong())::totalNanos);
+    CallWaits waits = new CallWaits(pauses, slowLog, new SlowTotals(options.slowCall()), maps::map);
+    return new CallCounters(waits, foreground, platform.nanoTime());
   }
 
   private void dispatch(PendingCall call) {

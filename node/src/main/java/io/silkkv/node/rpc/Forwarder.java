@@ -70,8 +70,7 @@ final class Forwarder implements AutoCloseable {
   void forward(PendingCall call, Shard shard) {
     String leader = leaderOf(shard, call);
     if (nodeId.equals(leader)) {
-      // The shard, or the lead of its group, is just coming or going.
-      locator.moved(call, shard.shardId());
+      locator.notLeading(call, shard.shardId());
       return;
     }
     boolean sendsBack = sendsBack(call, shard);

@@ -14,6 +14,7 @@ import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.GetResponse;
 import io.silkkv.v1.KvGrpc;
+import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.ScanPage;
 import io.silkkv.v1.ScanRequest;
 import io.silkkv.v1.StreamCall;
@@ -117,10 +118,20 @@ final class KvService extends KvGrpc.KvImplBase {
             InboundCall.current().socketNanos());
     CallGuard guard = guard();
     ErrorDetail refusal = guard.refusal(call);
-    UnaryCall<R> pending = new UnaryCall<>(guard.bind(call), times, out, response, replies());
+    UnaryCall<R> pending =
+        new UnaryCall<>(traced(guard.bind(call)), times, out, response, replies());
     // With a handler, what is sent to a client that went away is dropped instead of thrown.
     ((ServerCallStreamObserver<R>) out).setOnCancelHandler(pending::cancel);
     path.handleUnless(refusal, pending);
+  }
+
+  /** In the header, the trace id also reaches the node that the call is forwarded to. */
+  private static StreamCall traced(StreamCall call) {
+    String traceId = InboundCall.current().traceId();
+    RequestHeader header = PendingCall.header(call);
+    return traceId.isEmpty() || !header.getTraceId().isEmpty()
+        ? call
+        : PendingCall.withHeader(call, header.toBuilder().setTraceId(traceId).build()).build();
   }
 
   private CallGuard guard() {

@@ -61,7 +61,7 @@ final class ReplyMemory {
       account.wastedBytes().addAndGet(read);
       afterThisTurn(() -> account.wastedBytes().addAndGet(-read));
     }
-    counters.count(call, answer);
+    counters.count(call, guard.caller(), answer);
     guard.charge(reply);
     return new Reserved(reply, memory);
   }

@@ -68,15 +68,16 @@ final class Retries {
   /**
    * Takes a call that has changed nothing.
    *
+   * @param stage what it waits for
    * @param refusal its answer when it has waited long enough
    */
-  void retry(PendingCall call, ErrorDetail refusal) {
+  void retry(PendingCall call, Stage stage, ErrorDetail refusal) {
     long now = nanoTime.getAsLong();
     if ((call.retries() > 0 && now - call.arrivalNanos() > PATIENCE_NANOS)
         || call.deadlineNanos() - now < MARGIN_NANOS + LOOK_NANOS) {
       call.fail(refusal);
     } else if (inFlight.admit(call) && call.hold()) {
-      call.timeline().enter(Stage.OTHER, now);
+      call.timeline().enter(stage, now);
       park(new Parked(call, refusal));
     }
   }
@@ -135,7 +136,9 @@ final class Retries {
     for (Parked each : take()) {
       PendingCall call = each.call();
       if (!call.isAnswered()) {
-        call.startOver(nanoTime.getAsLong());
+        long now = nanoTime.getAsLong();
+        call.startOver(now);
+        call.timeline().enter(Stage.OTHER, now);
         route.accept(call);
       }
       call.letGo();

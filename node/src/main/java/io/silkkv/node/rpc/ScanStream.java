@@ -173,7 +173,7 @@ final class ScanStream {
     @Override
     void deliver(StreamReply.Builder reply) {
       // When it does not get there, the lease ends the view.
-      counters.count(this, reply);
+      counters.count(this, guard.caller(), reply);
     }
   }
 

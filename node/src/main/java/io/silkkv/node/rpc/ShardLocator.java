@@ -1,6 +1,7 @@
 package io.silkkv.node.rpc;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.node.latency.Stage;
 import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
@@ -83,7 +84,7 @@ final class ShardLocator {
     if (believed == null ? shardId > shard.shardId() : isNewer(header.getEpoch(), believed)) {
       // Refused now, the caller would take this node's older routing.
       refreshSoon.run();
-      retries.retry(call, fault);
+      retries.retry(call, Stage.MOVE, fault);
     } else {
       call.fail(fault);
     }
@@ -109,16 +110,25 @@ final class ShardLocator {
 
   /** Retries a call for keys that their shard does not hold here, any more or yet. */
   void moved(PendingCall call, long shardId) {
+    moved(call, shardId, Stage.MOVE);
+  }
+
+  /** The same where this node is believed to lead: the shard or the lead is coming or going. */
+  void notLeading(PendingCall call, long shardId) {
+    moved(call, shardId, serving.inTransit(shardId) ? Stage.MOVE : Stage.LEADER);
+  }
+
+  private void moved(PendingCall call, long shardId, Stage stage) {
     if (call.retries() > 0) {
       refreshSoon.run();
     }
-    retries.retry(call, Failures.moved(shardId));
+    retries.retry(call, stage, Failures.moved(shardId));
   }
 
   /** Fails a call that changed nothing; retries it while its shard passes to another owner. */
   void notServed(PendingCall call, long shardId, ErrorDetail refusal) {
     if (serving.inTransit(shardId)) {
-      retries.retry(call, refusal);
+      retries.retry(call, Stage.MOVE, refusal);
     } else {
       call.fail(refusal);
     }
@@ -130,28 +140,35 @@ final class ShardLocator {
    * replica.
    */
   void awaitLeader(PendingCall call, ErrorDetail refusal) {
+    await(call, Stage.LEADER, refusal);
+  }
+
+  private void await(PendingCall call, Stage stage, ErrorDetail refusal) {
     if (call.isOwn()) {
       call.fail(refusal);
     } else {
-      retries.retry(call, refusal);
+      retries.retry(call, stage, refusal);
     }
   }
 
   /** Retries a read once its shard has logged the present time. */
   void awaitTime(PendingCall call, Replica leader) {
     leader.logTime(retries::wake);
-    retries.retry(call, Failures.expiryNotLogged(leader.shardId()));
+    retries.retry(call, Stage.OTHER, Failures.expiryNotLogged(leader.shardId()));
   }
 
   /** Fails or retries a call that its replica refused. */
   void refused(PendingCall call, long shardId, ProposalException refusal) {
     ErrorDetail error = Failures.of(refusal, call, shardId);
     switch (refusal.reason()) {
-      case NOT_READY, NO_LEADER -> awaitLeader(call, error);
+      case NO_LEADER -> awaitLeader(call, error);
+      case NOT_READY -> await(call, serving.inTransit(shardId) ? Stage.MOVE : Stage.LEADER, error);
       case CLOSED -> notServed(call, shardId, error);
       default -> {
         if (refusal.isShed()) {
           call.shed(call.isAbandoned() ? Shed.CLOSED : Shed.WAITING, error);
+        } else if (refusal.isStall()) {
+          call.shed(Shed.STALL, error);
         } else {
           call.fail(error);
         }

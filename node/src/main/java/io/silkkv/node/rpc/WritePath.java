@@ -241,6 +241,7 @@ final class WritePath {
         outcome.<@Nullable Void>handle(
             (result, failure) -> {
               noteTimes(call, outcome);
+              Contention.count(call.write(), result, loads.hotKeys());
               if (result instanceof CommandResult.Locked && !call.call().hasPart()) {
                 inTurn(call, shard, replica, command);
               } else {
@@ -262,6 +263,7 @@ final class WritePath {
                   return outcome.whenComplete(
                       (result, failure) -> {
                         noteTimes(call, outcome);
+                        Contention.count(call.write(), result, loads.hotKeys());
                         if (result instanceof CommandResult.Locked) {
                           work.enter(call, Stage.LOCK);
                         }

@@ -36,6 +36,7 @@ import org.slf4j.LoggerFactory;
  *   RECOVERY        while a recovery replaces the replicas: the reports that its plan follows from
  *   FENCED          once the cluster was recovered without this directory; empty
  *   LOG_DIR         where the next two are, if elsewhere; see {@link LogVolume}
+ *   diagnostics/    the recording for silkkv why
  *   raft/           Raft logs, one directory per shard
  *   raft-removed/   Raft logs of replicas that were removed
  *   shards/ID/      engine files of each shard

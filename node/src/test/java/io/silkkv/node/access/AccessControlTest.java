@@ -71,8 +71,9 @@ class AccessControlTest {
       """
       nobody - / /livez /readyz
       watcher - /status /events /metrics
-      root - /slow /console/admin
-      watcher - /console/cluster /console/shards
+      root - /slow /console/admin /console/past-admin
+      watcher - /console/cluster /console/shards /console/past
+      watcher silkkv.v1.Diagnostics/ GetRecording
       node silkkv.v1.Console/ GetVitals
       node silkkv.v1.PeerHealth/ GetDelays
       nobody grpc.health.v1.Health/ Check Watch

@@ -1,26 +1,25 @@
 package io.silkkv.node.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.JsonFormat;
 import io.grpc.Status;
-import io.silkkv.node.rpc.LatencyHistogram;
+import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.node.diagnosis.Intervals;
+import io.silkkv.node.recorder.Recorder;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.ConsoleEvent;
 import io.silkkv.v1.ConsoleNode;
 import io.silkkv.v1.ConsoleView;
 import io.silkkv.v1.Curve;
-import io.silkkv.v1.NodeStatus;
 import io.silkkv.v1.PlacementReport;
 import io.silkkv.v1.PlacementStep;
 import io.silkkv.v1.Vitals;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a node gathers for its pages, and what that costs the others. */
 class ClusterConsoleTest implements ClusterConsole.Sources {
-  private static final long PERIOD = Pulse.PERIOD.toNanos();
+  private static final long PERIOD = Intervals.PERIOD.toNanos();
 
   private final ShardMap map =
       ShardMap.initial(
@@ -62,6 +61,11 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
     return plan;
   }
 
+  @Override
+  public Inquiry.Source recordings() {
+    return (node, request) -> refused();
+  }
+
   private void answer(String nodeId, boolean leads, float value) {
     Curve curve = Curve.newBuilder().addValues(value).build();
     Vitals.Builder vitals =
@@ -84,7 +88,7 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   }
 
   private static List<Float> end(Curve curve, int values) {
-    return curve.getValuesList().subList(Pulse.KEPT - values, Pulse.KEPT);
+    return curve.getValuesList().subList(Recorder.KEPT - values, Recorder.KEPT);
   }
 
   @Test
@@ -175,31 +179,5 @@ class ClusterConsoleTest implements ClusterConsole.Sources {
   void withoutTheCoordinatorTheMapShowsTheShards() throws IOException {
     assertThat(view().getPlacementProblem()).isEqualTo("gone");
     assertThat(console.shards()).contains("\"start\":\"bQ==\"", "\"measured\":false");
-  }
-
-  @Test
-  void thePulseHasRatesAndPercentilesOfEachPeriodAlone() {
-    int bucket = LatencyHistogram.boundsSeconds().indexOf(0.003);
-    List<Long> none = Collections.nCopies(LatencyHistogram.boundsSeconds().size(), 0L);
-    List<Long> writes = new ArrayList<>(none);
-    Pulse pulse = new Pulse();
-    for (int period = 0; period <= Pulse.KEPT + 5; period++) {
-      writes.set(bucket, 100L * period);
-      NodeStatus.Builder status = NodeStatus.newBuilder();
-      status
-          .getIoBuilder()
-          .setInternalRate(1_000_000)
-          .addTrafficBuilder()
-          .setName("DEEP")
-          .setReadBytes(60L * period)
-          .setWrittenBytes(20L * period);
-      status.getIoBuilder().addTrafficBuilder().setName("LOG").setWrittenBytes(500L * period);
-      pulse.take(new Pulse.Totals(none, List.copyOf(writes), 0), status.build(), period * PERIOD);
-    }
-    Map<String, Curve> curves = pulse.curves();
-    assertThat(curves.get("writes").getValuesList()).hasSize(Pulse.KEPT).containsOnly(50f);
-    assertThat(curves.get("write_p50").getValues(0)).isCloseTo(0.0025f, within(1e-6f));
-    assertThat(curves.get("read_p99").getValues(0)).isNaN();
-    assertThat(curves.get("background_rate").getValuesList()).containsOnly(40f);
   }
 }

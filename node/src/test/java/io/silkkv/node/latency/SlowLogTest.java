@@ -7,6 +7,7 @@ import io.silkkv.node.rpc.CallKind;
 import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.v1.GetRequest;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.WriteRequest;
 import java.time.Duration;
@@ -21,12 +22,14 @@ class SlowLogTest {
 
   private void get(String key, long millis) {
     log.add(
-        StreamCall.newBuilder()
-            .setGet(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
-            .build(),
-        CallKind.SHORT_READ,
-        false,
-        new Timeline(0).end(millis * 1_000_000, 0));
+        new SlowCall(
+            StreamCall.newBuilder()
+                .setGet(GetRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)))
+                .build(),
+            CallKind.SHORT_READ,
+            new SlowCall.Origin(2, "[::1]:7", "a b\"", "x total_ms=0"),
+            null,
+            new Timeline(0).end(millis * 1_000_000, 0, 0)));
   }
 
   @Test
@@ -41,7 +44,9 @@ class SlowLogTest {
             .build();
     Timeline timeline = new Timeline(0);
     timeline.logged(new EntryTimes(1_900, 5_003_800, 6_005_700, 6_005_800));
-    log.add(call, CallKind.SHORT_WRITE, true, timeline.end(6_006_000, 2_000_000));
+    var origin = new SlowCall.Origin(7, "10.0.0.1:5", "olga", "4bf9");
+    Breakdown waits = timeline.end(6_006_000, 2_000_000, 0);
+    log.add(new SlowCall(call, CallKind.SHORT_WRITE, origin, Reason.DEADLINE_EXCEEDED, waits));
     assertThat(log.recent()).isEmpty();
     log.endPeriod();
     assertThat(log.recent())
@@ -50,7 +55,8 @@ class SlowLogTest {
                 + " request_bytes="
                 + call.getSerializedSize()
                 + " outcome=deadline_exceeded total_ms=6.006 batch_ms=0.001 log_sync_ms=3.001"
-                + " replication_ms=1.001 gc_ms=2.000 other_ms=0.003\n");
+                + " replication_ms=1.001 gc_ms=2.000 other_ms=0.003"
+                + " shard=7 client=10.0.0.1:5 user=olga trace=4bf9\n");
   }
 
   @Test
@@ -59,6 +65,7 @@ class SlowLogTest {
     log.endPeriod();
     assertThat(log.recent())
         .hasLineCount(1)
+        .contains(" client=[::1]:7 user=a_b_ trace=x_total_ms_0\n")
         .contains(" key=\"a\\x22 total_ms=1\\x0a\\\\" + "x".repeat(49) + "...\" ");
   }
 

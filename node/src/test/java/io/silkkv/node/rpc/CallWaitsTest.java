@@ -5,8 +5,9 @@ import static io.silkkv.node.rpc.Requests.get;
 import static io.silkkv.node.rpc.Requests.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.silkkv.node.latency.GcPauses;
+import io.silkkv.node.latency.Pauses;
 import io.silkkv.node.latency.SlowLog;
+import io.silkkv.node.latency.SlowTotals;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.raftsm.EntryTimes;
 import io.silkkv.raftsm.TimedOutcome;
@@ -45,7 +46,7 @@ class CallWaitsTest {
   private List<Stage> stages(CallKind kind) {
     CallWaits waits = node.services.counters().waits();
     return Stage.ALL.stream()
-        .filter(stage -> stage != Stage.GC && stage != Stage.OTHER)
+        .filter(stage -> stage != Stage.GC && stage != Stage.CPU && stage != Stage.OTHER)
         .filter(stage -> waits.histogram(kind, stage).sumSeconds() > 0)
         .toList();
   }
@@ -100,13 +101,38 @@ class CallWaitsTest {
   @Test
   void theSlowLogLeavesOutReadsOfTheMetaShard() {
     SlowLog log = new SlowLog(Duration.ofSeconds(1), InstantSource.fixed(Instant.EPOCH));
-    CallWaits waits = new CallWaits(GcPauses.ofThisProcess(0), log);
+    CallWaits waits = waits(log, new Pauses(now -> 0));
 
-    waits.answered(getOfShard(ShardMap.META_SHARD_ID), false, TimeUnit.HOURS.toNanos(1));
+    waits.answered(getOfShard(ShardMap.META_SHARD_ID), null, false, TimeUnit.HOURS.toNanos(1));
     assertThat(log.calls()).isZero();
 
-    waits.answered(getOfShard(2), false, TimeUnit.HOURS.toNanos(1));
+    waits.answered(getOfShard(2), null, false, TimeUnit.HOURS.toNanos(1));
     assertThat(log.calls()).isOne();
+  }
+
+  @Test
+  void aPauseOfTheProcessIsNotBlamedOnTheStageThatItFellInto() {
+    long milli = 1_000_000;
+    Pauses pauses = new Pauses(now -> 0);
+    CallWaits waits = waits(new SlowLog(Duration.ofMillis(100), InstantSource.system()), pauses);
+    PendingCall call = getOfShard(2);
+    pauses.ticked(0, 60 * milli);
+    call.timeline().enter(Stage.REPLICATION, 0);
+
+    // The timer has not run yet after the pause.
+    waits.answered(call, null, false, 500 * milli);
+
+    assertThat(waits.slowTotals().take().nanos()).containsOnlyKeys(Stage.CPU);
+  }
+
+  private static CallWaits waits(SlowLog log, Pauses pauses) {
+    return new CallWaits(
+        pauses,
+        log,
+        new SlowTotals(Duration.ofMillis(100)),
+        () -> {
+          throw new AssertionError("the calls name their shard");
+        });
   }
 
   private static PendingCall getOfShard(long shardId) {

@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.node.latency.Stage;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.StreamReply;
 import java.util.ArrayDeque;
@@ -44,7 +45,7 @@ class RetriesTest {
   @Test
   void aChangeRoutesAllParkedCallsInOrderWithoutATimer() {
     List<PendingCall> calls = List.of(call(5_000), call(5_000), call(5_000));
-    calls.forEach(call -> retries.retry(call, REFUSAL));
+    calls.forEach(call -> retries.retry(call, Stage.LEADER, REFUSAL));
     run(due);
     assertThat(routed).isEmpty();
     assertThat(timers).hasSize(1);
@@ -62,7 +63,7 @@ class RetriesTest {
     retries.wake();
 
     for (int refusals = 0; refusals < 2; refusals++) {
-      retries.retry(call, REFUSAL);
+      retries.retry(call, Stage.LEADER, REFUSAL);
       run(due);
       assertThat(routed).containsExactly(call);
     }
@@ -72,7 +73,7 @@ class RetriesTest {
   void withoutAChangeACallIsTriedUntilItsPatienceEnds() {
     PendingCall call = call(5_000);
     for (; !call.isAnswered(); now += 100 * MILLI) {
-      retries.retry(call, REFUSAL);
+      retries.retry(call, Stage.LEADER, REFUSAL);
       run(timers);
     }
 
@@ -83,14 +84,14 @@ class RetriesTest {
 
   @Test
   void theRefusalComesBeforeTheDeadline() {
-    retries.retry(call(25), REFUSAL);
+    retries.retry(call(25), Stage.LEADER, REFUSAL);
 
     assertThat(errors).containsExactly(REFUSAL);
   }
 
   @Test
   void aNodeThatStopsKeepsNoCall() {
-    retries.retry(call(5_000), REFUSAL);
+    retries.retry(call(5_000), Stage.LEADER, REFUSAL);
     loop.shutdownNow();
 
     retries.wake();

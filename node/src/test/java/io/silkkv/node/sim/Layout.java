@@ -108,9 +108,10 @@ record Layout(
     given.put(Setting.CLUSTER_GROUPS, Integer.toString(wantedGroups));
     given.put(Setting.NODE_ID, name);
     given.put(Setting.NODE_DATA_DIR, SimulatedMount.DATA.toString());
-    // Measuring a disk takes real time, and the slow log tells of real GC pauses.
+    // Measuring a disk takes real time, and the slow log and the recording tell of real GC pauses.
     given.put(Setting.IO_DEVICE_RATE, "100MB/s");
     given.put(Setting.REQUESTS_SLOW_MILLIS, "0");
+    given.put(Setting.DIAGNOSTICS_BYTES, "0");
     given.put(Setting.ENGINE_BLOCK_CACHE_BYTES, "1MiB");
     given.put(
         Setting.ENGINE_OPTIONS,

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,6 +62,7 @@ class ConsoleIT {
       browser.photograph("large");
       checkMarkup();
       checkKeySpace();
+      checkPast();
 
       browser.click("#nodes button");
       browser.awaitText("#charts", "900");
@@ -95,6 +98,25 @@ class ConsoleIT {
             browser.evaluate(
                 "performance.getEntriesByType('resource').every(e => e.name.startsWith(origin))"))
         .isEqualTo("true");
+  }
+
+  private static void checkPast() throws IOException {
+    browser.awaitText("#why", "No slow period");
+    browser.evaluate("document.querySelector('#length').value = 900000");
+    browser.evaluate("document.querySelector('#length').dispatchEvent(new Event('change'))");
+    browser.awaitText(
+        "#why", "Slow disk on n1", "Fsyncs of the log took 200 ms", StagedCluster.MARKUP);
+    browser.awaitText("#events", "Node n1 is slow (disk)");
+    browser.awaitText("#charts", "Fsync time", "Longest GC pause", "CPUs");
+    assertThat(browser.evaluate("document.querySelectorAll('main img').length")).isEqualTo("0");
+
+    browser.click("#why button");
+    browser.awaitText("#now", "Now");
+    assertThat(browser.evaluate("document.querySelector('#length').value")).isEqualTo("300000");
+    browser.awaitText("#why", "Slow disk on n1");
+    browser.photograph("past");
+    browser.click("#now");
+    browser.awaitText("#why", "No slow period");
   }
 
   private static void checkKeySpace() {
@@ -137,6 +159,9 @@ class ConsoleIT {
       browser.awaitText("#sign-in", "Paste a token");
       signIn(token(cluster, dir, "admin"));
       browser.awaitText("#slow", "secret" + StagedCluster.MARKUP);
+      browser.awaitText("#why", " on n", "slow, the slowest");
+      assertThat(slowCalls(cluster, dir, "admin")).contains("secret");
+      assertThat(slowCalls(cluster, dir, "monitor")).contains("write").doesNotContain("secret");
 
       cluster.embedded().stop("n1");
       browser.awaitText("#summary", "Degraded", "n1: down");
@@ -147,6 +172,18 @@ class ConsoleIT {
       browser.awaitText("#summary", "Unavailable", "1 of 3");
       browser.photograph("no-quorum");
     }
+  }
+
+  /** What the commands tell a user of that role. */
+  private static String slowCalls(TestCluster cluster, Path dir, String role) {
+    Map<String, String> user =
+        Map.of(
+            "SILKKV_CACERT",
+                Objects.requireNonNull(cluster.credentials().fileVariables().get("SILKKV_CACERT")),
+            "SILKKV_TOKEN_FILE", dir.resolve(role + ".token").toString());
+    Invocation why = Invocation.run(user, "why", "--json", cluster);
+    why.ends(0, "periods");
+    return why.out() + Invocation.run(user, "slow", "--limit", 2000, "--json", cluster).out();
   }
 
   private static void signIn(String token) {

@@ -5,12 +5,16 @@ import com.google.protobuf.Message;
 import com.google.protobuf.TextFormat;
 import io.grpc.Status;
 import io.silkkv.node.console.ClusterConsole;
+import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Curve;
+import io.silkkv.v1.Interval;
 import io.silkkv.v1.PlacementReport;
+import io.silkkv.v1.Recording;
 import io.silkkv.v1.Vitals;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -45,6 +49,26 @@ final class StagedCluster implements ClusterConsole.Sources {
       notes {text: 'shard 12 cannot be split: MARKUP' important: true}
       recent {action: 'merge shards 4 and 5' reason: 'both are small' unix_millis: 1700000000000}
       """;
+
+  private static final String CALM =
+      """
+      uptime_millis: 7000000 reads: 900 writes: 100 write_p99: 0.004 fsync: 0.001
+      cpu_used: 0.6 cpu_limit: 4 cpu_wait: 0 gc: 0.004 longest_gc: 0.006
+      """;
+
+  private static final String SLOW =
+      """
+      write_p99: 0.4 fsync: 0.2 slow_calls: 100 slowest: 0.5
+      slow_seconds {key: 'log_sync' value: 60} busiest {key: 'MARKUP' count: 500}
+      """;
+
+  private static final String MARKED =
+      """
+      kind: 'node_slow' details {name: 'node' value: 'n1'} details {name: 'reason' value: 'disk'}
+      details {name: 'detail' value: 'log syncs take 200 ms'}
+      """;
+
+  private final long incidentMillis = InstantSource.system().millis() - 600_000;
 
   final Set<String> down = ConcurrentHashMap.newKeySet();
 
@@ -96,6 +120,29 @@ final class StagedCluster implements ClusterConsole.Sources {
             .putCurves("writes", Curve.newBuilder().addValues(200).addValues(100).build())
             .putCurves("write_p99", Curve.newBuilder().addValues(0.002f).addValues(0.004f).build())
             .build());
+  }
+
+  /** Ten minutes ago, n1's disk was slow for 20 s, and a key was busy. */
+  @Override
+  public Inquiry.Source recordings() {
+    return (node, request) -> {
+      long now = InstantSource.system().millis();
+      Recording.Builder recording = Recording.newBuilder().setNowMillis(now).setKeysShown(true);
+      long step = Math.max(2_000, request.getFromMillisAgo() / 1_000);
+      long from = (now - request.getFromMillisAgo()) / step * step;
+      for (long end = from; end <= now - Math.max(0, request.getToMillisAgo()); end += step) {
+        Interval.Builder interval =
+            recording.addIntervalsBuilder().setEndMillis(end).setMillis(step);
+        read(CALM, interval);
+        if (node.equals("n1") && Math.abs(end - incidentMillis) <= 10_000) {
+          read(SLOW, interval);
+        }
+      }
+      if (node.equals("n1")) {
+        read(MARKED, recording.addEventsBuilder().setUnixMillis(incidentMillis));
+      }
+      return CompletableFuture.completedFuture(new Inquiry.Answer(recording.build(), now));
+    };
   }
 
   @Override

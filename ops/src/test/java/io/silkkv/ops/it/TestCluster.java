@@ -124,6 +124,12 @@ final class TestCluster implements AutoCloseable {
     }
   }
 
+  /** For nodes whose disks or ports are prepared first; {@link #restartAll} starts them. */
+  static TestCluster notStarted(Path dir, ClusterWish wish, List<String> settings)
+      throws IOException {
+    return new TestCluster(LocalCluster.open(dir, wish, launcher(), System::nanoTime), settings);
+  }
+
   /** For tests in which no process must die: the nodes share this JVM's loaded classes. */
   static TestCluster inThisJvm(Path dir, ClusterWish wish, String... settings) throws Exception {
     LocalCluster cluster = LocalCluster.open(dir, wish, LAUNCHER, System::nanoTime);

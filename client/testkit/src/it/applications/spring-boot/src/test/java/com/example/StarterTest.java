@@ -1,7 +1,9 @@
 package com.example;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
@@ -9,9 +11,11 @@ import io.silkkv.spring.KvClientCustomizer;
 import io.silkkv.spring.SilkKvAutoConfiguration;
 import io.silkkv.spring.SilkKvHealthAutoConfiguration;
 import io.silkkv.testkit.EmbeddedSilkKv;
+import java.net.URI;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.MDC;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -98,6 +103,28 @@ class StarterTest {
                     .isInstanceOf(KvException.DeadlineExceeded.class));
 
     assertThat(calls).containsExactly("get");
+  }
+
+  @Test
+  void theTraceIdOfTheLoggingContextReachesTheSlowLog() throws Exception {
+    try (EmbeddedSilkKv node = EmbeddedSilkKv.start(Map.of("requests.slow-millis", "1ms"));
+        MDC.MDCCloseable trace = MDC.putCloseable("traceId", "4bf92f35")) {
+      URL slowLog = URI.create("http://" + node.httpEndpoint() + "/slow").toURL();
+      application
+          .withPropertyValues("silkkv.endpoints=" + node.endpoint(), "silkkv.deadline=1m")
+          .run(
+              context ->
+                  await()
+                      .pollInSameThread()
+                      .atMost(Duration.ofMinutes(1))
+                      .untilAsserted(
+                          () -> {
+                            context.getBean(KvClient.class).put("a", "x".repeat(500_000));
+                            assertThat(slowLog.openStream())
+                                .asString(UTF_8)
+                                .contains("trace=4bf92f35");
+                          }));
+    }
   }
 
   @ParameterizedTest

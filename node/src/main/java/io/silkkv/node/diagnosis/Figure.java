@@ -1,0 +1,98 @@
+package io.silkkv.node.diagnosis;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.silkkv.v1.Interval;
+import java.util.List;
+import java.util.Locale;
+
+/** The numbers of an {@link Interval}. Each has the name of its field, and NaN stands for none. */
+public enum Figure {
+  READS(false),
+  WRITES(false),
+  FAILURES(false),
+  READ_P50(true),
+  READ_P99(true),
+  WRITE_P50(true),
+  WRITE_P99(true),
+  DEVICE_RATE(false),
+  CLIENT_RATE(false),
+  INTERNAL_RATE(false),
+  BACKGROUND_RATE(false),
+  COPY_RATE(false),
+  DEBT(false),
+  CPU_USED(false),
+  CPU_LIMIT(false),
+  CPU_WAIT(true),
+  GC(true),
+  LONGEST_CPU_WAIT(true),
+  LONGEST_GC(true),
+  FSYNC(true),
+  DISK_PROBE(true),
+  SLOW_CALLS(false),
+  SLOWEST(true),
+  SHED(false),
+  STALLED(false),
+  LEADERLESS(false),
+  OVERLOADED(true);
+
+  /** Those that the console draws. */
+  public static final List<Figure> DRAWN =
+      List.of(
+          READS,
+          WRITES,
+          FAILURES,
+          READ_P50,
+          READ_P99,
+          WRITE_P50,
+          WRITE_P99,
+          DEVICE_RATE,
+          CLIENT_RATE,
+          INTERNAL_RATE,
+          BACKGROUND_RATE,
+          DEBT,
+          CPU_USED,
+          CPU_LIMIT,
+          CPU_WAIT,
+          GC,
+          LONGEST_GC,
+          FSYNC,
+          DISK_PROBE);
+
+  private final boolean peak;
+
+  @SuppressWarnings("ImmutableEnumChecker") // Descriptors never change.
+  private final FieldDescriptor field;
+
+  Figure(boolean peak) {
+    this.peak = peak;
+    this.field = Interval.getDescriptor().findFieldByName(key());
+  }
+
+  /** The name of its field and its curve. */
+  public String key() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+
+  /** Whether the highest value stands for several. If not, times are averaged and nodes added. */
+  boolean isPeak() {
+    return peak;
+  }
+
+  public float of(Interval interval) {
+    return interval.hasField(field) ? (Float) interval.getField(field) : Float.NaN;
+  }
+
+  public void set(Interval.Builder interval, double value) {
+    if (!Double.isNaN(value)) {
+      interval.setField(field, (float) value);
+    }
+  }
+
+  /** The value of two nodes together. */
+  public float combine(float one, float other) {
+    if (Float.isNaN(one) || Float.isNaN(other)) {
+      return Float.isNaN(one) ? other : one;
+    }
+    return peak ? Math.max(one, other) : one + other;
+  }
+}

@@ -1,0 +1,84 @@
+package io.silkkv.node.diagnosis;
+
+import io.silkkv.v1.Event;
+import io.silkkv.v1.Interval;
+import io.silkkv.v1.Recording;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** The recordings of several nodes on one clock, to be looked up by time. Immutable. */
+final class Past {
+  /** An event, and the node that reported it. */
+  record Reported(String node, Event event) {
+    boolean is(String kind) {
+      return event.getKind().equals(kind);
+    }
+
+    String detail(String name) {
+      return RecordedEvents.detail(event, name);
+    }
+  }
+
+  /** By node, and by the end of each. */
+  private final Map<String, NavigableMap<Long, Interval>> intervals = new TreeMap<>();
+
+  private final NavigableMap<Long, List<Reported>> events = new TreeMap<>();
+
+  Past(Map<String, Recording> recordings) {
+    new TreeMap<>(recordings)
+        .forEach(
+            (node, recording) -> {
+              NavigableMap<Long, Interval> own = new TreeMap<>();
+              recording.getIntervalsList().forEach(each -> own.put(each.getEndMillis(), each));
+              intervals.put(node, own);
+              for (Event event : recording.getEventsList()) {
+                events
+                    .computeIfAbsent(event.getUnixMillis(), time -> new ArrayList<>())
+                    .add(new Reported(node, event));
+              }
+            });
+  }
+
+  Set<String> nodes() {
+    return intervals.keySet();
+  }
+
+  /** A node's intervals that overlap a stretch of time, in order. */
+  List<Interval> during(String node, long fromMillis, long toMillis) {
+    List<Interval> found = new ArrayList<>();
+    for (Interval each :
+        intervals.getOrDefault(node, new TreeMap<>()).tailMap(fromMillis, false).values()) {
+      if (Intervals.start(each) >= toMillis) {
+        break;
+      }
+      found.add(each);
+    }
+    return found;
+  }
+
+  /** The same as one interval; null if the node has recorded nothing then. */
+  @Nullable Interval around(String node, long fromMillis, long toMillis) {
+    List<Interval> found = during(node, fromMillis, toMillis);
+    return found.isEmpty() ? null : Intervals.merge(found);
+  }
+
+  /** Whether the node is known to have run from before a moment until a period after it. */
+  boolean outlived(String node, long millis) {
+    long later = millis + Intervals.PERIOD.toMillis();
+    Interval then = around(node, later, later + 1);
+    return then != null
+        && (!then.hasUptimeMillis() || then.getEndMillis() - then.getUptimeMillis() < millis);
+  }
+
+  /** In order. */
+  List<Reported> events(long fromMillis, long toMillis) {
+    return events.subMap(fromMillis, true, toMillis, true).values().stream()
+        .flatMap(List::stream)
+        .toList();
+  }
+}

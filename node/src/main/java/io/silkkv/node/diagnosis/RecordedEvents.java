@@ -1,0 +1,48 @@
+package io.silkkv.node.diagnosis;
+
+import io.silkkv.v1.Event;
+import io.silkkv.v1.EventDetail;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Prepares the events of one node for its recording, in their order. Not thread-safe. */
+public final class RecordedEvents {
+  static final String LEADER_CHANGED = "leader_changed";
+
+  /** The detail of {@link #LEADER_CHANGED} that names the leader before, if the node knew one. */
+  static final String PREVIOUS = "previous";
+
+  private static final int MOST_GROUPS = 10_000;
+
+  /** By group, the least recently changed first. */
+  private final Map<Long, String> leaders = new LinkedHashMap<>();
+
+  /** The event without keys, and with what only earlier events tell. */
+  public Event prepare(Event event) {
+    Event.Builder prepared = event.toBuilder();
+    if (event.getKind().equals("placement")) {
+      prepared
+          .getDetailsBuilderList()
+          .forEach(each -> each.setValue(KeyMask.mask(each.getValue())));
+    } else if (event.getKind().equals(LEADER_CHANGED)) {
+      String previous = leaders.remove(event.getShardId());
+      leaders.put(event.getShardId(), detail(event, "leader"));
+      if (leaders.size() > MOST_GROUPS) {
+        leaders.remove(leaders.keySet().iterator().next());
+      }
+      if (previous != null) {
+        prepared.addDetails(EventDetail.newBuilder().setName(PREVIOUS).setValue(previous));
+      }
+    }
+    return prepared.build();
+  }
+
+  /** Empty if the event has none of that name. */
+  static String detail(Event event, String name) {
+    return event.getDetailsList().stream()
+        .filter(detail -> detail.getName().equals(name))
+        .map(EventDetail::getValue)
+        .findFirst()
+        .orElse("");
+  }
+}

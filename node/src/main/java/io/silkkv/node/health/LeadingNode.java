@@ -1,0 +1,56 @@
+package io.silkkv.node.health;
+
+import io.silkkv.node.request.Foreground;
+import io.silkkv.node.request.Overload;
+import io.silkkv.node.shard.ReplicaDirectory;
+import io.silkkv.raftsm.replica.Group;
+import io.silkkv.v1.HealthStatus;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * A running node, as {@link LostLeads} sees it.
+ *
+ * @param lane may wait for a lock of Raft
+ */
+public record LeadingNode(
+    Foreground foreground,
+    Overload overload,
+    Supplier<HealthStatus> verdict,
+    ReplicaDirectory replicas,
+    Executor lane)
+    implements LostLeads.Node {
+  @Override
+  public long calls() {
+    return foreground.calls();
+  }
+
+  @Override
+  public boolean isOverloaded() {
+    return overload.isOverloaded();
+  }
+
+  @Override
+  public boolean isFit() {
+    return !Evacuation.isDue(verdict.get());
+  }
+
+  @Override
+  public void claim(long group, long calls) {
+    find(group).ifPresent(found -> found.claimLead(calls));
+  }
+
+  @Override
+  public CompletableFuture<Void> transfer(long group, String peerId) {
+    return CompletableFuture.supplyAsync(
+            () -> find(group).filter(found -> found.successors().contains(peerId)).orElseThrow(),
+            lane)
+        .thenCompose(found -> found.grantClaim(peerId));
+  }
+
+  private Optional<Group> find(long number) {
+    return Optional.ofNullable(replicas.group(number));
+  }
+}

@@ -1,0 +1,200 @@
+package io.silkkv.node.recorder;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.silkkv.node.diagnosis.Intervals;
+import io.silkkv.node.diagnosis.KeyMask;
+import io.silkkv.node.diagnosis.RecordedEvents;
+import io.silkkv.v1.Curve;
+import io.silkkv.v1.Event;
+import io.silkkv.v1.Interval;
+import io.silkkv.v1.RecordedInterval;
+import io.silkkv.v1.SlowCallLine;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's intervals with their events and slow calls: five minutes in memory, and at least a
+ * day in {@link RecordingFiles}. For that day to fit, each interval earns a number of bytes. Calm
+ * ones save theirs for an incident; in a long one, only the slowest calls are kept.
+ *
+ * <p>Only {@link #write} and {@link #read} wait for the disk. Thread-safe; the lock is a leaf.
+ */
+public final class Recorder {
+  /** Intervals in memory. */
+  public static final int KEPT = 150;
+
+  private static final Logger LOG = LoggerFactory.getLogger(Recorder.class);
+  private static final long PER_DAY = Duration.ofDays(1).dividedBy(Intervals.PERIOD);
+
+  /** Of one interval, each. */
+  private static final int MOST_ITEMS = 100;
+
+  /** An incident may spend the bytes of so many intervals in advance. */
+  private static final int SAVED_INTERVALS = 600;
+
+  /** What an interval earns at least, however small the disk's budget is. */
+  private static final int LEAST_BYTES = 512;
+
+  private final RecordingFiles files;
+  private final boolean withKeys;
+  private final long earnedBytes;
+
+  @GuardedBy("this")
+  private final RecordedEvents prepared = new RecordedEvents();
+
+  @GuardedBy("this")
+  private final List<Event> events = new ArrayList<>();
+
+  @GuardedBy("this")
+  private final List<SlowCallLine> calls = new ArrayList<>();
+
+  @GuardedBy("this")
+  private final Deque<RecordedInterval> recent = new ArrayDeque<>();
+
+  /** How many of the newest in {@link #recent} are not on disk yet. */
+  @GuardedBy("this")
+  private int unwritten;
+
+  @GuardedBy("this")
+  private long savedBytes;
+
+  /** Written by the one thread that writes at a time. */
+  private volatile boolean failing;
+
+  /**
+   * @param withKeys whether hot keys are recorded by name
+   */
+  public Recorder(RecordingFiles files, boolean withKeys) {
+    this.files = files;
+    this.withKeys = withKeys;
+    this.earnedBytes = Math.max(LEAST_BYTES, files.bytesPerRecord(PER_DAY));
+    this.savedBytes = SAVED_INTERVALS * earnedBytes;
+  }
+
+  public synchronized void add(Event event) {
+    Event recorded = prepared.prepare(event);
+    if (events.size() < MOST_ITEMS) {
+      events.add(recorded);
+    }
+  }
+
+  public synchronized void add(SlowCallLine call) {
+    if (calls.size() < MOST_ITEMS) {
+      calls.add(call);
+    }
+  }
+
+  /** Ends an interval, which takes the events and calls since the last. */
+  synchronized void end(Interval.Builder interval) {
+    if (!withKeys) {
+      KeyMask.mask(interval);
+    }
+    RecordedInterval.Builder record = RecordedInterval.newBuilder().setInterval(interval);
+    savedBytes = Math.min(SAVED_INTERVALS * earnedBytes, savedBytes + earnedBytes);
+    spend(record.getInterval().getSerializedSize());
+    for (Event event : events) {
+      if (savedBytes > 0) {
+        spend(event.getSerializedSize());
+        record.addEvents(event);
+      }
+    }
+    calls.sort(Comparator.comparingLong(SlowCallLine::getTotalMicros).reversed());
+    for (SlowCallLine call : calls) {
+      // Half of the savings is for events alone.
+      if (savedBytes > SAVED_INTERVALS * earnedBytes / 2) {
+        spend(call.getSerializedSize());
+        record.addSlowCalls(call);
+      }
+    }
+    events.clear();
+    calls.clear();
+    if (recent.size() == KEPT) {
+      recent.removeFirst();
+    }
+    recent.addLast(record.build());
+    unwritten = files.isOn() ? Math.min(KEPT, unwritten + 1) : 0;
+  }
+
+  /** With the tag and the length of a field. A debt is forgiven, or no event would follow it. */
+  @GuardedBy("this")
+  private void spend(int bytes) {
+    savedBytes = Math.max(-earnedBytes, savedBytes - bytes - 3);
+  }
+
+  synchronized boolean hasUnwritten() {
+    return unwritten > 0;
+  }
+
+  /**
+   * Appends what is not on disk yet. A record that fails is lost there. For one thread at a time.
+   */
+  void write() {
+    for (RecordedInterval next = takeUnwritten(); next != null; next = takeUnwritten()) {
+      try {
+        files.append(next);
+        failing = false;
+      } catch (IOException e) {
+        if (!failing) {
+          LOG.warn("The recording for 'silkkv why' cannot be written: {}", e.toString());
+        }
+        failing = true;
+      }
+    }
+  }
+
+  private synchronized @Nullable RecordedInterval takeUnwritten() {
+    return unwritten == 0
+        ? null
+        : recent.stream().skip(recent.size() - unwritten--).findFirst().orElseThrow();
+  }
+
+  /**
+   * Hands over the records that end within a stretch of time, the oldest first.
+   *
+   * @return what is missing, for people; empty if nothing is known to be
+   */
+  String read(long fromMillis, long toMillis, Consumer<RecordedInterval> records) {
+    List<RecordedInterval> inMemory = inMemory();
+    long oldest = inMemory.isEmpty() ? Long.MAX_VALUE : end(inMemory.get(0));
+    boolean whole =
+        fromMillis >= oldest || files.read(fromMillis, Math.min(toMillis, oldest - 1), records);
+    inMemory.stream()
+        .filter(record -> end(record) >= fromMillis && end(record) <= toMillis)
+        .forEach(records);
+    if (!files.isOn()) {
+      return "it keeps only five minutes, because diagnostics.bytes is 0";
+    }
+    if (failing) {
+      return "it cannot write its recording; its log says why";
+    }
+    return whole ? "" : "a part of its recording is damaged, and was skipped";
+  }
+
+  private static long end(RecordedInterval record) {
+    return record.getInterval().getEndMillis();
+  }
+
+  private synchronized List<RecordedInterval> inMemory() {
+    return List.copyOf(recent);
+  }
+
+  /** Those of the time in memory; they end with the newest interval. */
+  public Map<String, Curve> curves() {
+    List<Interval> intervals = inMemory().stream().map(RecordedInterval::getInterval).toList();
+    if (intervals.isEmpty()) {
+      return Map.of();
+    }
+    long end = intervals.get(intervals.size() - 1).getEndMillis();
+    return Intervals.curves(List.of(intervals), end, Intervals.PERIOD.toMillis(), KEPT);
+  }
+}

@@ -1,0 +1,68 @@
+package io.silkkv.ops;
+
+import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.base.Console;
+import io.silkkv.ops.base.ExitCode;
+import io.silkkv.ops.base.OpsException;
+import io.silkkv.ops.why.TimeRange;
+import io.silkkv.ops.why.WhyJson;
+import io.silkkv.ops.why.WhyText;
+import io.silkkv.router.ShardMap;
+import io.silkkv.v1.SlowCallLine;
+import java.time.Clock;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The slow calls that the nodes have recorded. */
+@Command(
+    name = "slow",
+    description =
+        "Lists the slowest calls of all nodes, oldest first, with the stage in which each waited"
+            + " most.",
+    mixinStandardHelpOptions = true)
+final class SlowCommand implements Callable<Integer> {
+  private static final int MOST_CALLS = 2_000;
+
+  private final Console console;
+  private final Clock clock;
+
+  @Mixin private Cluster cluster = new Cluster();
+  @Mixin private PastOptions past = new PastOptions();
+
+  @Option(
+      names = "--limit",
+      paramLabel = "N",
+      description = "Maximum number of calls (default: 50, at most 2000).")
+  private int limit = 50;
+
+  SlowCommand(Console console, Clock clock) {
+    this.console = console;
+    this.clock = clock;
+  }
+
+  @Override
+  public Integer call() {
+    TimeRange range = past.range(clock);
+    if (limit < 1 || limit > MOST_CALLS) {
+      throw new OpsException(
+          ExitCode.BAD_INPUT, "--limit is " + limit + ", but must be from 1 to " + MOST_CALLS);
+    }
+    try (AdminClient admin = cluster.admin(PastOptions.DEADLINE_SECONDS)) {
+      ShardMap map = admin.map().shards();
+      Inquiry inquiry = PastOptions.inquiry(admin, map, clock);
+      List<SlowCallLine> calls = inquiry.slowest(range.fromMillis(), range.toMillis(), limit);
+      PastOptions.requireAnAnswer(inquiry, map);
+      if (past.json()) {
+        console.out().print(WhyJson.calls(range, calls, inquiry.notes()));
+      } else {
+        console.out().print(new WhyText(clock.getZone()).calls(calls));
+        inquiry.notes().forEach(console::report);
+      }
+    }
+    return ExitCode.OK;
+  }
+}

@@ -1,0 +1,71 @@
+package io.silkkv.ops.why;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.silkkv.ops.base.OpsException;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class TimeRangeTest {
+  /** 15:00 in Berlin. */
+  private final Clock clock =
+      Clock.fixed(Instant.parse("2026-03-02T14:00:00Z"), ZoneId.of("Europe/Berlin"));
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          14:07                         | 2026-03-02T13:07:30Z
+          14.07                         | 2026-03-02T13:07:30Z
+          14:07:12                      | 2026-03-02T13:07:12Z
+          2:07pm                        | 2026-03-02T13:07:30Z
+          2:07 PM                       | 2026-03-02T13:07:30Z
+          12am                          | 2026-03-01T23:00:30Z
+          23:30                         | 2026-03-01T22:30:30Z
+          yesterday 14:07               | 2026-03-01T13:07:30Z
+          Today at 9:05                 | 2026-03-02T08:05:30Z
+          13:07 UTC                     | 2026-03-02T13:07:30Z
+          2026-03-01 14:07              | 2026-03-01T13:07:30Z
+          2026/3/1, 14:07:00 -0500      | 2026-03-01T19:07:00Z
+          2026-03-02T14:07:05.311+05:30 | 2026-03-02T08:37:05Z
+          2026-03-02T09:14:07.311Z      | 2026-03-02T09:14:07Z
+          10m ago                       | 2026-03-02T13:50:00Z
+          2 hours ago                   | 2026-03-02T12:00:00Z
+          -90s                          | 2026-03-02T13:58:30Z
+          1772456400                    | 2026-03-02T13:00:00Z
+          1772456400123                 | 2026-03-02T13:00:00Z
+          """)
+  void timesAreReadAsPeopleTypeThem(String text, Instant expected) {
+    TimeRange range = TimeRange.at(text, clock);
+
+    assertThat(Instant.ofEpochMilli(range.momentMillis())).isEqualTo(expected);
+    assertThat(range.fromMillis())
+        .isBetween(range.momentMillis() - 60_000, range.momentMillis() - 30_000);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "14", "25:00", "2026-03-02", "2026-02-30 10:00", "soon", "5 ago"})
+  void whatIsNoTimeGetsExamples(String text) {
+    assertThatThrownBy(() -> TimeRange.at(text, clock))
+        .isInstanceOf(OpsException.class)
+        .hasMessageContainingAll("--at is '" + text + "'", "14:07");
+  }
+
+  @Test
+  void theFutureIsRefused() {
+    assertThatThrownBy(() -> TimeRange.at("today 16:00", clock)).hasMessageContaining("time zone");
+  }
+
+  @Test
+  void aDurationNeedsItsUnit() {
+    assertThat(clock.millis() - TimeRange.last("1h30m", clock).fromMillis()).isEqualTo(5_400_000);
+    assertThatThrownBy(() -> TimeRange.last("60", clock)).hasMessageContainingAll("'60'", "15m");
+  }
+}

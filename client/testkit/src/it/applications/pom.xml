@@ -16,6 +16,7 @@
     <module>old-logging</module>
     <module>spring-boot</module>
     <module>spring-boot-plain</module>
+    <module>spring-boot-locks</module>
     <module>module-path</module>
     <module>silkkv-client</module>
     <module>failover</module>

@@ -36,7 +36,8 @@ record SilkKvProperties(
     @Nullable String token,
     @Nullable Path tokenFile,
     @DefaultValue Tls tls,
-    @DefaultValue Health health) {
+    @DefaultValue Health health,
+    @DefaultValue Locks locks) {
 
   /**
    * Encryption.
@@ -56,6 +57,18 @@ record SilkKvProperties(
    * @param deadline Limit for that read.
    */
   record Health(@DefaultValue("health") String key, @DefaultValue("2s") Duration deadline) {}
+
+  /**
+   * The locks of Spring Integration and of ShedLock.
+   *
+   * @param prefix Start of the keys of Spring Integration's locks.
+   * @param ttl How long such a lock outlasts an instance that has died.
+   * @param jobPrefix Start of the keys of ShedLock's locks.
+   */
+  record Locks(
+      @DefaultValue("locks/") String prefix,
+      @DefaultValue("15s") Duration ttl,
+      @DefaultValue("shedlock/") String jobPrefix) {}
 
   List<String> addresses() {
     if (endpoints != null) {

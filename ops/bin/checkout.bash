@@ -69,7 +69,7 @@ build_if_needed() {
   if [[ -z "$obstacle" ]] && try_lock "$lock" $$; then
     (build) || { rm -f "$lock"; exit 70; }
     rm -f "$lock"
-    record_classes
+    echo "silkkv: built. 'silkkv archive' makes later starts quicker; it takes about a minute, so run it while no cluster does." >&2
   elif is_locked "$lock"; then
     build_if_needed
   elif is_built; then
@@ -95,12 +95,6 @@ build() {
   fi
   rm -rf "$lib.old"
   echo "$checksum" >"$stamp"
-}
-
-# Everything starts without the archives too, only later. So other commands need not wait for this.
-record_classes() {
-  echo "silkkv: built; now recording the classes of a trial cluster, so that later starts are quicker; half a minute on an idle machine ..." >&2
-  _SILKKV_CHILD=1 SILKKV_JAVA_HOME="$java_home" "$self" archive </dev/null >&2 || true
 }
 
 # Of Maven's output, one line for each module, and one if it has to download libraries for it.

@@ -529,7 +529,7 @@ class LauncherTest {
               line -> assertThat(line).isEqualTo("[2/8] SilkKV engine"),
               line -> assertThat(line).isEqualTo("downloading libraries"),
               line -> assertThat(line).isEqualTo("[7/8] SilkKV ops"),
-              line -> assertThat(line).contains("recording the classes"));
+              line -> assertThat(line).contains("silkkv archive"));
     }
 
     @Test

@@ -58,7 +58,12 @@ class BenchAllCommandTest {
       }
     }
     Files.writeString(dir.resolve("docs/benchmarks.md"), manual);
-    Files.writeString(dir.resolve("README.md"), "before\n" + manual + "after\n");
+    StringBuilder readme = new StringBuilder("before\n");
+    for (String row :
+        List.of("highest-peak", "large-values", "range-delete", "transfer", "puts", "gets")) {
+      readme.append("| " + row + " | stale | stale <!-- bench all: " + row + " --> |\n");
+    }
+    Files.writeString(dir.resolve("README.md"), readme + "after\n");
   }
 
   private static String block(String name) {
@@ -138,19 +143,18 @@ class BenchAllCommandTest {
   }
 
   @Test
-  void theReadmeStatesConditionsAndWhereEtcdWinsAndWithholdsInvalidFigures() throws IOException {
+  void theReadmeRepeatsFiguresAndWithholdsInvalidOnes() throws IOException {
     change("results/peaks/report.json", "\"fewer than 3 rounds\"", "");
     String readme = written("README.md");
     assertThat(readme)
         .startsWith("before\n")
-        .endsWith("<!-- end -->\nafter\n")
+        .endsWith("--> |\nafter\n")
         .isEqualTo(written("README.md"));
-    assertThat(readme.replace('\n', ' '))
+    assertThat(readme)
         .contains(
-            "40MB/s** (2 CPUs, etcd 3.4.23), at 100 calls/s of 16384 bytes on 8MB of data",
-            "lowest first: etcd 6.4; SilkKV 51.",
-            "etcd has the lower tail at: leader transfer.",
-            "Puts/s: SilkKV without a valid run");
+            "| large-values | 51 | 6.4 <!-- bench all: large-values --> |\n",
+            "| highest-peak | stale | stale <!--",
+            "| puts | without a valid run |");
   }
 
   @Test
@@ -190,10 +194,9 @@ class BenchAllCommandTest {
   void aSectionThatFailedSaysSoAndOneWithoutResultsKeepsItsFigures() throws IOException {
     change("results/eventful/run.json", "\"finished\":true", "\"finished\":false");
     LocalCluster.deleteTree(dir.resolve("results/peaks"));
-    for (String page : List.of("README.md", "docs/benchmarks.md")) {
-      assertThat(written(page))
-          .contains("`eventful` did not run to its end", "kill -9", block("peaks"));
-    }
+    assertThat(written("docs/benchmarks.md"))
+        .contains("`eventful` did not run to its end", "kill -9", block("peaks"));
+    assertThat(written("README.md")).contains("| large-values | stale |");
   }
 
   @Test

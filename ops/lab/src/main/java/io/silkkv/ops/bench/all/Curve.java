@@ -16,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the pages show of a climb: each system's worst window against the rate of its peaks. */
@@ -85,15 +84,8 @@ record Curve(RunReport report, List<Step> steps) {
     return of(system).filter(Step::isHeld).max(Comparator.comparingDouble(Step::megabytes));
   }
 
-  private String highest(String system) {
+  String highest(String system) {
     return highestHeld(system).map(step -> Cell.number(step.megabytes())).orElse("none");
-  }
-
-  /** The highest peak of each system, for a sentence. */
-  String ranking() {
-    return systems().stream()
-        .map(system -> Sheet.name(system) + " " + highest(system))
-        .collect(Collectors.joining("; "));
   }
 
   Sheet table() {

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.StringJoiner;
 
 /** What the pages show of an eventful run. */
 record Events(List<Sample> samples) {
@@ -72,8 +71,7 @@ record Events(List<Sample> samples) {
       }
       sheet.row(cells.toArray());
     }
-    return sheet.note(
-        "Figures are worst windows. One without a range is a single sample. " + comparison());
+    return sheet.note("Figures are worst windows. One without a range is a single sample.");
   }
 
   Sheet faultTable() {
@@ -100,26 +98,9 @@ record Events(List<Sample> samples) {
   }
 
   /** The highest of all valid samples. */
-  private Cell worstWindow(String system, Event event) {
+  Cell worstWindow(String system, Event event) {
     Samples own = new Samples(samples).of(system, event);
     return Cell.of(own.median(Sample::worstP99Millis).max(), own.invalid());
-  }
-
-  /** Says at which events each system has the lower tail. */
-  String comparison() {
-    return "By the worst sample, etcd has the lower tail at: "
-        + wins(THEIRS, OURS)
-        + ". SilkKV has it at: "
-        + wins(OURS, THEIRS)
-        + ".";
-  }
-
-  private String wins(String system, String other) {
-    StringJoiner titles = new StringJoiner(", ").setEmptyValue("none");
-    events().stream()
-        .filter(event -> worstWindow(system, event).value() < worstWindow(other, event).value())
-        .forEach(event -> titles.add(title(event)));
-    return titles.toString();
   }
 
   DotPlot plot() {

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the pages show of a {@link RunReport}. */
@@ -79,14 +78,6 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
     return sheet;
   }
 
-  /** The systems with one of their latencies, the lowest first. */
-  String ranking(Metric latency) {
-    return names().stream()
-        .sorted(Comparator.comparingDouble(system -> higher(system, latency).value()))
-        .map(system -> Sheet.name(system) + " " + higher(system, latency).inWords())
-        .collect(Collectors.joining("; "));
-  }
-
   DotPlot enginePlot() {
     Map<String, List<Cell>> lines = new LinkedHashMap<>();
     for (String op : OPS) {
@@ -140,14 +131,7 @@ record Loads(List<SystemFacts> systems, List<Row> rows) {
     return sheet;
   }
 
-  String ratesWith64(String op) {
-    return "SilkKV "
-        + rateWith64("silkkv", op).inWords()
-        + "; etcd "
-        + rateWith64("etcd", op).inWords();
-  }
-
-  private Cell rateWith64(String system, String op) {
+  Cell rateWith64(String system, String op) {
     return inFlight(system, op, 64)
         .map(row -> Cell.of(row.figure(Metric.OPS_PER_S).value(), row.invalid()))
         .orElse(Cell.NONE);

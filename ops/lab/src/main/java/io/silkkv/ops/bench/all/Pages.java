@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The files of a checkout that show figures. The blocks and the plot of a section with results are
- * written anew. Those of the other sections stay as they are.
+ * The files of a checkout that show figures. The blocks, plots and {@link Headline}s of a section
+ * with results are written anew. Those of the other sections stay as they are.
  *
  * <pre>
  * block := "&lt;!-- bench all: " label " --&gt;" text "&lt;!-- end --&gt;"
@@ -34,14 +34,14 @@ public record Pages(Path checkout) {
     for (Section section : Section.values()) {
       Optional<Figures> figures =
           results.run(section).map(run -> new Figures(section, run, results.report(section)));
-      fill(MANUAL, manual, section, figures.map(Figures::manual));
-      if (Figures.IN_README.contains(section)) {
-        fill(README, readme, section, figures.map(Figures::readme));
-      }
+      fill(manual, section, figures.map(Figures::manual));
       figures
           .map(Figures::plots)
           .orElse(List.of())
           .forEach(plot -> files.put("docs/" + plot.file(), plot.svg()));
+    }
+    for (Headline headline : Headline.ALL) {
+      fill(readme, headline, results.report(headline.section()));
     }
     files.put(README, readme.toString());
     files.put(MANUAL, manual.toString());
@@ -57,13 +57,25 @@ public record Pages(Path checkout) {
     return new StringBuilder(Files.readString(file));
   }
 
-  private void fill(String page, StringBuilder text, Section section, Optional<String> block) {
+  private void fill(StringBuilder text, Headline headline, Optional<Path> report) {
+    int to = text.indexOf(headline.marker());
+    if (to < 0) {
+      throw Flags.bad(
+          checkout.resolve(README) + " needs a table row that ends in " + headline.marker());
+    }
+    int from = text.lastIndexOf("\n", to) + 1;
+    String row = text.substring(from, to);
+    report.ifPresent(
+        file -> text.replace(from, to + headline.marker().length(), headline.filled(row, file)));
+  }
+
+  private void fill(StringBuilder text, Section section, Optional<String> block) {
     String marker = "<!-- bench all: " + section.label() + " -->";
     int from = text.indexOf(marker);
     int to = text.indexOf("<!--", from + 1);
     if (from < 0 || to < 0 || to != text.indexOf(END, from)) {
       throw Flags.bad(
-          checkout.resolve(page) + " needs the line " + marker + ", followed by " + END);
+          checkout.resolve(MANUAL) + " needs the line " + marker + ", followed by " + END);
     }
     block.ifPresent(lines -> text.replace(from + marker.length(), to, "\n\n" + lines + "\n"));
   }

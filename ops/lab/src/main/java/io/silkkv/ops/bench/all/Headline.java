@@ -1,0 +1,57 @@
+package io.silkkv.ops.bench.all;
+
+import io.silkkv.ops.bench.eventful.Event;
+import io.silkkv.ops.bench.report.Metric;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BiFunction;
+
+/**
+ * A row of the README's table, which repeats one figure of a section for SilkKV and for etcd.
+ *
+ * @param label ends the row as a comment; the first cell is written by hand
+ * @param figure of a section's report and a system
+ */
+record Headline(String label, Section section, BiFunction<Path, String, String> figure) {
+  static final List<Headline> ALL =
+      List.of(
+          new Headline(
+              "highest-peak", Section.CURVE, (file, system) -> Curve.read(file).highest(system)),
+          new Headline(
+              "large-values",
+              Section.PEAKS,
+              (file, system) -> Loads.read(file).higher(system, Metric.WORST_P99_US).inWords()),
+          event("range-delete", Event.RANGE_DELETE),
+          event("transfer", Event.TRANSFER),
+          rate("puts", "put"),
+          rate("gets", "get"));
+
+  private static Headline event(String label, Event event) {
+    return new Headline(
+        label,
+        Section.EVENTFUL,
+        (file, system) -> Events.read(file).worstWindow(system, event).inWords());
+  }
+
+  private static Headline rate(String label, String op) {
+    return new Headline(
+        label,
+        Section.THROUGHPUT,
+        (file, system) -> Loads.read(file).rateWith64(system, op).inWords());
+  }
+
+  String marker() {
+    return "<!-- bench all: " + label + " --> |";
+  }
+
+  /** The row with the figures of a report. */
+  String filled(String row, Path report) {
+    return row.substring(0, row.indexOf('|', 1))
+        + "| "
+        + figure.apply(report, "silkkv")
+        + " | "
+        + figure.apply(report, "etcd")
+        + " "
+        + marker();
+  }
+}

@@ -29,6 +29,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("containers.md#A single node", "ComposeIT"),
               entry("containers.md#Compose", "ComposeIT"),
               entry("containers.md#Compose with TLS", "ComposeIT"),
+              entry("containers.md#Nightly backups", "KubernetesIT"),
               entry("getting-started.md#The release archive", "ManualIT"),
               entry("grpc.md#Node.js", "NodeJsIT"),
               entry("grpc.md#Its calls", "NodeJsIT"),
@@ -45,7 +46,7 @@ record Samples(Map<String, String> runBy, Map<String, String> notRun) {
               entry("tls.md#Clients", "TlsIT")),
           Map.ofEntries(
               entry("benchmarks.md", "need a quiet machine for an hour; tests run them in small"),
-              entry("containers.md#Kubernetes", "needs a cluster of several machines"),
+              entry("containers.md#Kubernetes", "KubernetesIT runs the first block only"),
               entry("containers.md#Kubernetes with TLS", "needs a cluster of several machines"),
               entry(
                   "java-client.md#Install",

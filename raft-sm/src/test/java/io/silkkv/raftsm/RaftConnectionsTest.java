@@ -70,7 +70,8 @@ class RaftConnectionsTest {
     assertThat(silent).isNotEmpty();
     cluster.start("n3");
 
-    cluster.skip(Duration.ofSeconds(10));
+    // A longer jump would look like a pause of the leader.
+    cluster.skip(Duration.ofSeconds(4));
 
     cluster.awaitAllApplied(SHARD);
     assertThat(cluster.get("n3", SHARD, "key")).hasSize(1);

@@ -2,8 +2,10 @@ package io.silkkv.raftsm.ratis.transport;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -34,6 +36,10 @@ public final class PeerConnections {
   /** Each peer that Ratis knows, with the address of its next connection. */
   private final Map<RaftPeerId, RaftPeer> current = new ConcurrentHashMap<>();
 
+  /** The channels of each of Ratis' clients, which interceptors hide. */
+  private final Map<Object, List<ManagedChannel>> channels =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
   PeerConnections(GrpcServicesImpl grpc, Executor blocking, LongSupplier nanoTime) {
     this.grpc = grpc;
     this.blocking = blocking;
@@ -56,6 +62,7 @@ public final class PeerConnections {
               PeerResolver.resolvedHere(
                   current.computeIfAbsent(firstSeen.getId(), id -> firstSeen));
           Object client = plain.apply(peer);
+          channels.put(client, List.of(channelOf(client).channel(), heartbeatsOf(client)));
           var spread =
               new AppendChannels(
                   channelOf(client).channel(),
@@ -79,9 +86,23 @@ public final class PeerConnections {
     }
   }
 
-  private void reconnect(RaftPeerId peer) {
-    LOG.debug("another peer answers for {}; its name is resolved again", peer);
+  /**
+   * Ends all calls to a peer now; the next ones resolve its name again. Ratis alone would let the
+   * streams of each channel go on for three seconds, and then break them twice, though the peer may
+   * be back by then.
+   */
+  void reconnect(RaftPeerId peer) {
+    try {
+      Object client = grpc.getProxies().getProxy(peer);
+      channels.getOrDefault(client, List.of()).forEach(ManagedChannel::shutdownNow);
+    } catch (IOException closed) {
+      LOG.debug("there is no connection to {}", peer, closed);
+    }
     grpc.getProxies().resetProxy(peer);
+  }
+
+  private static ManagedChannel heartbeatsOf(Object client) {
+    return (ManagedChannel) ((AbstractStub<?>) RatisMember.HEARTBEAT_STUB.get(client)).getChannel();
   }
 
   /** The channel for log entries in one of Ratis' clients, before it is intercepted. */
@@ -90,7 +111,7 @@ public final class PeerConnections {
     return new AppendChannels.Owned((ManagedChannel) stub.getChannel(), (Closeable) client);
   }
 
-  /** Closes the connections to old addresses, which may take seconds. */
+  /** Closes the connections to old addresses, and waits for their end. */
   public void setAddresses(List<RaftPeer> peers) {
     PeerProxyMap<?> proxies = grpc.getProxies();
     proxies.addRaftPeers(peers);
@@ -98,7 +119,7 @@ public final class PeerConnections {
       RaftPeer before = current.put(peer.getId(), peer);
       if (before != null && !peer.getAddress().equals(before.getAddress())) {
         LOG.info("peer {} is at {} now", peer.getId(), peer.getAddress());
-        proxies.resetProxy(peer.getId());
+        reconnect(peer.getId());
       }
     }
   }

@@ -129,7 +129,8 @@ public final class RaftTransport {
                 this::isTakingOffice,
                 this::watch,
                 this::yieldIfInvited,
-                group -> stallWatch(group).ifPresent(StallWatch::invited)),
+                group -> stallWatch(group).ifPresent(StallWatch::invited),
+                peer -> silentPeers.heard(peer, nanoTime.getAsLong())),
             votes,
             streams,
             nanoTime);
@@ -396,18 +397,14 @@ public final class RaftTransport {
     entryStreams.tick();
   }
 
-  /**
-   * Replaces the connections to peers that answer nothing; that blocks the executor for seconds.
-   */
+  /** Replaces the connections to peers that answer nothing; that blocks the executor. */
   public void reconnectSilentPeers(Executor executor) {
     silentPeers.drain(nanoTime.getAsLong(), peer -> executor.execute(() -> reconnect(peer)));
   }
 
-  /** Blocks for seconds. */
+  /** Blocks. */
   void reconnect(RaftPeerId peer) {
-    Objects.requireNonNull(server)
-        .getServerRpc()
-        .handleException(peer, new IOException(peer + " is silent"), true);
+    PeerConnections.of(Objects.requireNonNull(server)).reconnect(peer);
   }
 
   SideChannels sideChannels() {

@@ -21,6 +21,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -99,6 +100,7 @@ final class VoteGuard implements ServerInterceptor {
    * @param invited whether this node has told the candidate to stand, and so will vote for it. If
    *     so, it also ends its lease and says so
    * @param ordered hears that a leader tells this node to stand
+   * @param heard is told the sender of each request
    */
   record Groups(
       Predicate<RaftGroupId> absent,
@@ -108,7 +110,8 @@ final class VoteGuard implements ServerInterceptor {
       Predicate<RaftGroupId> takingOffice,
       Function<RaftGroupId, LeaderWatch> watch,
       BiPredicate<RaftGroupId, RequestVoteRequestProto> invited,
-      Consumer<RaftGroupId> ordered) {}
+      Consumer<RaftGroupId> ordered,
+      Consumer<RaftPeerId> heard) {}
 
   /**
    * A request that says: the leader of the term before has ended its lease for good. Ratis gives
@@ -280,6 +283,7 @@ final class VoteGuard implements ServerInterceptor {
     if (!addressee.equals(self)) {
       return "this is peer " + self + ", not " + addressee;
     }
+    groups.heard().accept(RaftPeerId.valueOf(request.getRequestorId()));
     if (groups.absent().test(group(request))) {
       return "this node has not started the group";
     }

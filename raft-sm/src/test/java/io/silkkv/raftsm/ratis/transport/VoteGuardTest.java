@@ -98,7 +98,8 @@ class VoteGuardTest {
                 group -> takingOffice,
                 group -> watch,
                 (group, vote) -> invited,
-                group -> {}),
+                group -> {},
+                peer -> {}),
             new Votes(
                 disk,
                 DATA.resolve("raft"),

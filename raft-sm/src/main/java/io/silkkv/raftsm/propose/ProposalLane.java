@@ -458,7 +458,8 @@ final class ProposalLane implements AutoCloseable {
       lightEntries = few && answered <= FEW ? Math.min(LIGHT_ENTRIES, lightEntries + 1) : 0;
       inFlight--;
       window.ended(batch.bytes(), now - batch.sentNanos(), roundTripNanos);
-      work.ended(batch.bytes(), batch.aheadBytes(), now - batch.sentNanos());
+      work.ended(
+          batch.bytes(), batch.commands().size(), batch.aheadBytes(), now - batch.sentNanos());
       backlog.finished(now - batch.sentNanos());
       commandsInFlight -= answered;
       if (options.returnWaitMicros() > 0

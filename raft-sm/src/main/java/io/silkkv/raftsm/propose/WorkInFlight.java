@@ -16,6 +16,12 @@ final class WorkInFlight {
   /** Smaller batches would cost too much throughput. */
   private static final int LEAST_PART_OF_ENTRY = 4;
 
+  /**
+   * Where threads wait for a CPU, an entry is slow whatever its size. Fewer commands than these
+   * would then cut the throughput, and not the time. Of large commands, two full entries suffice.
+   */
+  private static final int LEAST_COMMANDS = 512;
+
   private final int fullEntryBytes;
   private final long leastBytes;
   private long allowedBytes;
@@ -52,11 +58,13 @@ final class WorkInFlight {
   /**
    * @param aheadBytes what {@link #sent} returned for the entry
    */
-  void ended(long entryBytes, long aheadBytes, long tookNanos) {
+  void ended(long entryBytes, int commands, long aheadBytes, long tookNanos) {
     bytes -= entryBytes;
     baseNanos = aheadBytes <= leastBytes ? tookNanos : Math.min(baseNanos, tookNanos);
     long allowedNanos = Math.max(ALLOWED_NANOS, 2 * baseNanos);
     long fitting = (long) ((double) aheadBytes * allowedNanos / Math.max(1, tookNanos));
-    allowedBytes = Math.max(tookNanos > allowedNanos ? leastBytes : allowedBytes, fitting);
+    long floor =
+        Math.max(leastBytes, Math.min(2L * fullEntryBytes, LEAST_COMMANDS * entryBytes / commands));
+    allowedBytes = Math.max(tookNanos > allowedNanos ? floor : allowedBytes, fitting);
   }
 }

@@ -12,6 +12,7 @@ class WorkInFlightTest {
   private static final long MILLI = 1_000_000;
 
   private final WorkInFlight work = new WorkInFlight(ENTRY);
+  private int commandBytes = 100;
 
   /** Sends up to four entries at a time, again and again. Returns the bytes of the last round. */
   private long saturate(int rounds, LongUnaryOperator millisForBytes) {
@@ -23,7 +24,13 @@ class WorkInFlightTest {
         inFlight = work.sent(entry);
         ahead.add(inFlight);
       }
-      ahead.forEach(bytes -> work.ended(entry, bytes, millisForBytes.applyAsLong(bytes) * MILLI));
+      ahead.forEach(
+          bytes ->
+              work.ended(
+                  entry,
+                  (int) (entry / commandBytes),
+                  bytes,
+                  millisForBytes.applyAsLong(bytes) * MILLI));
     }
     return inFlight;
   }
@@ -32,6 +39,23 @@ class WorkInFlightTest {
   void aSlowNodeGetsASecondOfWorkUntilItIsQuickAgain() {
     assertThat(saturate(10, bytes -> bytes / 250)).isEqualTo(250_000);
     assertThat(saturate(2, bytes -> 10)).isEqualTo(4 * ENTRY);
+  }
+
+  @Test
+  void oneSlowEntryLeavesRoomForHundredsOfCommands() {
+    commandBytes = 1_000;
+    saturate(1, bytes -> 10);
+
+    work.ended(100_000, 100, work.sent(100_000), 1_500 * MILLI);
+
+    assertThat(saturate(1, bytes -> 1_500)).isEqualTo(2 * ENTRY);
+  }
+
+  @Test
+  void largeCommandsAreBoundedToo() {
+    commandBytes = 16_000;
+
+    assertThat(saturate(10, bytes -> bytes / 250)).isEqualTo(2 * ENTRY);
   }
 
   @Test

@@ -213,6 +213,9 @@ public final class NodeCore implements AutoCloseable {
             data.background().foreground(),
             data.overload(),
             health::verdict,
+            () ->
+                maps.map().nodes().stream()
+                    .anyMatch(node -> node.peerId().equals(peerId) && node.draining()),
             replicas,
             loop.lane());
     lostLeads = new LostLeads(peerId, leading, nanoTime);
@@ -325,7 +328,8 @@ public final class NodeCore implements AutoCloseable {
         events::recent,
         () -> resources.strain().dueBytes(),
         engine,
-        config.capacity().processors());
+        config.capacity().processors(),
+        health::isShortOfCpu);
   }
 
   private Recorder recorder() {

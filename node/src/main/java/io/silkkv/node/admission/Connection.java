@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.silkkv.node.runtime.InterleavingLoop;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.v1.ErrorDetail;
@@ -102,6 +103,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
     boolean filled = bytes instanceof ByteBuf buffer && !buffer.isWritable();
     socketWait.read(now, filled, all.lagOf(loop).nanos(now));
     context.fireChannelRead(bytes);
+  }
+
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {
+    context.fireChannelReadComplete();
+    if (socketWait.nanos() >= LoopLag.PERIOD_NANOS
+        && channel.eventLoop() instanceof InterleavingLoop loop) {
+      loop.runWaitingTasks();
+    }
   }
 
   /** Learns from the headers of a call who has connected. */

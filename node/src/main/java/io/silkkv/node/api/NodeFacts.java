@@ -4,6 +4,7 @@ import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.v1.GetEventsResponse;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -15,6 +16,7 @@ import java.util.function.Supplier;
  * @param events what has happened to its replicas lately
  * @param dueBytes what its compactions have to read and write
  * @param processors how many it may use
+ * @param shortOfCpu whether its own work uses them up
  */
 public record NodeFacts(
     String nodeId,
@@ -24,4 +26,5 @@ public record NodeFacts(
     Supplier<GetEventsResponse> events,
     LongSupplier dueBytes,
     EngineSettings engine,
-    int processors) {}
+    int processors,
+    BooleanSupplier shortOfCpu) {}

@@ -8,6 +8,7 @@ import io.silkkv.v1.HealthStatus;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -19,6 +20,7 @@ public record LeadingNode(
     Foreground foreground,
     Overload overload,
     Supplier<HealthStatus> verdict,
+    BooleanSupplier draining,
     ReplicaDirectory replicas,
     Executor lane)
     implements LostLeads.Node {
@@ -34,7 +36,7 @@ public record LeadingNode(
 
   @Override
   public boolean isFit() {
-    return !Evacuation.isDue(verdict.get());
+    return !Evacuation.isDue(verdict.get()) && !draining.getAsBoolean();
   }
 
   @Override
@@ -44,10 +46,8 @@ public record LeadingNode(
 
   @Override
   public CompletableFuture<Void> transfer(long group, String peerId) {
-    return CompletableFuture.supplyAsync(
-            () -> find(group).filter(found -> found.successors().contains(peerId)).orElseThrow(),
-            lane)
-        .thenCompose(found -> found.grantClaim(peerId));
+    return CompletableFuture.completedFuture(find(group))
+        .thenComposeAsync(found -> found.orElseThrow().grantClaim(peerId), lane);
   }
 
   private Optional<Group> find(long number) {

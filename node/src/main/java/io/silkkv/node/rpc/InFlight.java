@@ -92,7 +92,7 @@ final class InFlight {
     }
     List<PendingCall> late = new ArrayList<>();
     for (PendingCall call : waiting) {
-      if (call.deadlineNanos() - nowNanos <= 0) {
+      if (isOver(call, nowNanos)) {
         late.add(call);
       } else if (nowNanos - call.arrivalNanos() + call.socketNanos() >= PendingCall.QUIET_NANOS) {
         call.showLife(nowNanos);
@@ -100,6 +100,15 @@ final class InFlight {
     }
     late.sort(Comparator.comparingLong(call -> call.deadlineNanos() - nowNanos));
     late.forEach(call -> tell(call, () -> expire(call)));
+  }
+
+  /**
+   * The time in the socket is an upper bound, so the caller may wait beyond the deadline. That is
+   * worth the chance for work that cannot be saved any more.
+   */
+  private static boolean isOver(PendingCall call, long nowNanos) {
+    long overdue = nowNanos - call.deadlineNanos();
+    return overdue >= 0 && (call.withdraw() || overdue >= call.socketNanos());
   }
 
   private static void expire(PendingCall call) {

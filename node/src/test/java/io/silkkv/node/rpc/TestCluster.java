@@ -212,7 +212,8 @@ final class TestCluster implements AutoCloseable {
               GetEventsResponse::getDefaultInstance,
               () -> 0,
               engine,
-              2);
+              2,
+              () -> false);
       var status =
           new StatusReport(facts, replicas, maps, new Health(), services, System::nanoTime);
       List<BindableService> all = new ArrayList<>(services.services());

@@ -71,6 +71,19 @@ class WithdrawalTest {
   }
 
   @Test
+  void aWriteInTheLogIsAwaitedForAsLongAsItsCallerMayWait() {
+    Write write = new Write(Requests.write("k", "v"), DEADLINE / 2);
+    assertThat(inFlight.admit(write)).isTrue();
+    write.awaitsEntry();
+    assertThat(write.claim()).isTrue();
+
+    inFlight.expire(DEADLINE - 1);
+    assertThat(write.isAnswered()).isFalse();
+    inFlight.expire(DEADLINE);
+    assertThat(write.error.getReason()).isEqualTo(Reason.DEADLINE_EXCEEDED);
+  }
+
+  @Test
   void aWriteWhoseStreamHasClosedIsNotLogged() {
     Write write = queued();
 

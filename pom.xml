@@ -981,6 +981,21 @@
         <module>ops/lab/ycsb</module>
       </modules>
     </profile>
+    <!-- -Pno-tests: the launcher's build. With maven.test.skip, modules would miss each other's test jars. -->
+    <profile>
+      <id>no-tests</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- -Plint-tests: Error Prone also reads the tests. -->
     <profile>
       <id>lint-tests</id>

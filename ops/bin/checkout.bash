@@ -80,7 +80,7 @@ build_if_needed() {
 }
 
 build() {
-  local maven=(mvn -B -Dquick -Dno-release -DskipTests package) why=once checksum log="$dist/build.log"
+  local maven=(mvn -B -Dquick -Dno-release -Pno-tests -DskipTests package) why=once checksum log="$dist/build.log"
   ! is_built || why="because its sources have changed; SILKKV_REBUILD=no skips this"
   echo "silkkv: building SilkKV, $why (${maven[*]}); this takes a minute or two ..." >&2
   checksum="$(sources_checksum)"

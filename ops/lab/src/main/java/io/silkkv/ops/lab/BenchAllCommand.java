@@ -28,13 +28,21 @@ import picocli.CommandLine.ParseResult;
     sortOptions = false,
     mixinStandardHelpOptions = true)
 final class BenchAllCommand extends BenchmarkCommand {
+  /** Names that release 0.2.0 accepts, with the sections that answer their questions. */
+  private static final Map<String, String> DEPRECATED =
+      Map.of(
+          "scheduler-1k", "curve",
+          "scheduler-16k", "peaks",
+          "catch-up", "followers",
+          "checkpoint", "followers");
+
   @Option(
       names = "--only",
       paramLabel = "SECTION",
       split = ",",
       description =
-          "Measure only these, and keep the figures of the others: eventful, faults, curve, peaks, "
-              + "scheduler-16k, followers, orders, throughput,"
+          "Measure only these, and keep the figures of the others: eventful, faults, curve, "
+              + "twins, peaks, followers, orders, throughput,"
               + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 
@@ -72,7 +80,11 @@ final class BenchAllCommand extends BenchmarkCommand {
     Stream.of(Section.values()).forEach(section -> known.put(section.label(), section));
     Collection<String> names = only.isEmpty() && !writeOnly ? known.keySet() : only;
     return new AllBench(
-        names.stream().distinct().map(name -> Choice.of("--only", name, known)).toList(),
+        names.stream()
+            .map(name -> DEPRECATED.getOrDefault(name, name))
+            .distinct()
+            .map(name -> Choice.of("--only", name, known))
+            .toList(),
         trial,
         new Results(trial ? results.resolve("trial") : results),
         new Pages(checkout),

@@ -215,6 +215,12 @@ class BenchAllCommandTest {
   }
 
   @Test
+  void aDeprecatedNameStandsForItsSuccessor() {
+    assertThat(run("--only=scheduler-16k")).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(err.toString(UTF_8)).contains("peaks: etcd is not");
+  }
+
+  @Test
   void aMissingMarkerIsToldBeforeAnythingRuns() throws IOException {
     change("docs/benchmarks.md", "bulk -->\nstale\n<!-- end -->", "bulk -->");
     assertThat(run("--only=speed")).isEqualTo(ExitCode.BAD_INPUT);
@@ -296,7 +302,7 @@ class BenchAllCommandTest {
   @Test
   void allSectionsArePlannedForAboutTwoHours() {
     assertThat(Stream.of(Section.values()).mapToInt(Section::minutes).sum())
-        .isLessThanOrEqualTo(125);
+        .isLessThanOrEqualTo(130);
   }
 
   private static Measurement peak(String system, String workload, long millis, String... invalid) {
@@ -316,7 +322,8 @@ class BenchAllCommandTest {
             peak("silkkv", low, 12).with(Map.of(Metric.BACKGROUND_BYTES_PER_S, 4e6)),
             peak("silkkv", high, 90).with(Map.of(Metric.BACKGROUND_BYTES_PER_S, 6e6)),
             peak("etcd", low, 55),
-            peak("etcd", high, 150));
+            peak("etcd", high, 150),
+            peak("rheakv", high, 55, "late"));
     var disk = new MachineFacts.DeviceFacts("ram", "", 20e6, Double.NaN, Double.NaN);
     Files.writeString(
         own.resolve("report.json"),
@@ -329,11 +336,14 @@ class BenchAllCommandTest {
             "| **Highest peak held** | 3.0 | 1.0 |",
             "](curve-time.svg)");
     assertThat(written("docs/curve.svg")).contains(">SilkKV<", ">etcd<").doesNotContain("NaN");
+    assertThat(written("docs/curve-time.svg"))
+        .contains(">SilkKV<", "d=\"M70 300L243 380\"")
+        .doesNotContain("RheaKV", "NaN");
   }
 
   @Test
-  void peaksShowTheStartApartAndPlotOnlyValidRuns() throws IOException {
-    Path own = Files.move(dir.resolve("results/peaks"), dir.resolve("results/scheduler-16k"));
+  void peaksShowTheStartApartAndWithholdInvalidRuns() throws IOException {
+    Path own = Files.move(dir.resolve("results/peaks"), dir.resolve("results/orders"));
     List<Measurement> rounds =
         List.of(
             peak("silkkv", "burst", 12),
@@ -345,14 +355,7 @@ class BenchAllCommandTest {
         ReportJson.encode(Rounds.report("silkkv", "now", MachineFacts.read(null), rounds)));
 
     assertThat(written("docs/benchmarks.md"))
-        .contains(
-            "| p99, ms | 12 | † |",
-            "after the start, ms | 90 | – |",
-            "less than a third",
-            "](scheduler-16k.svg)")
+        .contains("| p99, ms | 12 | † |", "after the start, ms | 90 | – |", "less than a third")
         .doesNotContain("Time to catch up");
-    assertThat(written("docs/scheduler-16k.svg"))
-        .contains(">SilkKV<", "d=\"M70 300L243 380\"")
-        .doesNotContain("etcd", "NaN");
   }
 }

@@ -8,7 +8,8 @@ import java.util.Locale;
  * An SVG drawing with a title. It has a ground of its own, so that it can be read on a dark page.
  */
 final class Canvas {
-  static final List<String> COLORS = List.of("#0969da", "#bc4c00", "#57606a", "#1a7f37");
+  static final List<String> COLORS =
+      List.of("#0969da", "#bc4c00", "#57606a", "#1a7f37", "#8250df", "#cf222e", "#9a6700");
   static final String FAINT = "#59636e";
   static final int WIDTH = 820;
   static final int MARGIN = 16;

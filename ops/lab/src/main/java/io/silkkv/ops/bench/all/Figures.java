@@ -1,7 +1,6 @@
 package io.silkkv.ops.bench.all;
 
 import io.silkkv.ops.bench.report.MachineFacts;
-import io.silkkv.ops.bench.report.ReportJson;
 import io.silkkv.ops.bench.report.SystemFacts;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,8 +50,6 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
       case EVENTFUL -> report.map(file -> Events.read(file).plot().as("worst-windows.svg"));
       case ENGINE -> report.map(file -> Loads.read(file).enginePlot().as("engine-tails.svg"));
       case CAPACITY -> goodput().flatMap(steps -> steps.plot("goodput.svg"));
-      case SCHEDULER_16K ->
-          report.flatMap(file -> TimePlot.of(ReportJson.read(file), section.label() + ".svg"));
       default -> Optional.empty();
     };
   }

@@ -21,25 +21,28 @@ public enum Section {
       "--events stalled-disk --rate 50 --keys 100 --warm-up-seconds 2",
       file -> Events.read(file).faultTable()),
   CURVE(
-      20,
-      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 90 --climb 1.5"
-          + " --batch 32 --value 1024 --device-limit 20MB/s --prefill 600MB --memory 512MiB"
-          + " --memtable 8MiB --peak-seconds 10 --valley-seconds 6 --rounds 3 --max-rounds 5"
-          + " --warm-up-seconds 32 --device-size 2500MB",
+      35,
+      "cluster --workload burst"
+          + " --systems silkkv,silkkv-none,silkkv-fixed,silkkv-tuned,rheakv,etcd,etcd-uncompacted"
+          + " --variant fixed:io.policy=fixed:10MB/s --variant tuned:io.policy=auto-tuned:20MB/s"
+          + " --rate 60 --batch 32 --value 1024 --prefill 600MB --climb 1.5 --device-limit 20MB/s"
+          + " --memory 512MiB --memtable 8MiB --peak-seconds 10 --valley-seconds 6 --rounds 3"
+          + " --max-rounds 5 --warm-up-seconds 32 --device-size 3000MB",
       "--prefill 8MB --rate 300 --climb 3 --peak-seconds 2 --valley-seconds 1 --rounds 1"
           + " --max-rounds 1 --warm-up-seconds 2 --device-size 900MB",
       file -> Curve.read(file).table()),
+  TWINS(
+      8,
+      "cluster --workload burst --systems silkkv,silkkv-twin,silkkv-floor"
+          + " --variant twin:io.policy=auto --rate 90 --batch 32 --value 1024 --device-limit 20MB/s"
+          + " --prefill 200MB --memtable 8MiB --peak-seconds 10 --valley-seconds 6 --rounds 3"
+          + " --warm-up-seconds 32"),
   PEAKS(
       8,
       "cluster --workload burst --systems silkkv,etcd --rate 500 --value 16384 --device-limit 40MB/s"
           + " --prefill 480MB --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60",
       "--prefill 8MB --rate 100 --peak-seconds 2 --valley-seconds 1 --rounds 1 --warm-up-seconds 2",
       file -> Loads.read(file).tails()),
-  SCHEDULER_16K(
-      16,
-      "cluster --workload burst --systems silkkv,silkkv-none,rheakv,etcd --rate 200"
-          + " --value 16384 --device-limit 20MB/s --prefill 1536MiB --memory 512MiB"
-          + " --max-rounds 6 --peak-seconds 25 --valley-seconds 5 --rounds 3 --warm-up-seconds 60"),
   FOLLOWERS(
       6,
       "cluster --workload burst --systems silkkv-counted,silkkv-uncounted"

@@ -18,6 +18,11 @@ final class Sheet {
     return switch (system) {
       case "silkkv", "silkkv-silk" -> "SilkKV";
       case "silkkv-none" -> "SilkKV without scheduler";
+      case "silkkv-fixed" -> "SilkKV, fixed limiter";
+      case "silkkv-tuned" -> "SilkKV, auto-tuned limiter";
+      case "silkkv-twin" -> "SilkKV again";
+      case "silkkv-floor" -> "SilkKV without compaction";
+      case "etcd-uncompacted" -> "etcd, history kept";
       case "silkkv-counted" -> "SilkKV, replication counted";
       case "silkkv-uncounted" -> "SilkKV, replication not counted";
       case "silkkv-tls" -> "SilkKV with TLS";

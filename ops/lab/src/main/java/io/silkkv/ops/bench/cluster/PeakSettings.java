@@ -25,6 +25,9 @@ final class PeakSettings {
   static List<String> filling(PeakPlan plan, String system) {
     Map<String, String> settings = measuredByKey(plan, system, FILLING_MEMTABLE_BYTES);
     set(settings, POLICY + "=none");
+    if (plan.variants().libraries(system).isEmpty()) {
+      set(settings, "node.warm-up-millis=0");
+    }
     set(settings, NO_COMPACTION + ",delete-bytes-per-second=0");
     return lines(settings);
   }

@@ -172,13 +172,12 @@ final class Forwarder implements AutoCloseable {
             entry -> entry.getValue().abandon(shard -> isBypassed(entry.getKey().nodeId(), shard)));
   }
 
+  /** Silence alone proves nothing: a sound relay is silent too while its calls wait for locks. */
   private boolean isBypassed(String peer, Shard shard) {
-    String leader = leaders.knows(shard) ? leaders.leaderOf(shard) : null;
-    if (leader != null && !leader.equals(peer) && !isSilent(leader)) {
-      return true;
-    }
     relays.probe(shard);
-    return stream(peer, Link.SHORT).isUnreachable() && relayOf(shard) != null;
+    String leader = leaders.knows(shard) ? leaders.leaderOf(shard) : null;
+    return stream(peer, Link.SHORT).isUnreachable()
+        && ((leader != null && !isSilent(leader)) || relayOf(shard) != null);
   }
 
   private void send(PendingCall call, String peer, @Nullable Shard shard) {

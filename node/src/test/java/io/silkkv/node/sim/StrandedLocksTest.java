@@ -146,6 +146,22 @@ class StrandedLocksTest extends TransactionFixture {
   }
 
   @Test
+  void aWriteThatWaitsBehindASoundNodeKeepsACertainOutcome() {
+    strand("c");
+    SimulatedNode leader = cluster.leaderOf(2).orElseThrow();
+    contacts = contacts.stream().filter(node -> !node.equals(leader)).toList();
+    var waiting =
+        send(StreamCall.newBuilder().setWrite(write(put("c", "")).setHeader(TWO_SECONDS)));
+    world.run(Duration.ofMillis(200));
+
+    var old = leader.running().orElseThrow();
+    String peer = cluster.map().node(contacts.get(0).name).peerId();
+    old.host().run(() -> old.server().group(2).transferLeadership(peer).isDone());
+
+    assertThat(await(waiting).getError().getApplied()).isEqualTo(Applied.NEVER);
+  }
+
+  @Test
   void strandedTransactionsDoNotKeepTheHealthyLogBusy() {
     strand("c");
     IntStream.range(2, 60).forEach(i -> lock("c" + i, i));

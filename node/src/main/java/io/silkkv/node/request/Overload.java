@@ -111,7 +111,7 @@ public final class Overload {
   /** When stale calls should come back. After a mere pause that is at once. */
   public long retryMillis(int calls, long nowNanos) {
     synchronized (sockets) {
-      return sockets.retryMillis(calls, nowNanos);
+      return overloaded ? sockets.retryMillis(calls, nowNanos) : 0;
     }
   }
 
@@ -136,7 +136,7 @@ public final class Overload {
     overloaded = crowded == PERIODS;
     long calls = Math.max(1, served.sumThenReset());
     synchronized (sockets) {
-      if (overloaded) {
+      if (crowded > 0) {
         sockets.served(calls, nowNanos);
       } else {
         sockets.drained();

@@ -328,8 +328,7 @@ public final class NodeCore implements AutoCloseable {
         events::recent,
         () -> resources.strain().dueBytes(),
         engine,
-        config.capacity().processors(),
-        health::isShortOfCpu);
+        config.capacity().processors());
   }
 
   private Recorder recorder() {

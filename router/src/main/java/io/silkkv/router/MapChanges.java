@@ -17,8 +17,7 @@ public final class MapChanges {
    * @param known as a node gave it, not patched by {@link ShardMap#withCurrent}; null for none
    */
   public static GetShardMapRequest.Builder request(@Nullable ShardMap known) {
-    GetShardMapRequest.Builder request =
-        GetShardMapRequest.newBuilder().setLeadersByGroup(true).setPaced(true);
+    GetShardMapRequest.Builder request = GetShardMapRequest.newBuilder().setLeadersByGroup(true);
     return known == null
         ? request
         : request.setKnownVersion(known.version()).setChangesOf(lineage(known));

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <p>Confined to the channel's event loop, but for {@link #overdraft}, {@link #evict} and the
  * accounts.
  */
-final class Connection extends ChannelInboundHandlerAdapter {
+final class Connection extends ChannelInboundHandlerAdapter implements BusySigns.Client {
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final long ROUND_MILLIS = 1_000;
 
@@ -87,7 +87,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
             .executor()
             .scheduleWithFixedDelay(
                 this::endRound, ROUND_MILLIS, ROUND_MILLIS, TimeUnit.MILLISECONDS);
-    var unused = channel.closeFuture().addListener(closed -> rounds.cancel(false));
+    BusySigns signs = all.of(channel.eventLoop()).signs();
+    signs.add(this);
+    var unused =
+        channel
+            .closeFuture()
+            .addListener(closed -> rounds.cancel(false))
+            .addListener(closed -> signs.remove(this));
     context.fireChannelActive();
   }
 
@@ -101,7 +107,11 @@ final class Connection extends ChannelInboundHandlerAdapter {
     EventLoop loop = channel.eventLoop();
     long now = loop.ticker().nanoTime();
     boolean filled = bytes instanceof ByteBuf buffer && !buffer.isWritable();
-    socketWait.read(now, filled, all.lagOf(loop).nanos(now));
+    Connections.LoopState state = all.of(loop);
+    long lag = state.lag().nanos(now);
+    socketWait.read(now, filled, lag);
+    // The loop's timers wait for the end of a turn, which may take seconds.
+    state.signs().tick(now, lag);
     context.fireChannelRead(bytes);
   }
 
@@ -111,6 +121,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
     if (socketWait.nanos() >= LoopLag.PERIOD_NANOS
         && channel.eventLoop() instanceof InterleavingLoop loop) {
       loop.runWaitingTasks();
+    }
+  }
+
+  @Override
+  public boolean wasReadSince(long nanos) {
+    return socketWait.wasReadSince(nanos);
+  }
+
+  @Override
+  public void tellBusy(long forNanos) {
+    if (inbound != null) {
+      inbound.tellBusy(forNanos);
     }
   }
 

@@ -49,7 +49,7 @@ public final class Connections {
   private final Semaphore lateBulk;
   private final LongAdder refused = new LongAdder();
   private final LongAdder evicted = new LongAdder();
-  private final Map<EventLoop, LoopLag> lags = new ConcurrentHashMap<>();
+  private final Map<EventLoop, LoopState> loops = new ConcurrentHashMap<>();
 
   public Connections(ClientLimits limits) {
     this.limits = limits;
@@ -122,20 +122,22 @@ public final class Connections {
   }
 
   /** Only for that loop. Its timer runs from the first call on, and ends with the loop. */
-  LoopLag lagOf(EventLoop loop) {
-    return lags.computeIfAbsent(
+  LoopState of(EventLoop loop) {
+    return loops.computeIfAbsent(
         loop,
         first -> {
-          LoopLag lag = new LoopLag(loop.ticker().nanoTime());
-          keepTime(loop, lag);
-          return lag;
+          var state = new LoopState(new LoopLag(loop.ticker().nanoTime()), new BusySigns());
+          keepTime(loop, state);
+          return state;
         });
   }
 
-  private static void keepTime(EventLoop loop, LoopLag lag) {
-    long pause = lag.fired(loop.ticker().nanoTime());
+  private static void keepTime(EventLoop loop, LoopState state) {
+    long now = loop.ticker().nanoTime();
+    state.signs().tick(now, state.lag().nanos(now));
+    long pause = state.lag().fired(now);
     if (!loop.isShuttingDown()) {
-      var unused = loop.schedule(() -> keepTime(loop, lag), pause, TimeUnit.NANOSECONDS);
+      var unused = loop.schedule(() -> keepTime(loop, state), pause, TimeUnit.NANOSECONDS);
     }
   }
 
@@ -146,6 +148,9 @@ public final class Connections {
   void countEvicted() {
     evicted.increment();
   }
+
+  /** What the connections of one event loop share. Confined to that loop. */
+  record LoopState(LoopLag lag, BusySigns signs) {}
 
   /** Sees each accepted socket before gRPC does. */
   private final class Acceptor extends ChannelInboundHandlerAdapter {

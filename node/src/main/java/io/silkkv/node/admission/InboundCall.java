@@ -140,6 +140,14 @@ public final class InboundCall {
     }
   }
 
+  /** See {@link BusySigns}. */
+  void tellBusy(long forNanos) {
+    ReceivingTime time = receiving;
+    if (time != null) {
+      time.tell(forNanos);
+    }
+  }
+
   /** For a {@code Kv.Stream}: lets messages that waited too long be refused undecoded. */
   public void refuseStale(StaleCalls.Session session) {
     stale = new StaleCalls(session, connection.socketWait());

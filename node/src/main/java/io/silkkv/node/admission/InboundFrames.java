@@ -15,6 +15,7 @@ import io.silkkv.router.KvErrors;
 import io.silkkv.v1.ErrorDetail;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -59,6 +60,13 @@ final class InboundFrames extends Http2FrameListenerDecorator {
 
   int openCalls() {
     return calls.size();
+  }
+
+  /** See {@link BusySigns}. */
+  void tellBusy(long forNanos) {
+    for (InboundCall call : List.copyOf(calls.values())) {
+      call.tellBusy(forNanos);
+    }
   }
 
   /** Whether a message was unfinished for the whole round that ends. */

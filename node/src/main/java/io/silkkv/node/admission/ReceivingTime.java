@@ -34,8 +34,13 @@ final class ReceivingTime {
     waiting = unfinished;
     lastNanos = now;
     if (untoldNanos >= LEAST_NANOS) {
-      millis.accept((int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(untoldNanos)));
+      tell(untoldNanos);
       untoldNanos = 0;
     }
+  }
+
+  /** The client counts no time twice, so stretches may overlap. */
+  void tell(long nanos) {
+    millis.accept((int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(nanos)));
   }
 }

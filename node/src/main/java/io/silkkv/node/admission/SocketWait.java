@@ -47,6 +47,10 @@ final class SocketWait {
     waitNanos = now - sentAfterNanos;
   }
 
+  boolean wasReadSince(long nanos) {
+    return everRead && readNanos - nanos > 0;
+  }
+
   /** Whether the socket had more than was read last. */
   boolean hasBacklog() {
     return backlog;

@@ -7,7 +7,6 @@ import io.silkkv.engine.EngineOption;
 import io.silkkv.engine.EngineOptions;
 import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.FixedOptionException;
-import io.silkkv.node.admission.InboundCall;
 import io.silkkv.node.cluster.Peers;
 import io.silkkv.node.rpc.DataPlane;
 import io.silkkv.node.rpc.Failures;
@@ -69,7 +68,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -92,8 +90,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   private final MembershipCalls membership;
   private final Runnable refreshMap;
   private final EngineSettings engine;
-  private final BooleanSupplier shortOfCpu;
-  private final MapPolls polls;
 
   public AdminService(
       NodeFacts facts,
@@ -113,35 +109,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     this.replicas = replicas;
     this.maps = maps;
     this.status = status;
-    this.shortOfCpu = facts.shortOfCpu();
-    this.polls = new MapPolls(this::routes, loop);
   }
 
   @Override
   public void getShardMap(GetShardMapRequest request, StreamObserver<GetShardMapResponse> out) {
     if (!maps.confirmed()) {
       out.onError(KvErrors.toStatus(Failures.mapNotLoaded(nodeId)));
-    } else if (request.getKnownVersion() == maps.map().version()
-        && !request.getPaced()
-        && shortOfCpu.getAsBoolean()
-        && out instanceof ServerCallStreamObserver<?> call) {
-      // With a handler, an answer to a client that went away is dropped instead of thrown.
-      call.setOnCancelHandler(() -> {});
-      InboundCall inbound = InboundCall.current();
-      polls.answer(inbound.account(), inbound.socketNanos(), () -> answer(request, out));
-    } else {
-      answer(request, out);
+      return;
     }
-  }
-
-  /** A hash of all that a caller with the current map can learn. A collision delays one answer. */
-  private int routes() {
-    ShardMap map = maps.map();
-    return Objects.hash(
-        map.version(), map.groups().stream().map(group -> leader(map, group)).toList());
-  }
-
-  private void answer(GetShardMapRequest request, StreamObserver<GetShardMapResponse> out) {
     ShardMap map = request.getAsRecorded() ? maps.recorded() : maps.map();
     GetShardMapResponse.Builder response = maps.history().answer(request, map);
     // The id of a node that was forgotten or replaced may be its successor's by now.

@@ -4,7 +4,6 @@ import io.silkkv.engine.EngineSettings;
 import io.silkkv.engine.api.IoFigures;
 import io.silkkv.v1.GetEventsResponse;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -16,7 +15,6 @@ import java.util.function.Supplier;
  * @param events what has happened to its replicas lately
  * @param dueBytes what its compactions have to read and write
  * @param processors how many it may use
- * @param shortOfCpu whether its own work uses them up
  */
 public record NodeFacts(
     String nodeId,
@@ -26,5 +24,4 @@ public record NodeFacts(
     Supplier<GetEventsResponse> events,
     LongSupplier dueBytes,
     EngineSettings engine,
-    int processors,
-    BooleanSupplier shortOfCpu) {}
+    int processors) {}

@@ -109,10 +109,6 @@ final class Judge {
     return suspect;
   }
 
-  boolean isShortOfCpu() {
-    return load.isShortOfCpu();
-  }
-
   /**
    * Takes the next sample, and returns the verdict with what the neighbours need for theirs.
    *

@@ -67,8 +67,8 @@ final class StreamSession
   /** When {@link Call#showLife} last had an effect. Confined to the thread that ends deadlines. */
   private long shownNanos;
 
-  /** Whether replies have been sent since then. */
-  private volatile boolean replied;
+  /** Whether replies or other news have been sent since then. */
+  private volatile boolean heard;
 
   /** The client will send nothing more. */
   private volatile boolean halfClosed;
@@ -165,6 +165,9 @@ final class StreamSession
     try {
       if (!ended && out.isReady()) {
         out.onNext(StreamResponse.newBuilder().setReceivingMillis(millis).build());
+        if (millis > 0) {
+          heard = true;
+        }
       }
     } catch (RuntimeException e) {
       LOG.debug("a stream ended while a request came in", e);
@@ -233,7 +236,7 @@ final class StreamSession
         return;
       }
       out.onNext(StreamResponse.newBuilder().addAllReplies(replies).build());
-      replied = true;
+      heard = true;
       unsent.addAndGet(-replies.size());
       resumeWhenDrained();
       completeIfDone();
@@ -291,8 +294,8 @@ final class StreamSession
         return;
       }
       shownNanos = nowNanos;
-      if (replied) {
-        replied = false;
+      if (heard) {
+        heard = false;
         return;
       }
       try {

@@ -212,8 +212,7 @@ final class TestCluster implements AutoCloseable {
               GetEventsResponse::getDefaultInstance,
               () -> 0,
               engine,
-              2,
-              () -> false);
+              2);
       var status =
           new StatusReport(facts, replicas, maps, new Health(), services, System::nanoTime);
       List<BindableService> all = new ArrayList<>(services.services());

@@ -49,11 +49,15 @@ final class TestStream implements ClientResponseObserver<StreamRequest, StreamRe
     out.cancel("the test is done with it", null);
   }
 
-  /** The next message of the node. */
+  /** The replies in the next message of the node. */
   List<StreamReply> next() throws InterruptedException {
+    return nextMessage().getRepliesList();
+  }
+
+  StreamResponse nextMessage() throws InterruptedException {
     StreamResponse message = received.poll(TestCluster.TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(message).as("a message before the time-out; failure: %s", failure).isNotNull();
-    return message.getRepliesList();
+    return message;
   }
 
   /** The replies of the next messages, until there are {@code count}. */

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParseResult;
     name = "all",
     description = {
       "Measures all that docs/benchmarks.md and the README show, and writes their tables and plots.",
-      "Takes about two hours of a quiet machine. Needs root, etcd, redis-server and 24 GiB of memory.",
+      "Takes about two and a half hours of a quiet machine. Needs root, etcd, redis-server and 24 GiB of memory.",
     },
     sortOptions = false,
     mixinStandardHelpOptions = true)
@@ -42,7 +42,7 @@ final class BenchAllCommand extends BenchmarkCommand {
       split = ",",
       description =
           "Measure only these, and keep the figures of the others: eventful, faults, curve, "
-              + "twins, peaks, followers, orders, throughput,"
+              + "curve-128, twins, peaks, followers, orders, throughput,"
               + " capacity, engine, transactions, bulk, speed.")
   private List<String> only = List.of();
 

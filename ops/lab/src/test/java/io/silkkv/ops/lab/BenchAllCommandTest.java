@@ -300,9 +300,9 @@ class BenchAllCommandTest {
   }
 
   @Test
-  void allSectionsArePlannedForAboutTwoHours() {
+  void allSectionsFitIntoThreeHours() {
     assertThat(Stream.of(Section.values()).mapToInt(Section::minutes).sum())
-        .isLessThanOrEqualTo(130);
+        .isLessThanOrEqualTo(180);
   }
 
   private static Measurement peak(String system, String workload, long millis, String... invalid) {

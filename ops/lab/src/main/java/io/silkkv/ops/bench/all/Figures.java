@@ -48,6 +48,8 @@ record Figures(Section section, Results.Run run, Optional<Path> report) {
   private Optional<Plot> plot() {
     return switch (section) {
       case EVENTFUL -> report.map(file -> Events.read(file).plot().as("worst-windows.svg"));
+      case CURVE_128 ->
+          report.flatMap(file -> Curve.read(file).plots(section.label()).stream().findFirst());
       case ENGINE -> report.map(file -> Loads.read(file).enginePlot().as("engine-tails.svg"));
       case CAPACITY -> goodput().flatMap(steps -> steps.plot("goodput.svg"));
       default -> Optional.empty();

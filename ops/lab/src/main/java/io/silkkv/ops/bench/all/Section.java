@@ -31,6 +31,15 @@ public enum Section {
       "--prefill 8MB --rate 300 --climb 3 --peak-seconds 2 --valley-seconds 1 --rounds 1"
           + " --max-rounds 1 --warm-up-seconds 2 --device-size 900MB",
       file -> Curve.read(file).table()),
+  CURVE_128(
+      30,
+      "cluster --workload burst --systems silkkv,silkkv-none,silkkv-fixed,silkkv-tuned,rheakv"
+          + " --variant fixed:io.policy=fixed:10MB/s --variant tuned:io.policy=auto-tuned:20MB/s"
+          + " --rate 60 --batch 128 --value 128 --prefill 540MB --climb 2 --device-limit 20MB/s"
+          + " --memory 512MiB --memtable 8MiB --peak-seconds 10 --valley-seconds 6 --rounds 3"
+          + " --max-rounds 5 --warm-up-seconds 32 --device-size 3000MB",
+      CURVE.trial,
+      CURVE.table),
   TWINS(
       8,
       "cluster --workload burst --systems silkkv,silkkv-twin,silkkv-floor"
@@ -54,7 +63,7 @@ public enum Section {
       10,
       "cluster --workload burst --systems silkkv,silkkv-none --both-orders"
           + " --rate 500 --value 16384 --device-limit 40MB/s --prefill 480MB --peak-seconds 15"
-          + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30"),
+          + " --valley-seconds 5 --rounds 3 --warm-up-seconds 30 --busy-threads 1"),
   THROUGHPUT(
       9,
       "cluster --systems silkkv,silkkv-tls,silkkv-resp,etcd,redis --op put,get --inflight 1,64"

@@ -106,7 +106,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
     }
     EventLoop loop = channel.eventLoop();
     long now = loop.ticker().nanoTime();
-    boolean filled = bytes instanceof ByteBuf buffer && !buffer.isWritable();
+    double filled =
+        bytes instanceof ByteBuf buffer ? (double) buffer.writerIndex() / buffer.capacity() : 0;
     Connections.LoopState state = all.of(loop);
     long lag = state.lag().nanos(now);
     socketWait.read(now, filled, lag);

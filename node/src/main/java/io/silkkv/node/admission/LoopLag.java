@@ -14,7 +14,7 @@ final class LoopLag {
   /** Long enough for the loop to read its sockets in between. */
   private static final long NEXT_TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  private static final long PUNCTUAL_NANOS = PERIOD_NANOS / 10;
+  static final long PUNCTUAL_NANOS = PERIOD_NANOS / 10;
 
   private long dueNanos;
 

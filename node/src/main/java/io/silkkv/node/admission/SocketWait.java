@@ -9,6 +9,9 @@ import java.util.Queue;
  * empty. While it never is, the node sends HTTP/2 pings: what follows the answer to a ping was sent
  * after that ping.
  *
+ * <p>An empty socket proves nothing while the loop lags: TCP's window may be smaller than a read,
+ * and keep seconds of calls at the sender. Then only the answer to a ping ends a backlog.
+ *
  * <p>Pure: times come with each call, in nanoseconds. Confined to the connection's event loop, but
  * for {@link #nanos}.
  */
@@ -16,11 +19,16 @@ final class SocketWait {
   /** With one per period, the bound is close for waits of up to 6 s. */
   private static final int MOST_PINGS = 64;
 
+  /** A read that fills this part of the buffer may have been all that TCP's window allowed. */
+  private static final double WINDOW_PART = 0.25;
+
   /** When the pings without an answer were sent, the oldest first. */
   private final Queue<Long> pings = new ArrayDeque<>(0);
 
   private boolean everRead;
-  private boolean backlog;
+  private boolean full;
+  private boolean large;
+  private boolean lagging;
   private long readNanos;
   private long sentAfterNanos;
   private long pingedNanos;
@@ -31,10 +39,12 @@ final class SocketWait {
   /**
    * Bytes have been read.
    *
-   * @param more whether they filled the buffer, so that the socket may have more
+   * @param filled the part of the buffer that they filled; at 1, the socket may have more
    * @param lagNanos see {@link LoopLag}
    */
-  void read(long now, boolean more, long lagNanos) {
+  void read(long now, double filled, long lagNanos) {
+    lagging = lagNanos > LoopLag.PUNCTUAL_NANOS;
+    boolean backlog = mayHaveBacklog();
     // If there had been more, the loop would have read it in its next turn.
     if (!backlog || now - readNanos > lagNanos + 2 * LoopLag.PERIOD_NANOS) {
       sentAfterNanos =
@@ -42,7 +52,8 @@ final class SocketWait {
       pingedNanos = sentAfterNanos;
     }
     everRead = true;
-    backlog = more;
+    full = filled >= 1;
+    large = lagging && filled >= WINDOW_PART;
     readNanos = now;
     waitNanos = now - sentAfterNanos;
   }
@@ -51,14 +62,20 @@ final class SocketWait {
     return everRead && readNanos - nanos > 0;
   }
 
-  /** Whether the socket had more than was read last. */
+  /** Whether the socket or the sender had more than was read last. */
   boolean hasBacklog() {
-    return backlog;
+    return full || (lagging && !pings.isEmpty() && pings.element() - readNanos < 0);
+  }
+
+  private boolean mayHaveBacklog() {
+    return hasBacklog() || (lagging && large);
   }
 
   /** Whether to send a ping now. */
   boolean pings() {
-    if (!backlog || readNanos - pingedNanos < LoopLag.PERIOD_NANOS || pings.size() == MOST_PINGS) {
+    if (!mayHaveBacklog()
+        || readNanos - pingedNanos < LoopLag.PERIOD_NANOS
+        || pings.size() == MOST_PINGS) {
       return false;
     }
     pingedNanos = readNanos;

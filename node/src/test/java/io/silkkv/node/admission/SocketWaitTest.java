@@ -23,7 +23,7 @@ class SocketWaitTest {
   }
 
   private long read(boolean more) {
-    wait.read(now, more, lag.nanos(now));
+    wait.read(now, more ? 1 : 0.01, lag.nanos(now));
     return wait.nanos() / MILLI;
   }
 
@@ -74,6 +74,35 @@ class SocketWaitTest {
         answersDue.add(now + backlogMillis * MILLI);
       }
     }
+  }
+
+  @Test
+  void aBacklogAtTheSenderCountsThoughEachReadEmptiesTheSocket() {
+    assertThat(waitAfterSlowTurns(4_000)).isBetween(4_000L, 4_400L);
+    assertThat(wait.hasBacklog()).isTrue();
+  }
+
+  @Test
+  void aSenderWithoutABacklogWaitsForOneTurn() {
+    assertThat(waitAfterSlowTurns(0)).isEqualTo(200);
+    assertThat(wait.hasBacklog()).isFalse();
+  }
+
+  /** Turns of 200 ms, in which a small TCP window never lets the buffer fill. */
+  private long waitAfterSlowTurns(long backlogMillis) {
+    Queue<Long> answersDue = new ArrayDeque<>();
+    for (int turn = 0; turn < 100; turn++) {
+      now += 200 * MILLI;
+      wait.read(now, turn % 3 == 2 ? 0.1 : 0.7, 200 * MILLI);
+      if (!answersDue.isEmpty() && answersDue.element() <= now) {
+        answersDue.remove();
+        wait.pingAnswered();
+      }
+      if (wait.pings()) {
+        answersDue.add(now + backlogMillis * MILLI);
+      }
+    }
+    return wait.nanos() / MILLI;
   }
 
   @Test

@@ -17,20 +17,12 @@ public final class Backlog {
   /** Several entries of a slow log, and a quarter of a client's attempt. */
   private static final long MEASURING_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The weight that is left to earlier measurements after each new one. */
-  private static final double FADING = 0.75;
-
   /** The reply's way to the caller gets at least this part of the timeout. */
   private static final int REPLY_PART = 16;
 
   private boolean measuring;
   private long sinceNanos;
   private long servedCost;
-
-  // Sums that fade. In a mean of quotients, one stretch with next to no work would outweigh the
-  // rest.
-  private double recentNanos;
-  private double recentCost;
 
   /** 0 while unknown. */
   private double nanosPerCost;
@@ -47,16 +39,13 @@ public final class Backlog {
       measuring = true;
       sinceNanos = now;
       servedCost = 0;
-      recentNanos = 0;
-      recentCost = 0;
       promisedNanos = now;
       return;
     }
     servedCost += cost;
     if (now - sinceNanos >= MEASURING_NANOS) {
-      recentNanos = FADING * recentNanos + (double) (now - sinceNanos);
-      recentCost = FADING * recentCost + (double) servedCost;
-      nanosPerCost = recentNanos / recentCost;
+      double latest = (double) (now - sinceNanos) / servedCost;
+      nanosPerCost = nanosPerCost == 0 ? latest : (nanosPerCost + latest) / 2;
       sinceNanos = now;
       servedCost = 0;
     }

@@ -111,7 +111,7 @@ public final class Overload {
   /** When stale calls should come back. After a mere pause that is at once. */
   public long retryMillis(int calls, long nowNanos) {
     synchronized (sockets) {
-      return overloaded ? sockets.retryMillis(calls, nowNanos) : 0;
+      return sockets.retryMillis(calls, nowNanos);
     }
   }
 
@@ -136,7 +136,7 @@ public final class Overload {
     overloaded = crowded == PERIODS;
     long calls = Math.max(1, served.sumThenReset());
     synchronized (sockets) {
-      if (crowded > 0) {
+      if (overloaded) {
         sockets.served(calls, nowNanos);
       } else {
         sockets.drained();

@@ -85,9 +85,9 @@ public final class LogWatch implements StateMachine.DataApi {
   }
 
   private synchronized void synced(long index) throws IOException {
-    long before = segment == null ? 0 : segment.length();
+    long before = segment == null ? 0 : segment.writtenBytes();
     if (segment != null && segment.synced()) {
-      written.accept(segment.length() - before + SYNC_BYTES);
+      written.accept(segment.writtenBytes() - before + SYNC_BYTES);
     } else {
       // The growth is unknown: the segment may hold entries from before the start.
       written.accept(SYNC_BYTES);

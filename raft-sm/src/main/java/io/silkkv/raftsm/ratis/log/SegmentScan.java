@@ -29,7 +29,8 @@ final class SegmentScan {
   static final int MAX_ENTRY_BYTES = 16 << 20;
 
   private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
-  private static final int CHECKSUM_BYTES = 4;
+  static final int FIRST_ENTRY = HEADER.length;
+  static final int CHECKSUM_BYTES = 4;
   private static final int SECTOR_BYTES = 512;
   private static final int MAX_LENGTH_BYTES = 5;
 

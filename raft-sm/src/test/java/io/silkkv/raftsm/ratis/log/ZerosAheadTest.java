@@ -2,73 +2,168 @@ package io.silkkv.raftsm.ratis.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.testkit.Seeded;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
+import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The test plays Ratis' log thread. */
+/** The test plays Ratis' log thread, with Ratis' own writer. */
 class ZerosAheadTest {
+  private static final int SMALL = 1_000;
+  private static final int LARGE = 50_000;
+
+  @RegisterExtension final Seeded seeded = new Seeded();
   @TempDir Path directory;
+  private final FileSystem files = new LocalFileSystem(new IoCounters());
   private Path segment;
+  private SegmentedRaftLogOutputStream writer;
   private ZerosAhead zeros;
-  private int written;
+  private long entries;
 
   @BeforeEach
   void start() throws IOException {
-    segment = Files.createFile(directory.resolve("log_inprogress_0"));
-    zeros = new ZerosAhead(new LocalFileSystem(new IoCounters()), segment);
+    segment = directory.resolve("log_inprogress_0");
+    writer =
+        new SegmentedRaftLogOutputStream(
+            segment.toFile(), false, 64 << 20, 0, ByteBuffer.allocateDirect(1 << 20));
+    zeros = new ZerosAhead(files, segment);
   }
 
-  /** Whether the sync of an entry changes the file's length. */
-  private boolean append(int bytes) throws IOException {
-    long before = Files.size(segment);
-    byte[] entry = new byte[bytes];
-    Arrays.fill(entry, (byte) 1);
-    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
-      file.seek(written);
-      file.write(entry);
+  @AfterEach
+  void stop() throws IOException {
+    writer.close();
+  }
+
+  /** The entries carry zeros, which must not be taken for the end of the log. */
+  private void write(int... sizes) throws IOException {
+    for (int size : sizes) {
+      var data =
+          StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(new byte[size]));
+      writer.write(
+          LogEntryProto.newBuilder()
+              .setTerm(1)
+              .setIndex(entries++)
+              .setStateMachineLogEntry(data)
+              .build());
     }
-    written += bytes;
+    writer.flush();
+  }
+
+  /** Whether the sync of some entries changes the file's length. */
+  private boolean append(int... sizes) throws IOException {
+    long before = Files.size(segment);
+    write(sizes);
     assertThat(zeros.synced()).isTrue();
     return Files.size(segment) != before;
+  }
+
+  /** Also checks that all entries are whole. */
+  private long trailingZeros() throws IOException {
+    Segment open = Objects.requireNonNull(Segment.parse("log_inprogress_0"));
+    SegmentScan.Found found = SegmentScan.of(files, directory, open, 0);
+    assertThat(found.wrong()).isNull();
+    assertThat(found.last()).isEqualTo(entries - 1);
+    return found.bytes() - found.end();
   }
 
   @Test
   void smallEntriesMostlyOverwriteZeros() throws IOException {
     int extending = 0;
     for (int i = 0; i < 300; i++) {
-      extending += append(1_000) ? 1 : 0;
+      extending += append(SMALL) ? 1 : 0;
     }
 
     assertThat(extending).isEqualTo(3);
-    byte[] expected = new byte[(int) Files.size(segment)];
-    Arrays.fill(expected, 0, written, (byte) 1);
-    assertThat(segment).hasBinaryContent(expected);
+    assertThat(trailingZeros()).isPositive();
   }
 
   @Test
   void largeEntriesAreWrittenOnce() throws IOException {
     for (int i = 0; i < 20; i++) {
       append(16 << 10);
-      assertThat(segment).hasSize(written);
+      assertThat(trailingZeros()).isZero();
     }
   }
 
   @Test
+  void zerosThatTwoEntriesLeaveAreCountedUntilTheyAreTruncated() throws IOException {
+    long reachedDisk = 0;
+    for (int i = 0; i < 20; i++) {
+      long end = Files.size(segment) - trailingZeros();
+      write(i == 0 ? new int[] {LARGE - SMALL, LARGE} : new int[] {LARGE});
+      reachedDisk += Files.size(segment) - end;
+      assertThat(zeros.synced()).isTrue();
+    }
+
+    assertThat(trailingZeros()).isZero();
+    assertThat(zeros.writtenBytes()).isEqualTo(reachedDisk);
+    assertThat(reachedDisk - Files.size(segment)).isLessThan(ZerosAhead.TRUNCATION_BYTES + LARGE);
+  }
+
+  @Test
+  void zerosEndWhenEntriesBecomeLargeAndReturnWhenTheyAreSmall() throws IOException {
+    append(SMALL);
+    for (int i = 0; i < 20; i++) {
+      append(LARGE);
+    }
+    assertThat(trailingZeros()).isZero();
+
+    append(SMALL);
+    assertThat(trailingZeros()).isEqualTo(ZerosAhead.BYTES);
+  }
+
+  @Test
+  void entriesOfAnySizeStayWhole() throws IOException {
+    RandomGenerator random = seeded.random();
+    for (int i = 0; i < 200; i++) {
+      append(random.ints(1 + random.nextInt(3), 0, 2 << random.nextInt(17)).toArray());
+    }
+    append(500_000, 500_000);
+
+    assertThat(trailingZeros()).isZero();
+  }
+
+  @Test
+  void entriesBehindDamageAreNotCut() throws IOException {
+    append(LARGE);
+    long second = Files.size(segment);
+    write(500_000, 500_000);
+    try (RandomAccessFile file = new RandomAccessFile(segment.toFile(), "rw")) {
+      file.seek(second);
+      file.write(new byte[512]);
+    }
+    byte[] damaged = Files.readAllBytes(segment);
+
+    assertThat(zeros.synced()).isTrue();
+
+    assertThat(segment).hasBinaryContent(damaged);
+  }
+
+  @Test
   void aRolledSegmentIsLeftAlone() throws IOException {
-    Files.write(segment, new byte[] {1});
+    write(SMALL);
+    long bytes = Files.size(segment);
     Path closed = Files.move(segment, directory.resolve("log_0-0"));
 
     assertThat(zeros.synced()).isFalse();
 
-    assertThat(closed).hasSize(1);
+    assertThat(closed).hasSize(bytes);
     assertThat(segment).doesNotExist();
   }
 }

@@ -67,6 +67,7 @@ public final class Overload {
   private long periodBeganNanos;
   private int crowded;
   private int calm;
+  private int unserved;
 
   /** Written by the thread that ticks. */
   private volatile boolean overloaded;
@@ -134,12 +135,18 @@ public final class Overload {
       }
     }
     overloaded = crowded == PERIODS;
-    long calls = Math.max(1, served.sumThenReset());
+    measureSockets(nowNanos);
+  }
+
+  private void measureSockets(long nowNanos) {
+    long calls = served.sumThenReset();
+    // A period between two batches counts with the next one. Alone it would look like a standstill.
+    unserved = calls > 0 ? 0 : Math.min(PERIODS, unserved + 1);
     synchronized (sockets) {
-      if (overloaded) {
-        sockets.served(calls, nowNanos);
-      } else {
+      if (!overloaded) {
         sockets.drained();
+      } else if (calls > 0 || unserved == PERIODS) {
+        sockets.served(Math.max(1, calls), nowNanos);
       }
     }
   }

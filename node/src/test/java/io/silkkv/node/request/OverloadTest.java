@@ -64,6 +64,16 @@ class OverloadTest {
   }
 
   @Test
+  void aPeriodBetweenTwoBatchesDoesNotSendCallersAwayForGood() {
+    for (int batch = 0; batch < 6; batch++) {
+      periods(1, this::heldUp);
+      periods(1, () -> {});
+    }
+
+    assertThat(overload.retryMillis(50, now)).isBetween(400L, 700L);
+  }
+
+  @Test
   void repeatedStallsAreNone() {
     for (int stall = 0; stall < 10; stall++) {
       periods(2, this::heldUp);

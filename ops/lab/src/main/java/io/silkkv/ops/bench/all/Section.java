@@ -53,11 +53,12 @@ public enum Section {
       "--prefill 8MB --rate 100 --peak-seconds 2 --valley-seconds 1 --rounds 1 --warm-up-seconds 2",
       file -> Loads.read(file).tails()),
   FOLLOWERS(
-      6,
-      "cluster --workload burst --systems silkkv-counted,silkkv-uncounted"
-          + " --variant counted:io.policy=silk:learn=off"
-          + " --variant uncounted:io.policy=silk:learn=off,replication-weight=0 --rate 200 --batch 32"
-          + " --value 1024 --device-limit 11MB/s --prefill 100MB --memtable 16MiB --peak-seconds 10"
+      13,
+      "cluster --workload burst --systems silkkv-given,silkkv-given-uncounted,silkkv-uncounted,silkkv"
+          + " --variant given:io.policy=silk:learn=off"
+          + " --variant given-uncounted:io.policy=silk:learn=off,replication-weight=0"
+          + " --variant given-uncounted:io.count-log=false --rate 60 --batch 32 --value 2500"
+          + " --device-limit 7500KB/s --prefill 60MB --memtable 12MiB --peak-seconds 10"
           + " --valley-seconds 10 --rounds 3 --warm-up-seconds 40"),
   ORDERS(
       10,

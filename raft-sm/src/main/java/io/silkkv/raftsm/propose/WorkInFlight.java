@@ -19,8 +19,9 @@ final class WorkInFlight {
   /**
    * Where threads wait for a CPU, an entry is slow whatever its size. Fewer commands than these
    * would then cut the throughput, and not the time. Of large commands, two full entries suffice.
+   * More would delay a modest client behind a flood where commands do take that time.
    */
-  private static final int LEAST_COMMANDS = 512;
+  private static final int LEAST_COMMANDS = 256;
 
   private final int fullEntryBytes;
   private final long leastBytes;

@@ -48,7 +48,7 @@ class WorkInFlightTest {
 
     work.ended(100_000, 100, work.sent(100_000), 1_500 * MILLI);
 
-    assertThat(saturate(1, bytes -> 1_500)).isEqualTo(2 * ENTRY);
+    assertThat(saturate(1, bytes -> 1_500)).isEqualTo(256L * commandBytes);
   }
 
   @Test

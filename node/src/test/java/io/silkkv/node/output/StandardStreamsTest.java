@@ -52,6 +52,8 @@ class StandardStreamsTest {
   private static Process start(String fault) throws IOException {
     return new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            // As the launcher does; else JDK 24's warning about JNA waits for the full pipe.
+            "--enable-native-access=ALL-UNNAMED",
             "-Xmx32m",
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:TieredStopAtLevel=1",

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
  * quick reply raises the limit by one, which doubles it per round trip.
  *
  * <p>If even a few calls take longer than that, holding more back would only waste the node's
- * batches. Then the wanted latency is half as much again as theirs, up to a bound.
+ * batches. Then the wanted latency is a multiple of theirs, up to a bound.
  *
  * <p>The more calls wait here, the shorter is the wanted latency, down to half. So of clients that
  * see the same latency, those with a flood give way.
@@ -27,6 +27,9 @@ final class CallWindow {
 
   /** The wanted latency of a flood, as a part of a slow call's. */
   private static final double FLOOD_PART = 0.6;
+
+  /** The same, in latencies of a few calls, if that is longer. */
+  private static final double FLOOD_BASES = 1.25;
 
   /** With this many windows of calls waiting, the wanted latency is half way down to that. */
   private static final double FLOOD_WINDOWS = 8;
@@ -132,9 +135,8 @@ final class CallWindow {
 
   private double wantedNanos() {
     double flood = held.size() / (FLOOD_WINDOWS * (inFlight + 1));
-    return Math.max(
-        slowNanos * FLOOD_PART * (1 + 1 / (1 + flood)),
-        (double) Math.min(LONGEST_WANTED * slowNanos, baseNanos + baseNanos / 2));
+    double ofFlood = Math.max(slowNanos * FLOOD_PART, baseNanos * FLOOD_BASES);
+    return Math.min((double) (LONGEST_WANTED * slowNanos), ofFlood * (1 + 1 / (1 + flood)));
   }
 
   private int enough(Sample call) {

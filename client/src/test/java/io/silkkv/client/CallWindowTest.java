@@ -2,6 +2,7 @@ package io.silkkv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.silkkv.client.CallWindow.Sample;
 import java.util.ArrayDeque;
 import java.util.Queue;
@@ -73,6 +74,25 @@ class CallWindowTest {
     }
 
     assertThat(calls).isGreaterThan(100);
+  }
+
+  @Test
+  void atASlowNodeAModestClientDoesNotGiveWay() {
+    assertThat(roomAfterTwiceTheLeastLatency(0)).isEqualTo(100_000);
+  }
+
+  @Test
+  void atASlowNodeAFloodGivesWay() {
+    assertThat(roomAfterTwiceTheLeastLatency(1_000)).isLessThan(100);
+  }
+
+  private int roomAfterTwiceTheLeastLatency(int waitingCalls) {
+    window.answered(new Sample(0, 1_000 * MILLI, 1), 1_000 * MILLI);
+    for (int i = 0; i < waitingCalls; i++) {
+      window.held().add(new GetOperation(ByteString.copyFromUtf8("k"), Long.MAX_VALUE));
+    }
+    window.answered(new Sample(1_000 * MILLI, 2_000 * MILLI, 100), 3_000 * MILLI);
+    return room();
   }
 
   @Test

@@ -25,9 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Real nodes under load meet each cause of slow calls, are killed and restarted, and are then
- * asked. The bundle stays in {@code target/why}, with the times of the incidents.
+ * asked. The bundle stays in {@code target/why}, with the times of the incidents. Long tests run
+ * one at a time; a test beside this one would be a cause of its own.
  */
 @Tag("root")
+@Tag("long")
 @Timeout(900)
 class WhyIT {
   private static final Path KEPT = Path.of("target", "why");

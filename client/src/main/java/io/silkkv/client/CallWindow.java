@@ -124,8 +124,13 @@ final class CallWindow {
   void refused(Sample call, long nowNanos) {
     if (call.sentNanos() - refusedNanos >= 0) {
       refusedNanos = nowNanos;
-      limit = Math.max(LEAST_CALLS, (int) (AFTER_REFUSAL * Math.min(limit, inFlight)));
+      limit = Math.max(LEAST_CALLS, (int) (AFTER_REFUSAL * used()));
     }
+  }
+
+  /** Amid a batch of replies few calls are in flight, but those that wait take their places. */
+  private int used() {
+    return Math.min(limit, inFlight + held.size());
   }
 
   private void measure(Sample call, long nowNanos) {
@@ -134,7 +139,7 @@ final class CallWindow {
   }
 
   private double wantedNanos() {
-    double flood = held.size() / (FLOOD_WINDOWS * (inFlight + 1));
+    double flood = held.size() / (FLOOD_WINDOWS * (used() + 1));
     double ofFlood = Math.max(slowNanos * FLOOD_PART, baseNanos * FLOOD_BASES);
     return Math.min((double) (LONGEST_WANTED * slowNanos), ofFlood * (1 + 1 / (1 + flood)));
   }

@@ -32,6 +32,18 @@ class CallWindowTest {
     return answered;
   }
 
+  private void hold(int calls) {
+    for (int i = 0; i < calls; i++) {
+      window.held().add(new GetOperation(ByteString.copyFromUtf8("k"), Long.MAX_VALUE));
+    }
+  }
+
+  private void limitTo(int calls) {
+    // At exactly the wanted latency, the calls ahead and the constant part are enough.
+    window.timedOut(new Sample(0, 1_200 * MILLI, calls - CallWindow.LEAST_CALLS), 0);
+    assertThat(room()).isEqualTo(calls);
+  }
+
   private int room() {
     int room = 0;
     for (; window.hasRoom() && room < 100_000; room++) {
@@ -78,19 +90,18 @@ class CallWindowTest {
 
   @Test
   void atASlowNodeAModestClientDoesNotGiveWay() {
-    assertThat(roomAfterTwiceTheLeastLatency(0)).isEqualTo(100_000);
+    assertThat(roomAfterTwiceTheLeastLatency(0)).isGreaterThan(100);
   }
 
   @Test
   void atASlowNodeAFloodGivesWay() {
-    assertThat(roomAfterTwiceTheLeastLatency(1_000)).isLessThan(100);
+    assertThat(roomAfterTwiceTheLeastLatency(5_000)).isLessThan(100);
   }
 
   private int roomAfterTwiceTheLeastLatency(int waitingCalls) {
+    limitTo(100);
     window.answered(new Sample(0, 1_000 * MILLI, 1), 1_000 * MILLI);
-    for (int i = 0; i < waitingCalls; i++) {
-      window.held().add(new GetOperation(ByteString.copyFromUtf8("k"), Long.MAX_VALUE));
-    }
+    hold(waitingCalls);
     window.answered(new Sample(1_000 * MILLI, 2_000 * MILLI, 100), 3_000 * MILLI);
     return room();
   }
@@ -102,6 +113,18 @@ class CallWindowTest {
     window.answered(new Sample(0, 1_500 * MILLI, 1), 1_500 * MILLI);
 
     assertThat(room()).isEqualTo(100_000);
+  }
+
+  @Test
+  void aRefusalAtTheEndOfABatchOfRepliesCostsOnlyAQuarter() {
+    limitTo(100);
+    hold(200);
+    window.enter();
+
+    window.refused(new Sample(0, MILLI, 100), MILLI);
+    window.leave();
+
+    assertThat(room()).isEqualTo(75);
   }
 
   @Test

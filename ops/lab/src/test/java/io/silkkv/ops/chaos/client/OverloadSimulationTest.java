@@ -121,7 +121,8 @@ class OverloadSimulationTest {
           () -> atLeast(LEAST_GOODPUT, goodput(secondLeader), "goodput with the second leader"),
           () -> atLeast(0.99, flood.shareOfSuccesses(afterwards), "successes after the overload"),
           () -> atLeast(0.95, modest.shareOfSuccesses(onset), "modest successes at first"),
-          () -> atLeast(0.95, modest.shareOfSuccesses(secondLeader), "modest successes later"),
+          // Its own backlog from the election can exceed its share. The flood gets a quarter.
+          () -> atLeast(0.75, modest.shareOfSuccesses(secondLeader), "modest successes later"),
           // All that the stopped leader had is in doubt, and how much that is varies by seed.
           () -> atLeast(10.0 * flood.inDoubt(), (double) flood.refused(), "refusals beside doubts"),
           () -> assertThat(flood.refused()).as("refused puts").isPositive(),

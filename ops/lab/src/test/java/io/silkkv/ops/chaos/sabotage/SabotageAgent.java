@@ -381,8 +381,10 @@ public final class SabotageAgent {
     private NoTombstones() {}
 
     @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-    static boolean enter(@Advice.Argument(2) ValueKind kind) {
-      return kind == ValueKind.DELETE;
+    static boolean enter(
+        @Advice.Argument(2) ValueKind kind, @Advice.FieldValue("entries") long entries) {
+      // An empty table would stop the node before any checker sees the loss.
+      return kind == ValueKind.DELETE && entries > 0;
     }
   }
 }

@@ -31,10 +31,17 @@ enum Bug {
       0,
       "linearizability",
       "exactly-once",
-      "versions"),
+      "versions",
+      "counters"),
   /** What was applied before a split is applied again after it, in both shards. */
   SESSIONS_LOST_IN_A_SPLIT(
-      "splits", ChaosPlan.Order.RANDOM, 0, "linearizability", "exactly-once", "versions"),
+      "splits",
+      ChaosPlan.Order.RANDOM,
+      0,
+      "linearizability",
+      "exactly-once",
+      "versions",
+      "counters"),
   /** After a crash, replay begins behind what is in files. */
   FLUSHED_AHEAD(
       "flushes,kill-all",

@@ -143,7 +143,8 @@ final class Incidents {
   private void call() {
     long number = calls.incrementAndGet();
     long began = System.nanoTime();
-    String key = "k/" + number % 1_000;
+    // Keys in order would leave each half of a split shard without calls for seconds.
+    String key = "k/" + number * 379 % 1_000;
     CompletableFuture<?> call =
         number % 4 == 0 ? steady.async().get(key) : steady.async().put(key, VALUE);
     var unused =

@@ -128,6 +128,17 @@ class PlayedFollowerTest {
     assertThat(follower.offers()).isOne();
   }
 
+  @Test
+  void anAcknowledgementLostWithItsStreamIsAskedForAgainWithoutAnotherWrite() throws IOException {
+    Follower follower = new Follower(logEnd - 3, 0);
+    follower.loseLastAcknowledgement();
+    play(follower);
+
+    await(follower::hasAcknowledgedAll);
+
+    assertThat(follower.offers()).as("checkpoints offered").isZero();
+  }
+
   /** What the library's server does, reduced to the ends of logs. */
   private final class Follower extends RaftServerProtocolServiceImplBase {
     static final int OFFERS_UNTIL_INSTALLED = 5;
@@ -138,6 +149,8 @@ class PlayedFollowerTest {
     private long logEnd;
     private int offers;
     private boolean installing;
+    private boolean losing;
+    private long acknowledged = -1;
 
     Follower(long logEnd, int ending) {
       this.logEnd = logEnd;
@@ -146,6 +159,14 @@ class PlayedFollowerTest {
 
     synchronized int offers() {
       return offers;
+    }
+
+    synchronized void loseLastAcknowledgement() {
+      losing = true;
+    }
+
+    synchronized boolean hasAcknowledgedAll() {
+      return acknowledged >= PlayedFollowerTest.this.logEnd - 1;
     }
 
     synchronized boolean hasAll() {
@@ -162,8 +183,15 @@ class PlayedFollowerTest {
             if (ending > 0) {
               ending--;
               replies.onCompleted();
+              return;
+            }
+            AppendEntriesReplyProto reply = append(request);
+            if (losing && hasAll()) {
+              losing = false;
+              replies.onCompleted();
             } else {
-              replies.onNext(append(request));
+              replies.onNext(reply);
+              acknowledged = Math.max(acknowledged, reply.getMatchIndex());
             }
           }
         }

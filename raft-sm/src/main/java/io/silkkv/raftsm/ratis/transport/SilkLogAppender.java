@@ -48,6 +48,12 @@ final class SilkLogAppender extends GrpcLogAppender {
   /** Whether the last attempt found nothing to send; used by the appender's own thread only. */
   private boolean nothingToSend;
 
+  /**
+   * The entry that the last request asked about, if that was a heartbeat with no entries in flight;
+   * used by the appender's own thread only.
+   */
+  private long probed = RaftLog.INVALID_LOG_INDEX;
+
   /** The commit index that a read at the follower may wait for. */
   private final AtomicLong owedCommit = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
 
@@ -217,6 +223,7 @@ final class SilkLogAppender extends GrpcLogAppender {
       throws RaftLogIOException {
     // Taken before the request exists: an acknowledgement may prove too little, never too much.
     long createdAt = nanoTime.getAsLong();
+    repeatUnacknowledged();
     boolean full = !heartbeat && entries != null && entries.isFull();
     AppendEntriesRequestProto request =
         createdAt - pausedUntil < 0 || (full && getHeartbeatWaitTimeMs() > 0)
@@ -225,11 +232,32 @@ final class SilkLogAppender extends GrpcLogAppender {
     nothingToSend = request == null;
     if (request != null) {
       request = appliedOnly(request, createdAt);
+      probed =
+          request.getEntriesCount() == 0 && request.hasPreviousLog()
+              ? request.getPreviousLog().getIndex()
+              : RaftLog.INVALID_LOG_INDEX;
       acks.sending(callId, createdAt);
       silentPeers.asked(getFollowerId(), createdAt);
       meter.appendSent(request.getSerializedSize());
     }
     return request;
+  }
+
+  /**
+   * Sends the last entry again if the follower has it, but its acknowledgement was lost with a
+   * stream. The reply to a heartbeat acknowledges no entry, so until the next write the follower
+   * would neither count for a commit nor be given the lead.
+   */
+  private void repeatUnacknowledged() {
+    FollowerInfo follower = getFollower();
+    if (probed > follower.getMatchIndex()
+        && probed == follower.getNextIndex() - 1
+        && isAnswered()
+        && !hasAppendEntries()
+        // Without the entry before it, the follower would be offered a checkpoint.
+        && (probed == RaftLog.LEAST_VALID_LOG_INDEX || probed > getRaftLog().getStartIndex())) {
+      follower.setNextIndex(probed);
+    }
   }
 
   /**

@@ -29,7 +29,7 @@ public final class LeaderWatch {
   /** Between two followers: the first one's trial must reach the second in this time. */
   private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-  /** A candidate that has this voter's support is left alone for so long. */
+  /** A candidate that has this voter's pre-vote is left alone for so long. */
   private static final long ELECTION_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   /**
@@ -82,8 +82,8 @@ public final class LeaderWatch {
 
   private volatile long supportedAt;
 
-  /** The term of the last candidate that was refused because of the promise. */
-  private volatile long refusedTerm = -1;
+  /** The term of the last candidate that is likely to win. */
+  private volatile long successorTerm = -1;
 
   /**
    * @param promise the shortest election timeout
@@ -125,17 +125,18 @@ public final class LeaderWatch {
     return (newest.term == term ? newest : asked).known;
   }
 
-  /** This member has given a candidate its vote, on trial or for real. */
+  /** This member has given a candidate its pre-vote. */
   public void supported() {
     supportedAt = nanoTime.getAsLong();
   }
 
   /**
-   * A candidate has asked for a real vote while the promise held. So the leader hands over, and
-   * hangs up for that reason; its successor gets the usual time, however slow it is.
+   * A candidate is likely to win, and gets the usual time however slow it is: an early election
+   * would depose it before its first heartbeat. Either it has this member's real vote, or it asked
+   * for that while the promise held, which means that the leader hands over.
    */
-  public void refused(long candidateTerm) {
-    refusedTerm = candidateTerm;
+  public void expectSuccessor(long candidateTerm) {
+    successorTerm = candidateTerm;
   }
 
   /** A stream has ended that brought requests of this peer. Never waits. */
@@ -148,7 +149,7 @@ public final class LeaderWatch {
         follower.voters().stream().filter(id -> !id.equals(peerId)).sorted().toList();
     int place = rivals.indexOf(follower.self());
     if (place >= 0) {
-      BooleanSupplier gone = () -> heard.equals(last.get()) && refusedTerm <= heard.term;
+      BooleanSupplier gone = () -> isVacantSince(heard);
       long wait = heard.at + promiseNanos - nanoTime.getAsLong();
       Runnable forget =
           () -> {
@@ -165,6 +166,10 @@ public final class LeaderWatch {
     }
   }
 
+  private boolean isVacantSince(Heard heard) {
+    return heard.equals(last.get()) && successorTerm <= heard.term;
+  }
+
   /** Repeats, as others may have heard the leader later; in the end the library's timer remains. */
   private void standAt(long at, long period, Heard heard) {
     if (at - heard.at > 2 * promiseNanos) {
@@ -172,11 +177,9 @@ public final class LeaderWatch {
     }
     Runnable attempt =
         () -> {
-          if (heard.equals(last.get()) && refusedTerm <= heard.term) {
+          if (isVacantSince(heard)) {
             follower.stand(
-                () ->
-                    heard.equals(last.get())
-                        && nanoTime.getAsLong() - supportedAt >= ELECTION_NANOS);
+                () -> isVacantSince(heard) && nanoTime.getAsLong() - supportedAt >= ELECTION_NANOS);
             standAt(nanoTime.getAsLong() + period, period, heard);
           }
         };

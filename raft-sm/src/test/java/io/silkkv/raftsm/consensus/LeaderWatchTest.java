@@ -107,7 +107,7 @@ class LeaderWatchTest {
   void aSlowSuccessorIsNotOvertakenUntilItHangsUpItself() {
     LeaderWatch watch = follower("n3", 2);
     watch.hungUp("n1");
-    watch.refused(6);
+    watch.expectSuccessor(6);
     pass(3_000);
     assertThat(stood).isEmpty();
 

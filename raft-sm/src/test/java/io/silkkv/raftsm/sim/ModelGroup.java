@@ -416,11 +416,13 @@ final class ModelGroup
     if (term > ballot.term()) {
       reply(candidate, () -> candidate.learnTerm(term));
     } else if (fit && free && canSync()) {
-      if (!ballot.trial()) {
+      if (ballot.trial()) {
+        watch.supported();
+      } else {
         log.votedFor = ballot.from();
         postponeElection();
+        watch.expectSuccessor(ballot.term());
       }
-      watch.supported();
       reply(candidate, () -> count.accept(peerId()));
     }
   }

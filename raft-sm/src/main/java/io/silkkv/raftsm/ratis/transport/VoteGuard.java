@@ -164,7 +164,12 @@ final class VoteGuard implements ServerInterceptor {
       if (asked != null
           && message instanceof RequestVoteReplyProto reply
           && reply.getServerReply().getSuccess()) {
-        groups.watch().apply(group(asked.getServerRequest())).supported();
+        LeaderWatch watch = groups.watch().apply(group(asked.getServerRequest()));
+        if (asked.getPreVote()) {
+          watch.supported();
+        } else {
+          watch.expectSuccessor(asked.getCandidateTerm());
+        }
         try {
           votes.cast(asked);
         } catch (IOException failure) {
@@ -351,7 +356,7 @@ final class VoteGuard implements ServerInterceptor {
             + " "
             + TimeUnit.NANOSECONDS.toMillis(ago)
             + " ms ago";
-    watch.refused(request.getCandidateTerm());
+    watch.expectSuccessor(request.getCandidateTerm());
     LOG.info("{}: no vote for term {}: {}", group, request.getCandidateTerm(), reason);
     return reason;
   }

@@ -42,6 +42,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guard in a real gRPC server with a service that would vote for anybody. */
 @Timeout(30)
@@ -63,13 +65,14 @@ class VoteGuardTest {
   private volatile boolean abdicated;
   private volatile boolean takingOffice;
   private volatile long ledTerm = -1;
+  private volatile List<String> voters = List.of();
+  private volatile boolean stood;
   private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-  private final LeaderWatch watch = new LeaderWatch(2, new Outsider(), PROMISE, clock::get, timer);
+  private final LeaderWatch watch = new LeaderWatch(2, new Member(), PROMISE, clock::get, timer);
   private Server server;
   private ManagedChannel channel;
 
-  /** Has no vote, and so never stands. */
-  private static final class Outsider implements LeaderWatch.Follower {
+  private final class Member implements LeaderWatch.Follower {
     @Override
     public String self() {
       return "n1";
@@ -77,11 +80,15 @@ class VoteGuardTest {
 
     @Override
     public Collection<String> voters() {
-      return List.of();
+      return voters;
     }
 
     @Override
-    public void stand(BooleanSupplier due) {}
+    public void stand(BooleanSupplier due) {
+      if (due.getAsBoolean()) {
+        stood = true;
+      }
+    }
   }
 
   @BeforeEach
@@ -155,6 +162,7 @@ class VoteGuardTest {
     channel.shutdownNow();
     server.shutdownNow();
     server.awaitTermination(5, TimeUnit.SECONDS);
+    timer.shutdownNow();
   }
 
   /** The service answers each request, so it has been heard when this returns. */
@@ -252,6 +260,22 @@ class VoteGuardTest {
 
     takingOffice = false;
     assertThat(vote("c", true).getTerm()).isEqualTo(9);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aVoterStandsEarlyAgainstASlowCandidateOnlyAfterAPreVote(boolean preVote) throws Exception {
+    voters = List.of("l", "c", "n1");
+    watch.heard("l", 5);
+    clock.addAndGet(PROMISE.toNanos());
+    assertThat(vote("c", preVote).getServerReply().getSuccess()).isTrue();
+    clock.addAndGet(PROMISE.toNanos() / 2);
+
+    watch.hungUp("l");
+    // The first attempt is overdue, and so runs before this task.
+    timer.submit(() -> {}).get();
+
+    assertThat(stood).isEqualTo(preVote);
   }
 
   @Test

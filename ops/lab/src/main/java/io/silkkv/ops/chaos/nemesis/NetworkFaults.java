@@ -240,19 +240,23 @@ final class NetworkFaults {
   }
 
   /**
-   * Holds a node's answers to clients while something happens, and then breaks their connections:
+   * Holds nodes' answers to clients while something happens, and then breaks their connections:
    * what was done before is asked for again.
    */
-  static void repeatCalls(Scene scene, String node, Scene.Harm meanwhile)
+  static void repeatCalls(Scene scene, List<String> nodes, Scene.Harm meanwhile)
       throws IOException, InterruptedException {
     scene.with(
         NETWORK,
         () -> {
           try {
-            network(scene).cut(node, Network.CLIENTS);
+            for (String node : nodes) {
+              network(scene).cut(node, Network.CLIENTS);
+            }
             Scene.sleep(UNTIL_ALL_WAIT.toNanos());
             meanwhile.run();
-            delays(scene).resetClients(node);
+            for (String node : nodes) {
+              delays(scene).resetClients(node);
+            }
           } finally {
             network(scene).heal();
           }

@@ -77,9 +77,11 @@ final class ShardFaults {
   private void withRepeatedCalls() throws IOException, InterruptedException {
     Optional<String> leader = scene.crew().leader(shardId);
     if (leader.isPresent() && scene.cluster().delays().isPresent()) {
+      // Through a follower, clients get their answers during a slow change, and not after it.
+      List<String> silent = scene.random().nextBoolean() ? scene.nodes() : List.of(leader.get());
       NetworkFaults.repeatCalls(
           scene,
-          leader.get(),
+          silent,
           () -> {
             request();
             var unused = awaitRest(ANSWERS_HELD);

@@ -189,12 +189,16 @@ public final class DockerCluster implements ChaosCluster {
 
   @Override
   public void begin(String node) throws IOException, InterruptedException {
-    if (!isAlive(node)) {
-      // Waits until the engine, too, has seen the end of a process that ended by itself.
-      kill(node);
-    }
+    engine(() -> awaitNoticedEnd(node));
     engine(() -> containers.restart(node));
     notePid(node);
+  }
+
+  /** The engine sees the end of a process a moment late, and until then reports exit code 0. */
+  private void awaitNoticedEnd(String node) {
+    if (pids.containsKey(node) && !isAlive(node)) {
+      containers.kill(node);
+    }
   }
 
   private void notePid(String node) {
@@ -255,6 +259,7 @@ public final class DockerCluster implements ChaosCluster {
 
   @Override
   public int exitCode(String node) {
+    awaitNoticedEnd(node);
     return Objects.requireNonNull(state(node).getExitCodeLong()).intValue();
   }
 

@@ -19,6 +19,8 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc.RaftServerProtocolServiceImplBase;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
@@ -139,6 +141,30 @@ class PlayedFollowerTest {
     assertThat(follower.offers()).as("checkpoints offered").isZero();
   }
 
+  @Test
+  void aFollowerThatHasCommittedTheEntryOfALostAcknowledgementCanBeGivenTheLead()
+      throws IOException {
+    Follower follower = new Follower(logEnd - 3, 0);
+    follower.loseLastAcknowledgement();
+    follower.followCommits();
+    play(follower);
+    await(follower::hasAll);
+
+    await(
+        () -> {
+          // The transfer fails in any case, since the played follower never stands.
+          cluster
+              .server(cluster.awaitLeader(SHARD))
+              .group(SHARD)
+              .grantClaim(PLAYED)
+              .handle((done, failure) -> true)
+              .join();
+          return follower.isInvited();
+        });
+
+    assertThat(follower.hasAcknowledgedAll()).isFalse();
+  }
+
   /** What the library's server does, reduced to the ends of logs. */
   private final class Follower extends RaftServerProtocolServiceImplBase {
     static final int OFFERS_UNTIL_INSTALLED = 5;
@@ -150,7 +176,10 @@ class PlayedFollowerTest {
     private int offers;
     private boolean installing;
     private boolean losing;
+    private boolean commits;
+    private boolean invited;
     private long acknowledged = -1;
+    private long committed = -1;
 
     Follower(long logEnd, int ending) {
       this.logEnd = logEnd;
@@ -163,6 +192,10 @@ class PlayedFollowerTest {
 
     synchronized void loseLastAcknowledgement() {
       losing = true;
+    }
+
+    synchronized void followCommits() {
+      commits = true;
     }
 
     synchronized boolean hasAcknowledgedAll() {
@@ -198,6 +231,18 @@ class PlayedFollowerTest {
       };
     }
 
+    synchronized boolean isInvited() {
+      return invited;
+    }
+
+    @Override
+    public synchronized void startLeaderElection(
+        StartLeaderElectionRequestProto request,
+        StreamObserver<StartLeaderElectionReplyProto> reply) {
+      invited = true;
+      super.startLeaderElection(request, reply);
+    }
+
     private AppendEntriesReplyProto append(AppendEntriesRequestProto request) {
       int count = request.getEntriesCount();
       boolean fits = !request.hasPreviousLog() || request.getPreviousLog().getIndex() < logEnd;
@@ -214,6 +259,9 @@ class PlayedFollowerTest {
             .setNextIndex(PlayedFollowerTest.this.logEnd)
             .build();
       }
+      if (count > 0 && request.getEntries(0).getIndex() <= committed) {
+        return reply.setResult(AppendResult.INCONSISTENCY).setNextIndex(committed + 1).build();
+      }
       if (!fits) {
         return reply.setResult(AppendResult.INCONSISTENCY).setNextIndex(logEnd).build();
       }
@@ -222,7 +270,14 @@ class PlayedFollowerTest {
         logEnd = last + 1;
         reply.setMatchIndex(last);
       }
-      return reply.setResult(AppendResult.SUCCESS).setNextIndex(logEnd).build();
+      if (commits) {
+        committed = Math.max(committed, Math.min(request.getLeaderCommit(), logEnd - 1));
+      }
+      return reply
+          .setFollowerCommit(committed)
+          .setResult(AppendResult.SUCCESS)
+          .setNextIndex(logEnd)
+          .build();
     }
 
     @Override

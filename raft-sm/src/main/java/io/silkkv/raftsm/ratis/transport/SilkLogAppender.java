@@ -223,7 +223,7 @@ final class SilkLogAppender extends GrpcLogAppender {
       throws RaftLogIOException {
     // Taken before the request exists: an acknowledgement may prove too little, never too much.
     long createdAt = nanoTime.getAsLong();
-    repeatUnacknowledged();
+    recoverAcknowledgement();
     boolean full = !heartbeat && entries != null && entries.isFull();
     AppendEntriesRequestProto request =
         createdAt - pausedUntil < 0 || (full && getHeartbeatWaitTimeMs() > 0)
@@ -244,18 +244,24 @@ final class SilkLogAppender extends GrpcLogAppender {
   }
 
   /**
-   * Sends the last entry again if the follower has it, but its acknowledgement was lost with a
-   * stream. The reply to a heartbeat acknowledges no entry, so until the next write the follower
-   * would neither count for a commit nor be given the lead.
+   * Makes up for the last entry's acknowledgement if that was lost with a stream. The reply to a
+   * heartbeat acknowledges no entry, so until the next write the follower would neither count for a
+   * commit nor be given the lead.
    */
-  private void repeatUnacknowledged() {
+  private void recoverAcknowledgement() {
     FollowerInfo follower = getFollower();
-    if (probed > follower.getMatchIndex()
-        && probed == follower.getNextIndex() - 1
-        && isAnswered()
-        && !hasAppendEntries()
-        // Without the entry before it, the follower would be offered a checkpoint.
-        && (probed == RaftLog.LEAST_VALID_LOG_INDEX || probed > getRaftLog().getStartIndex())) {
+    if (probed <= follower.getMatchIndex()
+        || probed != follower.getNextIndex() - 1
+        || !isAnswered()
+        || hasAppendEntries()) {
+      return;
+    }
+    if (probed <= follower.getCommitIndex()) {
+      // A follower refuses an entry that it has committed, and no commit depends on this one.
+      follower.updateMatchIndex(probed);
+      getLeaderState().onFollowerSuccessAppendEntries(follower);
+    } else if (probed == RaftLog.LEAST_VALID_LOG_INDEX || probed > getRaftLog().getStartIndex()) {
+      // Without the entry before it, the follower would be offered a checkpoint.
       follower.setNextIndex(probed);
     }
   }

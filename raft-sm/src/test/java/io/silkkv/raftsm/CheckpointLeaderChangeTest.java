@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
@@ -160,6 +161,41 @@ class CheckpointLeaderChangeTest {
     peers.give(4, 1_000);
 
     assertThat(append("n3", 6)).isEqualTo(AppendResult.SUCCESS);
+  }
+
+  @Test
+  void aReadyCheckpointIsInstalledAlthoughTheNextLeaderOffersNone() throws IOException {
+    readyFromN2();
+
+    await(() -> append("n3", 6) == AppendResult.SUCCESS);
+
+    assertThat(append("n3", 6, 1_001, at(4, 1_000)).join()).isEqualTo(AppendResult.SUCCESS);
+  }
+
+  @Test
+  void aReadyCheckpointServesANextLeaderWhoseLogBeginsEarlier() throws IOException {
+    readyFromN2();
+
+    // Ratis throws at an offer below the one that it waits for.
+    Awaitility.await()
+        .atMost(Duration.ofSeconds(60))
+        .ignoreException(IllegalStateException.class)
+        .until(() -> offer("n3", 6, 500) == InstallSnapshotResult.ALREADY_INSTALLED);
+
+    assertThat(append("n3", 6, 1_001, at(4, 1_000)).join()).isEqualTo(AppendResult.SUCCESS);
+    assertThat(peers.requests()).hasSize(1);
+  }
+
+  private void readyFromN2() throws IOException {
+    offer("n2", 5, 1_000);
+    peers.give(4, 1_000);
+    var machine =
+        (KvStateMachine) host.server().getDivision(RaftGroupId.valueOf(GROUP)).getStateMachine();
+    await(() -> machine.group().download().received() != null);
+  }
+
+  private static void await(Callable<Boolean> condition) {
+    Awaitility.await().atMost(Duration.ofSeconds(60)).until(condition);
   }
 
   @Test

@@ -35,6 +35,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -43,6 +44,7 @@ import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -95,6 +97,9 @@ public final class KvStateMachine extends BaseStateMachine {
   private volatile @Nullable RaftLog openLog;
   private volatile @Nullable SegmentSize segments;
   private volatile @Nullable CachedEntries cached;
+
+  /** The newest one. Guarded by Ratis' lock. */
+  private @Nullable CheckpointOffer offer;
 
   /**
    * @param member this replica in its Raft group
@@ -223,7 +228,7 @@ public final class KvStateMachine extends BaseStateMachine {
   public void pause() {
     getLifeCycle().transition(LifeCycle.State.PAUSING);
     getLifeCycle().transition(LifeCycle.State.PAUSED);
-    Position received = group().download().install();
+    Position received = group().download().received();
     if (received != null) {
       report(received);
       Objects.requireNonNull(watch).installing(new LogEnd(received.term(), received.index()));
@@ -306,6 +311,12 @@ public final class KvStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstAvailable) {
+    RaftServer.Division division = division();
+    if (division == null) {
+      return CompletableFuture.failedFuture(new IOException(this + " is being removed"));
+    }
+    CheckpointOffer offered = new CheckpointOffer(division, firstAvailable);
+    offer = offered;
     String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
     // Below the end of our log Ratis would find entries that it thinks it has not written.
     long minIndex = Math.max(firstAvailable.getIndex() - 1, lastLogIndex());
@@ -316,9 +327,20 @@ public final class KvStateMachine extends BaseStateMachine {
             received -> {
               var answer = new CompletableFuture<TermIndex>();
               whenLogIsWritten(
-                  () -> answer.complete(received.map(KvStateMachine::termIndex).orElse(null)));
+                  () -> {
+                    answer.complete(received.map(KvStateMachine::termIndex).orElse(null));
+                    offered.answered(environment.later());
+                  });
               return answer;
             });
+  }
+
+  @Override
+  public void notifySnapshotInstalled(InstallSnapshotResult result, long index, RaftPeer peer) {
+    // A leader is told of its followers' installs, and SUCCESS follows later, outside the lock.
+    if (result != InstallSnapshotResult.SUCCESS && peer.getId().equals(getId()) && offer != null) {
+      offer.taken();
+    }
   }
 
   /**
@@ -448,9 +470,14 @@ public final class KvStateMachine extends BaseStateMachine {
   }
 
   private @Nullable RaftLog raftLog() {
+    RaftServer.Division division = division();
+    return division == null ? null : division.getRaftLog();
+  }
+
+  private RaftServer.@Nullable Division division() {
     try {
       RaftServer server = getServer().getNow(null);
-      return server == null ? null : server.getDivision(getGroupId()).getRaftLog();
+      return server == null ? null : server.getDivision(getGroupId());
     } catch (IOException gone) {
       LOG.debug("{}: the group is not here yet or is being removed", this, gone);
       return null;

@@ -24,8 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>Ratis asks for one at a time, and asks again at heartbeat rate after a failure, so a failure
  * is told to it late. Until then it waits for the checkpoint of the leader that it asked for, and
  * refuses the entries of any later leader. So a new leader ends the attempt at once. The shard that
- * is on its way still comes: all leaders agree on what is committed. Only an answer cannot be taken
- * back: if no leader lets Ratis install it, the process must restart.
+ * is on its way still comes: all leaders agree on what is committed.
  *
  * <p>Thread-safe. The lock is a leaf: Ratis holds its own when it calls.
  */
@@ -33,8 +32,8 @@ public final class CheckpointDownload implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointDownload.class);
   private static final Backoff PAUSES = new Backoff(Duration.ofMillis(250), Duration.ofSeconds(5));
 
-  /** In this time a new leader asks for a checkpoint, or makes Ratis install a ready one. */
-  private static final Duration INSTALL_LIMIT = Duration.ofSeconds(60);
+  /** In this time a new leader asks for a checkpoint. */
+  private static final Duration KEEP_LEFTOVERS = Duration.ofSeconds(60);
 
   private final long group;
   private final GroupFetch fetch;
@@ -46,10 +45,6 @@ public final class CheckpointDownload implements AutoCloseable {
   /** What Ratis waits for; null when the attempt was given up or its checkpoint is ready. */
   @GuardedBy("this")
   private @Nullable Attempt current;
-
-  /** A checkpoint that is ready and not installed. */
-  @GuardedBy("this")
-  private @Nullable Attempt ready;
 
   @GuardedBy("this")
   private @Nullable Position received;
@@ -64,7 +59,7 @@ public final class CheckpointDownload implements AutoCloseable {
   private record Attempt(String from, CompletableFuture<Optional<Position>> answer) {}
 
   /**
-   * @param listener told when a checkpoint is ready and Ratis does not install it
+   * @param listener told when an attempt starts or fails
    * @param redundancyLost whether the group misses this replica
    * @param executor runs attempts; each holds a thread until it ends
    * @param later runs tasks after a delay
@@ -124,7 +119,6 @@ public final class CheckpointDownload implements AutoCloseable {
           return;
         }
         current = null;
-        ready = position == null ? null : attempt;
         received = position;
         failures = 0;
       }
@@ -142,13 +136,11 @@ public final class CheckpointDownload implements AutoCloseable {
   /** A leader is known; called whenever it is another one than before. */
   public void leaderIs(String peerId) {
     Attempt givenUp = null;
-    Attempt waiting;
     synchronized (this) {
       if (current != null && !current.from().equals(peerId)) {
         givenUp = current;
         current = null;
       }
-      waiting = ready;
     }
     if (givenUp != null) {
       LOG.info("group {}: giving up the checkpoint of {}", group, givenUp.from());
@@ -156,25 +148,18 @@ public final class CheckpointDownload implements AutoCloseable {
           .answer()
           .completeExceptionally(new IllegalStateException("the leader is now " + peerId));
     }
-    Executor installLimit = later.apply(INSTALL_LIMIT);
-    if (waiting != null && !waiting.from().equals(peerId)) {
-      installLimit.execute(() -> requireInstalled(waiting));
-    }
-    installLimit.execute(
-        () -> {
-          if (isIdle()) {
-            fetch.dropLeftovers();
-          }
-        });
+    later
+        .apply(KEEP_LEFTOVERS)
+        .execute(
+            () -> {
+              if (isIdle()) {
+                fetch.dropLeftovers();
+              }
+            });
   }
 
-  /**
-   * Ratis installs the checkpoint that was received last.
-   *
-   * @return its position; null when none was received
-   */
-  public synchronized @Nullable Position install() {
-    ready = null;
+  /** The position of the checkpoint that was received last; null when there is none. */
+  public synchronized @Nullable Position received() {
     return received;
   }
 
@@ -182,7 +167,6 @@ public final class CheckpointDownload implements AutoCloseable {
   @Override
   public synchronized void close() {
     current = null;
-    ready = null;
     closed = true;
   }
 
@@ -192,20 +176,6 @@ public final class CheckpointDownload implements AutoCloseable {
 
   private synchronized boolean isCurrent(Attempt attempt) {
     return attempt.equals(current);
-  }
-
-  private void requireInstalled(Attempt waiting) {
-    synchronized (this) {
-      if (!waiting.equals(ready)) {
-        return;
-      }
-    }
-    listener.fatal(
-        "group " + group + " received a checkpoint that Raft does not install",
-        new IllegalStateException(
-            "the leader changed after "
-                + waiting.from()
-                + " had given the checkpoint; the next start installs it"));
   }
 
   private void failLater(Attempt attempt, Throwable failure) {

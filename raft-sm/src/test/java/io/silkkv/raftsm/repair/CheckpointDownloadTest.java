@@ -55,37 +55,13 @@ class CheckpointDownloadTest {
   }
 
   @Test
-  void aReadyCheckpointThatTheNextLeaderDoesNotLetRaftInstallIsFatal() {
+  void aReadyCheckpointOutlastsItsLeader() {
     assertThat(readyFrom("n2")).contains(POSITION);
-    download.leaderIs("n2");
-    passTheLimit();
 
     download.leaderIs("n3");
-    assertThat(fatals).isEmpty();
     passTheLimit();
 
-    assertThat(fatals).containsExactly("group 7 received a checkpoint that Raft does not install");
-  }
-
-  @Test
-  void aCheckpointThatIsInstalledInTimeIsFine() {
-    assertThat(readyFrom("n2")).contains(POSITION);
-    download.leaderIs("n3");
-
-    assertThat(download.install()).isEqualTo(POSITION);
-    passTheLimit();
-
-    assertThat(fatals).isEmpty();
-  }
-
-  @Test
-  void aReplicaThatStopsIsNotFatal() {
-    assertThat(readyFrom("n2")).contains(POSITION);
-    download.leaderIs("n3");
-
-    download.close();
-    passTheLimit();
-
+    assertThat(download.received()).isEqualTo(POSITION);
     assertThat(fatals).isEmpty();
   }
 

@@ -539,7 +539,7 @@ final class ModelGroup
     }
     download = null;
     if (!ended.isCompletedExceptionally() && ended.join().isPresent()) {
-      Position at = hosted.download().install();
+      Position at = hosted.download().received();
       Voters voters = offered.get(0);
       for (Voters later : offered) {
         voters = later.index() <= at.index() ? later : voters;

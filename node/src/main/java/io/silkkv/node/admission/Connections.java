@@ -38,7 +38,7 @@ public final class Connections {
   /** Linux' number for the state of a socket that neither side has closed. */
   private static final int TCP_ESTABLISHED = 1;
 
-  /** With Netty's 16, a loop with slow turns accepts fewer sockets than impatient clients open. */
+  /** Even a loop with slow turns must accept sockets as fast as impatient clients open them. */
   private static final int ACCEPTS_PER_TURN = 256;
 
   private final ClientLimits limits;
@@ -74,7 +74,10 @@ public final class Connections {
         });
     server.withOption(
         ChannelOption.RECVBUF_ALLOCATOR,
-        new ServerChannelRecvByteBufAllocator().maxMessagesPerRead(ACCEPTS_PER_TURN));
+        new ServerChannelRecvByteBufAllocator()
+            // Else epoll takes each accept for a short read, and stops after the first.
+            .respectMaybeMoreData(false)
+            .maxMessagesPerRead(ACCEPTS_PER_TURN));
     server.addStreamTracerFactory(InboundCall.INTO_CONTEXT);
     services.forEach(service -> server.addService(GuardedMethod.allOf(service.bindService())));
   }

@@ -2,6 +2,7 @@ package io.silkkv.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.io.Closer;
 import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -18,9 +19,13 @@ import io.silkkv.v1.StreamRequest;
 import io.silkkv.v1.StreamResponse;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -48,6 +53,28 @@ class GrpcEndpointTest {
           channel.shutdownNow();
         }
       }
+    }
+  }
+
+  @Test
+  void allSocketsThatCameDuringALongTurnAreAcceptedInTheNext() throws Exception {
+    InetAddress host = InetAddress.getLoopbackAddress();
+    Connections connections = new Connections(ClientLimits.auto(1 << 28, 1 << 28, 4096));
+    try (GrpcThreads threads = new GrpcThreads(1);
+        GrpcEndpoint endpoint =
+            GrpcEndpoint.start(
+                new InetSocketAddress(host, 0), threads, List.of(), connections, NodeTls.OFF);
+        Closer sockets = Closer.create()) {
+      Callable<Future<Integer>> longTurn =
+          () -> {
+            for (int i = 0; i < 32; i++) {
+              sockets.register(new Socket(host, endpoint.port()));
+            }
+            // Unlike a task, a timer waits until the loop has read its sockets.
+            return threads.loops().schedule(connections::open, 1, TimeUnit.NANOSECONDS);
+          };
+
+      assertThat(threads.loops().submit(longTurn).get().get()).isEqualTo(32);
     }
   }
 

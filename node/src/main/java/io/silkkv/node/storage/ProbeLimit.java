@@ -5,7 +5,9 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Whether the probes of one volume exceed their configured limit: for three seconds without a
- * break, the probe under way included, and then for a {@link Probation}.
+ * break, the probe under way included, and then for a {@link Probation}. Ask it at least once a
+ * second: it takes a long gap between calls for a pause of the process, which says nothing of the
+ * disk.
  *
  * <p>Pure: time comes with each call, in nanoseconds. Not thread-safe.
  */
@@ -21,6 +23,7 @@ final class ProbeLimit {
   /** Start of the first probe after the last timely one. */
   private long runBegun;
 
+  private long lastCall;
   private boolean underWay;
   private boolean lastWasLate;
 
@@ -32,6 +35,7 @@ final class ProbeLimit {
   }
 
   void begins(long now) {
+    skipPause(now);
     begun = now;
     underWay = true;
     if (!lastWasLate) {
@@ -50,7 +54,17 @@ final class ProbeLimit {
     return probation.holds(now);
   }
 
+  private void skipPause(long now) {
+    long gap = now - lastCall;
+    lastCall = now;
+    if (gap >= PATIENCE_NANOS) {
+      begun += gap;
+      runBegun += gap;
+    }
+  }
+
   private void update(long now) {
+    skipPause(now);
     if (isLate(now) && (now - runBegun >= PATIENCE_NANOS || probation.holds(now))) {
       probation.fault(now);
     }

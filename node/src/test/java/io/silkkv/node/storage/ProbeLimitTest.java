@@ -66,6 +66,25 @@ class ProbeLimitTest {
   }
 
   @Test
+  void aPauseOfTheProcessDuringAProbeIsNoSlowDisk() {
+    disk.begins(now * MILLI);
+    now += 10_000;
+    disk.ends(now * MILLI);
+    assertThat(look()).isFalse();
+  }
+
+  @Test
+  void aProbeThatStillHangsAfterAPauseIsASlowDisk() {
+    disk.begins(now * MILLI);
+    now += 10_000;
+    for (int second = 0; second < 3; second++) {
+      assertThat(look()).isFalse();
+      now += 1_000;
+    }
+    assertThat(look()).isTrue();
+  }
+
+  @Test
   void itIsSoundAgainAfterHalfAMinuteWithoutASlowProbe() {
     probe(4_000);
     assertThat(look()).isTrue();
@@ -103,6 +122,8 @@ class ProbeLimitTest {
   void withoutALimitNothingIsSlow() {
     ProbeLimit trusted = new ProbeLimit(0);
     trusted.begins(0);
-    assertThat(trusted.isSlow(Long.MAX_VALUE / 2)).isFalse();
+    for (long millis = 0; millis < 60_000; millis += 100) {
+      assertThat(trusted.isSlow(millis * MILLI)).isFalse();
+    }
   }
 }

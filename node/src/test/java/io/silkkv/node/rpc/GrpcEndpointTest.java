@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -65,16 +65,20 @@ class GrpcEndpointTest {
             GrpcEndpoint.start(
                 new InetSocketAddress(host, 0), threads, List.of(), connections, NodeTls.OFF);
         Closer sockets = Closer.create()) {
-      Callable<Future<Integer>> longTurn =
+      FutureTask<Integer> accepted = new FutureTask<>(connections::open);
+      Callable<?> longTurn =
           () -> {
             for (int i = 0; i < 32; i++) {
               sockets.register(new Socket(host, endpoint.port()));
             }
             // Unlike a task, a timer waits until the loop has read its sockets.
-            return threads.loops().schedule(connections::open, 1, TimeUnit.NANOSECONDS);
+            var unused = threads.loops().schedule(accepted, 1, TimeUnit.NANOSECONDS);
+            return null;
           };
 
-      assertThat(threads.loops().submit(longTurn).get().get()).isEqualTo(32);
+      threads.loops().submit(longTurn).get();
+
+      assertThat(accepted.get()).isEqualTo(32);
     }
   }
 

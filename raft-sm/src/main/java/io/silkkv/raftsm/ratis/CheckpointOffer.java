@@ -72,7 +72,7 @@ final class CheckpointOffer {
       if (leader != null && !info.isLeader() && info.getCurrentTerm() > term) {
         try {
           division.getRaftServer().installSnapshot(notice(leader, info.getCurrentTerm()));
-        } catch (IOException failure) {
+        } catch (IOException | RuntimeException failure) {
           LOG.warn("{}: cannot install its checkpoint yet", division.getMemberId(), failure);
         }
       }

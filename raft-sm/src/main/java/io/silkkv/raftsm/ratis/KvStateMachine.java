@@ -312,10 +312,8 @@ public final class KvStateMachine extends BaseStateMachine {
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstAvailable) {
     RaftServer.Division division = division();
-    if (division == null) {
-      return CompletableFuture.failedFuture(new IOException(this + " is being removed"));
-    }
-    CheckpointOffer offered = new CheckpointOffer(division, firstAvailable);
+    CheckpointOffer offered =
+        division == null ? null : new CheckpointOffer(division, firstAvailable);
     offer = offered;
     String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
     // Below the end of our log Ratis would find entries that it thinks it has not written.
@@ -329,7 +327,9 @@ public final class KvStateMachine extends BaseStateMachine {
               whenLogIsWritten(
                   () -> {
                     answer.complete(received.map(KvStateMachine::termIndex).orElse(null));
-                    offered.answered(environment.later());
+                    if (offered != null) {
+                      offered.answered(environment.later());
+                    }
                   });
               return answer;
             });

@@ -19,6 +19,7 @@ final class Attempt {
 
   private long timeoutNanos;
   private @Nullable String awaitedLeader;
+  private boolean makeshift;
 
   /** The calls in its window when it entered; 0 while it has no place there. */
   private int ahead;
@@ -100,6 +101,19 @@ final class Attempt {
   void expect(long timeout, @Nullable String leader) {
     timeoutNanos = timeout;
     awaitedLeader = leader;
+  }
+
+  /** It goes to any replica, because the leader that it needs is unknown or out of reach. */
+  void markMakeshift() {
+    makeshift = true;
+  }
+
+  boolean needsLeader() {
+    return awaitedLeader != null || makeshift;
+  }
+
+  boolean isMakeshift() {
+    return makeshift;
   }
 
   long timeoutNanos() {

@@ -198,9 +198,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       routes.ledBy(attempt.shard(), reply.getLeaderNodeId());
     }
     if (reply.hasError()) {
-      // What an error says of the leader would count for the whole group.
       ErrorDetail error = reply.getError();
-      failed(attempt, namesLeader ? error.toBuilder().clearLeaderNodeId().build() : error);
+      failed(attempt, namesLeader ? ofFollower(attempt, error) : error);
       return;
     }
     Operation<?> operation = attempt.operation();
@@ -228,6 +227,19 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     }
     streams.markReachable(attempt.stream().address());
     finish(operation, operation.completion(reply));
+  }
+
+  /** The error of a reply that has named the leader. */
+  private ErrorDetail ofFollower(Attempt attempt, ErrorDetail error) {
+    // What an error says of the leader would count for the whole group.
+    ErrorDetail.Builder rest = error.toBuilder().clearLeaderNodeId();
+    if (error.getReason() == Reason.OVERLOADED
+        && attempt.needsLeader()
+        && routes.reachableLeader(attempt.shard()) != null) {
+      // A follower's load is no reason to wait, or to send fewer calls to the leader.
+      rest.setReason(Reason.NOT_LEADER).clearRetryAfterMillis();
+    }
+    return rest.build();
   }
 
   @Override
@@ -331,7 +343,11 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
     NodeStream stream = streams.at(routes.address(node), link);
     Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, window, now);
-    attempt.expect(timeout, mode.spreads() || operation.wantedNode() != null ? null : leader);
+    boolean needsLeader = !mode.spreads() && operation.wantedNode() == null;
+    attempt.expect(timeout, needsLeader ? leader : null);
+    if (needsLeader && !node.nodeId().equals(leader) && routes.reachableLeader(shard) == null) {
+      attempt.markMakeshift();
+    }
     return attempt;
   }
 

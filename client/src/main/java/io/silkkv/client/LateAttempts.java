@@ -18,7 +18,7 @@ final class LateAttempts {
   /** What to do about an attempt that has no reply yet. */
   enum Verdict {
     WAIT,
-    /** Retry: another node has taken the lead. */
+    /** Retry: another node has taken the lead, or the leader is within reach again. */
     DEPOSED,
     /** Retry: its node answers only other calls. */
     TIMED_OUT,
@@ -69,9 +69,8 @@ final class LateAttempts {
         && streams.heardSince(attempt.stream(), now - usual)) {
       return Verdict.TIMED_OUT;
     }
-    if (waited >= usual / DOUBT_PART && attempt.awaitedLeader() != null) {
-      String leader = routes.leaderOf(attempt.shard());
-      if (leader != null && !leader.equals(attempt.awaitedLeader())) {
+    if (waited >= usual / DOUBT_PART && attempt.needsLeader()) {
+      if (isDeposed(attempt) || canBeBypassed(attempt)) {
         return Verdict.DEPOSED;
       }
       // At most half a timeout: no election ends sooner.
@@ -81,5 +80,17 @@ final class LateAttempts {
       }
     }
     return Verdict.WAIT;
+  }
+
+  private boolean isDeposed(Attempt attempt) {
+    String awaited = attempt.awaitedLeader();
+    String leader = routes.leaderOf(attempt.shard());
+    return awaited != null && leader != null && !leader.equals(awaited);
+  }
+
+  /** Attempts at a slow follower would keep their window full while the leader is idle. */
+  private boolean canBeBypassed(Attempt attempt) {
+    String leader = attempt.isMakeshift() ? routes.reachableLeader(attempt.shard()) : null;
+    return leader != null && !leader.equals(attempt.nodeId());
   }
 }

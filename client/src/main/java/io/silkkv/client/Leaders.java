@@ -20,8 +20,12 @@ final class Leaders {
    */
   private final Map<Long, String> detours = new HashMap<>();
 
-  /** A report with a lower term is older and does not replace it. */
-  private record Leader(String nodeId, long term) {}
+  /**
+   * A report with a lower term is older and does not replace it.
+   *
+   * @param nodeId null once the node has gone away; then any report replaces it
+   */
+  private record Leader(@Nullable String nodeId, long term) {}
 
   /** The node that is believed to lead; null when none is. */
   @Nullable String of(Shard shard) {
@@ -36,7 +40,7 @@ final class Leaders {
     long group = report.getGroup() == 0 ? report.getShardId() : report.getGroup();
     Leader believed = leaders.get(group);
     if (!report.getNodeId().isEmpty()
-        && (believed == null || report.getTerm() >= believed.term())) {
+        && (believed == null || believed.nodeId() == null || report.getTerm() >= believed.term())) {
       leaders.put(group, new Leader(report.getNodeId(), report.getTerm()));
       if (believed != null && report.getTerm() > believed.term()) {
         detours.clear();
@@ -57,7 +61,9 @@ final class Leaders {
   }
 
   void forget(String nodeId) {
-    leaders.values().removeIf(leader -> leader.nodeId().equals(nodeId));
+    leaders.replaceAll(
+        (group, leader) ->
+            nodeId.equals(leader.nodeId()) ? new Leader(null, leader.term()) : leader);
     detours.values().removeIf(nodeId::equals);
   }
 

@@ -171,7 +171,10 @@ final class RouteCache {
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
-            // Its map may be as old as the fault.
+            // Its map may be as old as the fault, but leaders come with their terms.
+            if (!response.hasMap()) {
+              response.getLeadersList().forEach(leaders::reported);
+            }
           }
 
           @Override
@@ -232,6 +235,13 @@ final class RouteCache {
   /** The node that is believed to lead; null when none is. */
   @Nullable String leaderOf(Shard shard) {
     return leaders.of(shard);
+  }
+
+  /** The same, if a call has a chance there now. */
+  @Nullable String reachableLeader(Shard shard) {
+    String leader = leaderOf(shard);
+    NodeInfo node = map == null || leader == null ? null : map.findNode(leader);
+    return node != null && streams.isUsable(address(node)) ? leader : null;
   }
 
   /** A node went away: it leads nothing until a refresh says otherwise. */

@@ -98,6 +98,20 @@ class KvClientOverloadTest {
   }
 
   @Test
+  void aCallThatAFollowerShedsGoesToTheLeaderWithoutTheFollowersWait() {
+    FakeNode former = cluster.leaderOf("a");
+    StreamReply.Builder shed = SHED.clone().setLeaderNodeId("n3");
+    shed.getErrorBuilder().setRetryAfterMillis(5_000);
+    cluster.script((node, call) -> node.equals(former) ? shed.clone() : null);
+    cluster.lead("a", "n3");
+
+    client.put("a", "1");
+
+    assertThat(former.calls()).isEqualTo(2);
+    assertThat(cluster.node("n3").calls()).isOne();
+  }
+
+  @Test
   void nodesThatAreSlowToAnswerPollsGetFewOfThem() {
     AtomicInteger polls = new AtomicInteger();
     cluster.onMapRequest =

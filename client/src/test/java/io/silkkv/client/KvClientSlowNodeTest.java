@@ -99,6 +99,20 @@ class KvClientSlowNodeTest {
   }
 
   @Test
+  void aCallAtASlowFollowerReturnsToTheLeaderOnceThatAnswersAgain() {
+    cluster.script((node, call) -> node.equals(leader) ? null : FakeCluster.NO_REPLY);
+    leader.silent(true);
+    CompletableFuture<?> put = putAtLeader(client, "a");
+    pass(2000);
+    await().pollInterval(Duration.ofMillis(5)).until(() -> cluster.calls() > leader.calls());
+    leader.silent(false);
+    pass(250);
+
+    put.join();
+    assertThat(cluster.applied()).isEqualTo(2);
+  }
+
+  @Test
   void aBusyLeaderKeepsItsConnectionAndItsCallsAndGetsUntilTheirDeadline() {
     List<StreamCall> writes = new CopyOnWriteArrayList<>();
     cluster.script(

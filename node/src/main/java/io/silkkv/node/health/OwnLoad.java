@@ -81,6 +81,11 @@ final class OwnLoad {
     return samples <= shortOfCpuUntil;
   }
 
+  /** Whether it also has less CPU than one event loop can use, and the others have no more. */
+  boolean isStarved() {
+    return isShortOfCpu() && load.allowedCpus() < LOOP_CPUS && outsizedSamples == 0;
+  }
+
   int ofTimer() {
     if (isCold() || isShortOfCpu()) {
       return ALL;

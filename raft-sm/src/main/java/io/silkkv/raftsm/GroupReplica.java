@@ -300,6 +300,12 @@ public final class GroupReplica implements Group {
     return raft.leaderPeerId();
   }
 
+  /** The Raft term that this replica is in. Takes no lock. */
+  @Override
+  public long term() {
+    return raft.term();
+  }
+
   /**
    * Completes when a majority has confirmed, after this call, that this replica leads. Fails with a
    * {@link ProposalException}. Concurrent callers share a round. May complete on a network thread.

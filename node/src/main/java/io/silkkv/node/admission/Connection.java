@@ -8,6 +8,7 @@ import io.grpc.netty.shaded.io.netty.channel.EventLoop;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2Headers;
 import io.grpc.netty.shaded.io.netty.util.AsciiString;
+import io.grpc.netty.shaded.io.netty.util.ReferenceCountUtil;
 import io.silkkv.node.runtime.InterleavingLoop;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
@@ -35,6 +36,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
   private static final Logger LOG = LoggerFactory.getLogger(Connection.class);
   private static final long ROUND_MILLIS = 1_000;
 
+  /** After this wait, a client may have closed its socket, which takes a system call to see. */
+  private static final long GIVE_UP_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   /** Idle rounds after which a spare connection is closed; a JVM needs some for its first call. */
   private static final int SPARE_ROUNDS = 3;
 
@@ -50,6 +54,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
   private final AtomicBoolean evicted = new AtomicBoolean();
   private final AtomicBoolean overdraftPending = new AtomicBoolean();
   private @Nullable InboundFrames inbound;
+  private @Nullable CancelledCalls cancelled;
 
   /** Whether it has neither a client's place nor shown that it comes from a node. */
   private boolean spare;
@@ -100,8 +105,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
     // gRPC has added its handler by now, and has not seen a byte yet.
-    if (inbound == null) {
-      inbound = InboundFrames.watch(channel.pipeline().get(Http2ConnectionHandler.class), this);
+    if (cancelled == null) {
+      Http2ConnectionHandler http2 = channel.pipeline().get(Http2ConnectionHandler.class);
+      inbound = InboundFrames.watch(http2, this);
+      cancelled = CancelledCalls.watch(http2, this::isLate);
       channel.pipeline().addLast(outbound);
     }
     EventLoop loop = channel.eventLoop();
@@ -113,16 +120,25 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
     socketWait.read(now, filled, lag);
     // The loop's timers wait for the end of a turn, which may take seconds.
     state.signs().tick(now, lag);
+    if (socketWait.nanos() >= GIVE_UP_NANOS && Connections.isGivenUp(channel)) {
+      ReferenceCountUtil.release(bytes);
+      close();
+      return;
+    }
     context.fireChannelRead(bytes);
+    cancelled.endRead();
   }
 
   @Override
   public void channelReadComplete(ChannelHandlerContext context) {
     context.fireChannelReadComplete();
-    if (socketWait.nanos() >= LoopLag.PERIOD_NANOS
-        && channel.eventLoop() instanceof InterleavingLoop loop) {
+    if (isLate() && channel.eventLoop() instanceof InterleavingLoop loop) {
       loop.runWaitingTasks();
     }
+  }
+
+  private boolean isLate() {
+    return socketWait.nanos() >= LoopLag.PERIOD_NANOS;
   }
 
   @Override

@@ -144,6 +144,15 @@ public final class Connections {
     }
   }
 
+  /**
+   * Clients that wait too long connect again. A node that worked on the sockets that they left
+   * behind would never get to the one that a client still waits on.
+   */
+  static boolean isGivenUp(Channel channel) {
+    return channel instanceof EpollSocketChannel socket
+        && (!socket.isOpen() || socket.tcpInfo().state() != TCP_ESTABLISHED);
+  }
+
   void countRefused() {
     refused.increment();
   }
@@ -169,15 +178,6 @@ public final class Connections {
         countRefused();
         drop(channel);
       }
-    }
-
-    /**
-     * Clients that wait too long connect again. A node that began handshakes with the sockets that
-     * they left behind would never get to the one that a client still waits on.
-     */
-    private static boolean isGivenUp(Channel channel) {
-      return channel instanceof EpollSocketChannel socket
-          && socket.tcpInfo().state() != TCP_ESTABLISHED;
     }
 
     private static void drop(Channel channel) {

@@ -4,6 +4,7 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.Mutation;
+import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamRequest;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the messages of one {@code Kv.Stream} that have waited too long in the socket, without
@@ -29,6 +31,13 @@ public final class StaleCalls {
   /** The same in all requests. */
   private static final int HEADER_FIELD = WriteRequest.HEADER_FIELD_NUMBER;
 
+  /**
+   * What is read of a call.
+   *
+   * @param shardId 0 if its caller has no shard map
+   */
+  public record Call(long id, long shardId, boolean needsLeader, int timeoutMillis) {}
+
   /** The stream's other end in this node. */
   public interface Session {
     /**
@@ -36,10 +45,10 @@ public final class StaleCalls {
      *
      * @param backlog whether newer calls wait behind it in the socket
      */
-    boolean isStale(int timeoutMillis, long waitedNanos, boolean backlog);
+    boolean isStale(Call call, long waitedNanos, boolean backlog);
 
     /** Tells the callers that these calls were not served. */
-    void refuse(List<Long> callIds);
+    void refuse(List<Call> calls);
   }
 
   private final Session session;
@@ -64,7 +73,7 @@ public final class StaleCalls {
    */
   byte[] sift(byte[] frame, int first) {
     var left = new ByteArrayOutputStream(0);
-    List<Long> refused = new ArrayList<>();
+    List<Call> refused = new ArrayList<>();
     int uncopied = 0;
     for (int at = first; at <= frame.length - PREFIX_BYTES; ) {
       int length = ByteBuffer.wrap(frame).getInt(at + 1);
@@ -88,7 +97,7 @@ public final class StaleCalls {
 
   /** Whether it has refused this message. */
   boolean refuses(byte[] message, int length) {
-    List<Long> refused = new ArrayList<>();
+    List<Call> refused = new ArrayList<>();
     if (!collect(message, 0, length, refused)) {
       return false;
     }
@@ -96,22 +105,22 @@ public final class StaleCalls {
     return true;
   }
 
-  /** Adds the ids of a message's calls, if it has some and all are stale. */
-  private boolean collect(byte[] bytes, int at, int length, List<Long> ids) {
-    int before = ids.size();
+  /** Adds a message's calls, if it has some and all are stale. */
+  private boolean collect(byte[] bytes, int at, int length, List<Call> found) {
+    int before = found.size();
     boolean stale;
     try {
-      stale = areStale(CodedInputStream.newInstance(bytes, at, length), ids);
+      stale = areStale(CodedInputStream.newInstance(bytes, at, length), found);
     } catch (IOException malformed) {
       stale = false;
     }
     if (!stale) {
-      ids.subList(before, ids.size()).clear();
+      found.subList(before, found.size()).clear();
     }
-    return ids.size() > before;
+    return found.size() > before;
   }
 
-  private boolean areStale(CodedInputStream message, List<Long> ids) throws IOException {
+  private boolean areStale(CodedInputStream message, List<Call> found) throws IOException {
     for (int calls = 0; !message.isAtEnd(); calls++) {
       if (calls == RequestDecoder.REFUSED_CALLS
           || message.readTag() != nested(StreamRequest.CALLS_FIELD_NUMBER)) {
@@ -122,17 +131,18 @@ public final class StaleCalls {
       if (message.readTag() != number(StreamCall.CALL_ID_FIELD_NUMBER)) {
         return false;
       }
-      ids.add(message.readUInt64());
-      if (!isStale(message) || !message.isAtEnd()) {
+      Call call = readIfStale(message.readUInt64(), message);
+      if (call == null || !message.isAtEnd()) {
         return false;
       }
+      found.add(call);
       message.popLimit(outer);
     }
     return true;
   }
 
   /** Reads the request of a call. */
-  private boolean isStale(CodedInputStream call) throws IOException {
+  private @Nullable Call readIfStale(long id, CodedInputStream call) throws IOException {
     int kind = call.readTag();
     boolean write = kind == nested(StreamCall.WRITE_FIELD_NUMBER);
     if (!write
@@ -141,10 +151,16 @@ public final class StaleCalls {
         && kind != nested(StreamCall.SCAN_FIELD_NUMBER)
         && kind != nested(StreamCall.COMMIT_FIELD_NUMBER)
         && kind != nested(StreamCall.SNAPSHOT_GET_FIELD_NUMBER)) {
-      return false;
+      return null;
     }
     int outer = call.pushLimit(call.readRawVarint32());
-    boolean stale = call.readTag() == nested(HEADER_FIELD) && hasStaleHeader(call);
+    if (call.readTag() != nested(HEADER_FIELD)) {
+      return null;
+    }
+    Call read = readHeader(id, call);
+    boolean stale =
+        read.shardId() != ShardMap.META_SHARD_ID
+            && session.isStale(read, socket.nanos(), socket.hasBacklog());
     while (stale && !call.isAtEnd()) {
       int tag = call.readTag();
       if (write && tag == nested(WriteRequest.MUTATIONS_FIELD_NUMBER)) {
@@ -155,12 +171,13 @@ public final class StaleCalls {
       }
     }
     call.popLimit(outer);
-    return stale;
+    return stale ? read : null;
   }
 
-  private boolean hasStaleHeader(CodedInputStream request) throws IOException {
+  private static Call readHeader(long id, CodedInputStream request) throws IOException {
     int outer = request.pushLimit(request.readRawVarint32());
     long shardId = 0;
+    boolean needsLeader = true;
     int timeoutMillis = 0;
     while (!request.isAtEnd()) {
       int tag = request.readTag();
@@ -168,13 +185,14 @@ public final class StaleCalls {
         shardId = request.readUInt64();
       } else if (tag == number(RequestHeader.TIMEOUT_MILLIS_FIELD_NUMBER)) {
         timeoutMillis = request.readUInt32();
+      } else if (tag == number(RequestHeader.READ_FIELD_NUMBER)) {
+        needsLeader = request.readEnum() == ReadMode.READ_LEADER_VALUE;
       } else {
         request.skipField(tag);
       }
     }
     request.popLimit(outer);
-    return shardId != ShardMap.META_SHARD_ID
-        && session.isStale(timeoutMillis, socket.nanos(), socket.hasBacklog());
+    return new Call(id, shardId, needsLeader, timeoutMillis);
   }
 
   /** A touch may renew a lock. */

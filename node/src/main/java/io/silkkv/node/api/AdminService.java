@@ -1,5 +1,6 @@
 package io.silkkv.node.api;
 
+import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -14,7 +15,6 @@ import io.silkkv.node.runtime.ControlLoop;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ProposalException;
-import io.silkkv.raftsm.ReplicaState;
 import io.silkkv.raftsm.replica.Replica;
 import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
@@ -68,6 +68,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,6 +93,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   private final Runnable refreshMap;
   private final EngineSettings engine;
 
+  /** Encodes what grows with the number of shards. The memory for open calls bounds its tasks. */
+  private final Executor largeAnswers;
+
   public AdminService(
       NodeFacts facts,
       ReplicaDirectory replicas,
@@ -109,8 +114,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     this.replicas = replicas;
     this.maps = maps;
     this.status = status;
+    this.largeAnswers = loop.lane();
   }
 
+  /** On an event loop. */
   @Override
   public void getShardMap(GetShardMapRequest request, StreamObserver<GetShardMapResponse> out) {
     if (!maps.confirmed()) {
@@ -118,6 +125,25 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       return;
     }
     ShardMap map = request.getAsRecorded() ? maps.recorded() : maps.map();
+    if (request.getKnownVersion() == map.version() && request.getLeadersByGroup()) {
+      sendMap(request, map, out);
+      return;
+    }
+    Context call = Context.current();
+    try {
+      largeAnswers.execute(
+          () -> {
+            if (!call.isCancelled()) {
+              sendMap(request, map, out);
+            }
+          });
+    } catch (RejectedExecutionException stopping) {
+      out.onError(KvErrors.toStatus(Failures.shuttingDown(nodeId)));
+    }
+  }
+
+  private void sendMap(
+      GetShardMapRequest request, ShardMap map, StreamObserver<GetShardMapResponse> out) {
     GetShardMapResponse.Builder response = maps.history().answer(request, map);
     // The id of a node that was forgotten or replaced may be its successor's by now.
     if (map.nodes().stream().anyMatch(node -> node.peerId().equals(peerId))) {
@@ -145,14 +171,15 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     if (member == null) {
       return null;
     }
-    ReplicaState state = member.state();
-    String node = StatusReport.leaderNode(map, state);
+    // The term first: with a later one, an outdated leader would replace its successor.
+    long term = member.term();
+    String node = StatusReport.leaderNode(map, member.leaderPeerId());
     return node.isEmpty()
         ? null
         : ShardLeader.newBuilder()
             .setGroup(group.number())
             .setNodeId(node)
-            .setTerm(group.termBase() + state.term())
+            .setTerm(group.termBase() + term)
             .build();
   }
 
@@ -325,7 +352,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       return;
     }
     if (!replica.group().leads()) {
-      String leader = StatusReport.leaderNode(map, replica.state());
+      String leader = StatusReport.leaderNode(map, replica.leaderPeerId());
       out.onError(
           KvErrors.toStatus(KvErrors.notLeader(shard.shardId(), leader.isEmpty() ? null : leader)));
       return;

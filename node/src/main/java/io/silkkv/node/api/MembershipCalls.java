@@ -201,7 +201,7 @@ final class MembershipCalls {
     }
     if (failure instanceof MetaStore.NotHereException) {
       Replica meta = replicas.replica(ShardMap.META_SHARD_ID);
-      String leader = meta == null ? "" : StatusReport.leaderNode(maps.map(), meta.state());
+      String leader = meta == null ? "" : StatusReport.leaderNode(maps.map(), meta.leaderPeerId());
       return KvErrors.notLeader(ShardMap.META_SHARD_ID, leader.isEmpty() ? null : leader);
     }
     if (failure instanceof ProposalException refusal

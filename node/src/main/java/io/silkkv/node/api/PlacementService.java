@@ -99,7 +99,7 @@ public final class PlacementService extends PlacementGrpc.PlacementImplBase {
   /** The meta shard's leader; where that is unknown, all that may be. */
   private List<String> coordinators(@Nullable Replica meta) {
     ShardMap map = maps.map();
-    String leader = meta == null ? "" : StatusReport.leaderNode(map, meta.state());
+    String leader = meta == null ? "" : StatusReport.leaderNode(map, meta.leaderPeerId());
     return leader.isEmpty()
         ? map.meta().replicas().stream().map(replica -> replica.nodeId()).toList()
         : List.of(leader);

@@ -46,6 +46,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -211,9 +212,9 @@ public final class StatusReport {
   }
 
   /** The node that leads a group as its member here knows it; empty when it knows none. */
-  static String leaderNode(ShardMap map, ReplicaState state) {
+  static String leaderNode(ShardMap map, @Nullable String leaderPeerId) {
     return map.nodes().stream()
-        .filter(node -> node.peerId().equals(state.leaderPeerId()))
+        .filter(node -> node.peerId().equals(leaderPeerId))
         .map(NodeInfo::nodeId)
         .findFirst()
         .orElse("");
@@ -230,7 +231,7 @@ public final class StatusReport {
         .setNumber(group.number())
         .setRole(role(state.role()))
         .setTerm(state.term())
-        .setLeaderNodeId(leaderNode(map, state))
+        .setLeaderNodeId(leaderNode(map, state.leaderPeerId()))
         .setLeaderReady(state.ready())
         .setCommittedIndex(state.committedIndex())
         .setAppliedIndex(state.appliedIndex())

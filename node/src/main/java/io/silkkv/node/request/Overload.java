@@ -109,6 +109,11 @@ public final class Overload {
         : socketNanos > timeoutNanos - timeoutNanos / LAST_PART;
   }
 
+  /** The same for a call that needs another node, whose reply would wait as long again. */
+  public static boolean isStaleAtFollower(long timeoutNanos, long socketNanos) {
+    return socketNanos > timeoutNanos / FIRST_PART;
+  }
+
   /** When stale calls should come back. After a mere pause that is at once. */
   public long retryMillis(int calls, long nowNanos) {
     synchronized (sockets) {

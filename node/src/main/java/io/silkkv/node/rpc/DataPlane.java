@@ -160,8 +160,7 @@ public final class DataPlane implements AutoCloseable {
             foreground, inFlight, channels.threads().loops(), nanoTime, this::begin);
     RequestPath.Branches branches =
         branches(options, locator, work, locks, inner, channels.threads().loops());
-    this.path =
-        new RequestPath(nodeId, maps, nanoTime, counters.waits(), branches, background, overload());
+    this.path = new RequestPath(nodeId, maps, leaders, nanoTime, counters, branches, background);
     this.mapWriter = new MapWriter(meta, maps, loop.lane());
     this.services =
         List.of(

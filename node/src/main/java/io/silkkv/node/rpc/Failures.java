@@ -92,7 +92,7 @@ public final class Failures {
     return KvErrors.retryLater(Reason.DISK_FULL, DISK_RETRY_MILLIS, why);
   }
 
-  static ErrorDetail shuttingDown(String nodeId) {
+  public static ErrorDetail shuttingDown(String nodeId) {
     return KvErrors.refused(
         Reason.SHUTTING_DOWN, "node " + nodeId + " is shutting down; use another node");
   }

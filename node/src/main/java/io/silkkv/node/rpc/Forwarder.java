@@ -149,7 +149,7 @@ final class Forwarder implements AutoCloseable {
   private void sendProbe(PendingCall probe, String peer) {
     if (!isHere(peer)) {
       PeerStream stream = stream(peer, Link.SHORT);
-      if (!stream.isBackedUp() && inFlight.admit(probe)) {
+      if (stream.takesProbe() && inFlight.admit(probe)) {
         stream.send(probe, null);
       }
     }

@@ -15,6 +15,7 @@ import io.silkkv.node.tls.ClientPortTls;
 import io.silkkv.raftsm.runtime.Threads;
 import io.silkkv.router.Limits;
 import io.silkkv.router.tls.NodeTls;
+import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.PeerHealthGrpc;
 import java.io.IOException;
@@ -26,9 +27,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The node's gRPC server. Calls of {@code silkkv.v1.Kv} and {@code silkkv.v1.PeerHealth} run on the
- * event loop that reads them, because they never wait; all other services may, and run on a few
- * threads of their own.
+ * The node's gRPC server. Calls of {@code silkkv.v1.Kv} and {@code silkkv.v1.PeerHealth}, and
+ * requests for the shard map, run on the event loop that reads them, because they never wait; all
+ * other calls may, and run on a few threads of their own.
  */
 public final class GrpcEndpoint implements AutoCloseable {
   /** Streams of one connection: a client that packs its calls needs one. */
@@ -36,6 +37,9 @@ public final class GrpcEndpoint implements AutoCloseable {
 
   /** Of one connection in one turn of its event loop. */
   private static final int READ_BYTES = 64 << 10;
+
+  /** Clients probe a node with it. On a node that lacks CPU, each hand-off would add a wait. */
+  private static final String GET_SHARD_MAP = AdminGrpc.getGetShardMapMethod().getFullMethodName();
 
   private static final int OTHER_THREADS = 4;
   private static final int OTHER_QUEUE = 1024;
@@ -129,7 +133,9 @@ public final class GrpcEndpoint implements AutoCloseable {
     public <ReqT, RespT> @Nullable Executor getExecutor(
         ServerCall<ReqT, RespT> call, Metadata metadata) {
       String service = call.getMethodDescriptor().getServiceName();
-      return KvGrpc.SERVICE_NAME.equals(service) || PeerHealthGrpc.SERVICE_NAME.equals(service)
+      return KvGrpc.SERVICE_NAME.equals(service)
+              || PeerHealthGrpc.SERVICE_NAME.equals(service)
+              || GET_SHARD_MAP.equals(call.getMethodDescriptor().getFullMethodName())
           ? null
           : otherCalls;
     }

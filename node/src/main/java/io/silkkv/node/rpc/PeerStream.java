@@ -113,10 +113,17 @@ final class PeerStream implements AutoCloseable {
     return since != null && nanoTime.getAsLong() - since > nanos;
   }
 
-  /** Whether calls wait here because the connection takes none. */
-  boolean isBackedUp() {
+  /**
+   * False if a probe would only pile up: here, because the connection takes no calls, or in the
+   * socket of a node that stands still. Its answer to an earlier one will show that it is back.
+   */
+  boolean takesProbe() {
     Connection open = current;
-    return open != null && !open.ready() && open.outbox.queuedBytes() > 0;
+    if (open == null) {
+      return true;
+    }
+    boolean backedUp = !open.ready() && open.outbox.queuedBytes() > 0;
+    return !backedUp && !(open.probed && isUnreachable());
   }
 
   /**
@@ -251,6 +258,9 @@ final class PeerStream implements AutoCloseable {
     private volatile @Nullable ClientCallStreamObserver<StreamRequest> requests;
     private volatile boolean broken;
 
+    /** Whether a read index call has left since the last reply. A race only costs a probe. */
+    private volatile boolean probed;
+
     void start() {
       try {
         // Not in the context of the call that happens to open it, whose end would cancel it.
@@ -298,6 +308,9 @@ final class PeerStream implements AutoCloseable {
         item.call.letGo();
         if (!broken && !item.call.isAnswered()) {
           item.sent = true;
+          if (item.message.hasReadIndex()) {
+            probed = true;
+          }
           message.addCalls(item.message);
         }
       }
@@ -315,6 +328,7 @@ final class PeerStream implements AutoCloseable {
     @Override
     public void onNext(StreamResponse response) {
       owesSinceNanos = null;
+      probed = false;
       for (StreamReply reply : response.getRepliesList()) {
         Forwarded forwarded = pending.remove(reply.getCallId());
         if (forwarded != null) {

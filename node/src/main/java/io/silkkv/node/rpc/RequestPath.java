@@ -2,7 +2,9 @@ package io.silkkv.node.rpc;
 
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.node.shard.LeaderHints;
 import io.silkkv.node.shard.ShardMapHolder;
+import io.silkkv.router.Shard;
 import io.silkkv.v1.ErrorDetail;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +19,7 @@ final class RequestPath {
 
   private final String nodeId;
   private final ShardMapHolder maps;
+  private final LeaderHints leaders;
   private final LongSupplier nanoTime;
   private final CallWaits waits;
   private final Branches branches;
@@ -30,18 +33,19 @@ final class RequestPath {
   RequestPath(
       String nodeId,
       ShardMapHolder maps,
+      LeaderHints leaders,
       LongSupplier nanoTime,
-      CallWaits waits,
+      CallCounters counters,
       Branches branches,
-      BackgroundCalls background,
-      Overload overload) {
+      BackgroundCalls background) {
     this.nodeId = nodeId;
     this.maps = maps;
+    this.leaders = leaders;
     this.nanoTime = nanoTime;
-    this.waits = waits;
+    this.waits = counters.waits();
     this.branches = branches;
     this.background = background;
-    this.overload = overload;
+    this.overload = counters.overload();
   }
 
   /** Answers the call now or later, exactly once. Does not block. */
@@ -91,6 +95,19 @@ final class RequestPath {
     } else {
       call.fail(refusal);
     }
+  }
+
+  /** Whether the shard exists, and this node does not lead it. */
+  boolean follows(long shardId) {
+    Shard shard = maps.map().byId(shardId);
+    return shard != null && !nodeId.equals(leaders.leaderOf(shard));
+  }
+
+  /** The node that the replica here follows; null if there is none. */
+  @Nullable String otherLeader(long shardId) {
+    Shard shard = maps.map().byId(shardId);
+    String leader = shard != null && leaders.knows(shard) ? leaders.leaderOf(shard) : null;
+    return nodeId.equals(leader) ? null : leader;
   }
 
   /** From now on every new call is refused. */

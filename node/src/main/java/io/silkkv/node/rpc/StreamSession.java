@@ -5,6 +5,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.silkkv.node.admission.InboundCall;
 import io.silkkv.node.admission.StaleCalls;
+import io.silkkv.node.request.Overload;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.v1.Applied;
@@ -58,8 +59,8 @@ final class StreamSession
   /** Calls whose answer has not been given to gRPC. */
   private final AtomicInteger unsent = new AtomicInteger();
 
-  /** Ids of calls that were refused undecoded in this turn of the loop. Confined to the loop. */
-  private final List<Long> stale = new ArrayList<>();
+  /** The calls that were refused undecoded in this turn of the loop. Confined to the loop. */
+  private final List<StaleCalls.Call> stale = new ArrayList<>();
 
   /** Set while no message is asked for because of {@link #outboundBytes}. */
   private final AtomicBoolean paused = new AtomicBoolean();
@@ -138,24 +139,34 @@ final class StreamSession
 
   /** Only the usual way limits the replies to a client that does not read them. */
   @Override
-  public boolean isStale(int timeoutMillis, long waitedNanos, boolean backlog) {
-    return counters.overload().isStale(clock.deadlineAfter(0, timeoutMillis), waitedNanos, backlog)
+  public boolean isStale(StaleCalls.Call call, long waitedNanos, boolean backlog) {
+    long timeout = clock.deadlineAfter(0, call.timeoutMillis());
+    boolean tooLateToForward =
+        Overload.isStaleAtFollower(timeout, waitedNanos)
+            && call.needsLeader()
+            && path.follows(call.shardId());
+    return (tooLateToForward || counters.overload().isStale(timeout, waitedNanos, backlog))
         && out.isReady();
   }
 
   @Override
-  public void refuse(List<Long> callIds) {
+  public void refuse(List<StaleCalls.Call> calls) {
     if (stale.isEmpty()) {
       memory.loop().execute(this::answerStale);
     }
-    unsent.addAndGet(callIds.size());
-    stale.addAll(callIds);
+    unsent.addAndGet(calls.size());
+    stale.addAll(calls);
   }
 
+  /** Names the leader, because a request for the map would wait here as long as the calls did. */
   private void answerStale() {
     StreamReply.Builder reply =
         StreamReply.newBuilder().setError(counters.countStale(stale.size()));
-    List<StreamReply> replies = stale.stream().map(id -> reply.setCallId(id).build()).toList();
+    List<StreamReply> replies = new ArrayList<>(stale.size());
+    for (StaleCalls.Call call : stale) {
+      String leader = call.needsLeader() ? path.otherLeader(call.shardId()) : null;
+      replies.add(reply.setCallId(call.id()).setLeaderNodeId(leader == null ? "" : leader).build());
+    }
     stale.clear();
     Lists.partition(replies, REFUSALS_PER_MESSAGE).forEach(this::write);
   }

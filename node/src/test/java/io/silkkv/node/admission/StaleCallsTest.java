@@ -38,13 +38,13 @@ class StaleCallsTest {
       new StaleCalls(
           new StaleCalls.Session() {
             @Override
-            public boolean isStale(int timeoutMillis, long waitedNanos, boolean backlog) {
-              return timeoutMillis == HASTY.getTimeoutMillis();
+            public boolean isStale(StaleCalls.Call call, long waitedNanos, boolean backlog) {
+              return call.timeoutMillis() == HASTY.getTimeoutMillis();
             }
 
             @Override
-            public void refuse(List<Long> callIds) {
-              refused.addAll(callIds);
+            public void refuse(List<StaleCalls.Call> calls) {
+              calls.forEach(call -> refused.add(call.id()));
             }
           },
           new SocketWait());

@@ -1,12 +1,14 @@
 package io.silkkv.node.rpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.silkkv.node.request.Overload.Shed;
 import io.silkkv.v1.Applied;
+import io.silkkv.v1.ReadMode;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
 import io.silkkv.v1.StreamCall;
@@ -16,11 +18,15 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** What a node does with the sockets that have filled while its event loop stood still. */
+@Timeout(120)
 class PausedLoopTest {
   private final CompletableFuture<Void> resumed = new CompletableFuture<>();
   private TestCluster cluster;
@@ -28,7 +34,7 @@ class PausedLoopTest {
 
   @BeforeEach
   void start() throws Exception {
-    cluster = new TestCluster(1, options -> options);
+    cluster = new TestCluster(3, options -> options);
     node = cluster.node(1);
   }
 
@@ -85,6 +91,69 @@ class PausedLoopTest {
     assertThat(node.services.overload().shed(Shed.WAITING)).isEqualTo(9);
     stream.halfClose();
     stream.awaitEnd();
+  }
+
+  @Test
+  void aFollowerShedsEarlyWhatItWouldForwardAndNamesTheLeader() throws Exception {
+    TestStream stream = node.stream();
+    assertThat(stream.call(put(1, 60_000)).hasWrite()).isTrue();
+    pause();
+    stream.send(get(2, "z", 3, ReadMode.READ_LEADER, 1_500));
+    stream.send(get(3, "z", 3, ReadMode.READ_ANY_REPLICA, 1));
+    stream.send(get(4, "a", 2, ReadMode.READ_LEADER, 1));
+    Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(800));
+
+    resumed.complete(null);
+
+    assertThat(stream.next(3))
+        .allMatch(reply -> reply.getError().getReason() == Reason.OVERLOADED)
+        .map(reply -> reply.getCallId() + ":" + reply.getLeaderNodeId())
+        .containsExactlyInAnyOrder("2:n3", "3:", "4:");
+  }
+
+  private static StreamCall get(long id, String key, long shard, ReadMode mode, int timeoutMillis) {
+    RequestHeader.Builder header =
+        RequestHeader.newBuilder().setShardId(shard).setRead(mode).setTimeoutMillis(timeoutMillis);
+    return StreamCall.newBuilder()
+        .setCallId(id)
+        .setGet(Requests.get(key).toBuilder().setHeader(header))
+        .build();
+  }
+
+  @Test
+  void aNodeThatStandsStillGetsNoFurtherProbeUntilItHasAnsweredOne() {
+    AtomicLong now = new AtomicLong();
+    long minute = Duration.ofMinutes(1).toNanos();
+    StreamCall.Builder question = StreamCall.newBuilder();
+    question.getReadIndexBuilder().getHeaderBuilder().setShardId(2);
+    // Probes need neither hints nor routes.
+    try (PeerStream peer =
+        new PeerStream("n1", () -> node.client, null, null, cluster.node(2).threads, now::get)) {
+      Supplier<CompletableFuture<?>> probe =
+          () -> {
+            CompletableFuture<Object> answered = new CompletableFuture<>();
+            peer.send(
+                new PendingCall(question.build(), 0, minute) {
+                  @Override
+                  void deliver(StreamReply.Builder reply) {
+                    answered.complete(reply);
+                  }
+                },
+                null);
+            return answered;
+          };
+      probe.get().join();
+      pause();
+      CompletableFuture<?> late = probe.get();
+      assertThat(peer.takesProbe()).isTrue();
+      now.set(minute / 2);
+      await().forever().until(() -> !peer.takesProbe());
+
+      resumed.complete(null);
+
+      late.join();
+      assertThat(peer.takesProbe()).isTrue();
+    }
   }
 
   @Test

@@ -26,6 +26,11 @@ public interface Group {
   /** Raft peer that leads, as far as this member knows; null when it knows none. */
   @Nullable String leaderPeerId();
 
+  /** The Raft term that this replica is in. */
+  default long term() {
+    return state().term();
+  }
+
   /** Figures of this moment; indexes are those of the group's log. */
   ReplicaState state();
 

@@ -70,6 +70,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -81,6 +82,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminService extends AdminGrpc.AdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
+  private static final int WAITING_MAPS = 1024;
 
   private final LeaderTransfers transfers;
   private final String nodeId;
@@ -93,8 +95,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
   private final Runnable refreshMap;
   private final EngineSettings engine;
 
-  /** Encodes what grows with the number of shards. The memory for open calls bounds its tasks. */
+  /** Encodes what grows with the number of shards. */
   private final Executor largeAnswers;
+
+  /** Bounds its tasks, which outlast calls that are cancelled. */
+  private final Semaphore placesForMaps = new Semaphore(WAITING_MAPS);
 
   public AdminService(
       NodeFacts facts,
@@ -129,12 +134,25 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       sendMap(request, map, out);
       return;
     }
+    if (!placesForMaps.tryAcquire()) {
+      out.onError(
+          KvErrors.toStatus(
+              KvErrors.overloaded(
+                  WAITING_MAPS + " requests for the shard map wait at this node; retry later")));
+      return;
+    }
     Context call = Context.current();
     try {
       largeAnswers.execute(
           () -> {
-            if (!call.isCancelled()) {
-              sendMap(request, map, out);
+            placesForMaps.release();
+            try {
+              if (!call.isCancelled()) {
+                sendMap(request, map, out);
+              }
+            } catch (RuntimeException failure) {
+              LOG.warn("cannot send the shard map", failure);
+              out.onError(failure);
             }
           });
     } catch (RejectedExecutionException stopping) {

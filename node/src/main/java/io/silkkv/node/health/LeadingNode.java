@@ -4,12 +4,10 @@ import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Group;
-import io.silkkv.v1.HealthStatus;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 
 /**
  * A running node, as {@link LostLeads} sees it.
@@ -19,7 +17,7 @@ import java.util.function.Supplier;
 public record LeadingNode(
     Foreground foreground,
     Overload overload,
-    Supplier<HealthStatus> verdict,
+    HealthMonitor health,
     BooleanSupplier draining,
     ReplicaDirectory replicas,
     Executor lane)
@@ -31,12 +29,13 @@ public record LeadingNode(
 
   @Override
   public boolean isOverloaded() {
-    return overload.isOverloaded();
+    // A starved node may end no call for seconds, and so not notice how long they wait.
+    return overload.isOverloaded() || health.isStarved();
   }
 
   @Override
   public boolean isFit() {
-    return !Evacuation.isDue(verdict.get()) && !draining.getAsBoolean();
+    return !Evacuation.isDue(health.verdict()) && !draining.getAsBoolean();
   }
 
   @Override

@@ -323,7 +323,8 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private Attempt attempt(
       Operation<?> operation, Shard shard, NodeInfo node, ReadMode mode, CallWindow window) {
     long now = now();
-    long timeout = late.timeoutNanos(operation, window, now);
+    String address = routes.address(node);
+    long timeout = late.timeoutNanos(operation, window, address, now);
     long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(operation.deadlineNanos() - now, timeout));
     String leader = routes.leaderOf(shard);
     RequestHeader.Builder header =
@@ -341,7 +342,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     operation.fill(call, header.build());
     StreamCall request = call.build();
     Link link = options.bulk().apart() ? Link.of(request) : Link.SHORT;
-    NodeStream stream = streams.at(routes.address(node), link);
+    NodeStream stream = streams.at(address, link);
     Attempt attempt = new Attempt(operation, shard, node.nodeId(), stream, request, window, now);
     boolean needsLeader = !mode.spreads() && operation.wantedNode() == null;
     attempt.expect(timeout, needsLeader ? leader : null);

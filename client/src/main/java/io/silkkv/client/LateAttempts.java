@@ -37,11 +37,10 @@ final class LateAttempts {
   }
 
   /** The timeout of an attempt that begins now. */
-  long timeoutNanos(Operation<?> operation, CallWindow window, long now) {
+  long timeoutNanos(Operation<?> operation, CallWindow window, String address, long now) {
     long usual = operation.attemptNanos(options);
-    return operation.isUrgent()
-        ? usual
-        : Math.max(usual, EXTENSION * Math.min(usual, latencyNanos(window, now)));
+    long latency = Math.max(latencyNanos(window, now), streams.reportedNanos(address, now));
+    return operation.isUrgent() ? usual : Math.max(usual, EXTENSION * Math.min(usual, latency));
   }
 
   /** Where all nodes lack CPU, a call may get no answer from which its window would learn that. */
@@ -55,7 +54,12 @@ final class LateAttempts {
     long usual = operation.attemptNanos(options);
     long latency = latencyNanos(attempt.window(), now);
     long waited = attempt.waitedNanos(now);
-    long silence = timeoutNanos(operation, attempt.window(), now);
+    String address = attempt.stream().address();
+    // Not even an urgent call may end the connection between two reports of a busy node.
+    long silence =
+        Math.max(
+            timeoutNanos(operation, attempt.window(), address, now),
+            EXTENSION * streams.reportedNanos(address, now));
     // Calls with a short deadline never reach the timeout, but their connection does.
     boolean expiresUnheard =
         now - operation.deadlineNanos() >= 0 && attempt.stream().isSilentSince(now - silence);

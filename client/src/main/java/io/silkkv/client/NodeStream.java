@@ -278,7 +278,7 @@ final class NodeStream {
     Connection opened = new Connection(call, nanoTime.getAsLong());
     connection = opened;
     Metadata headers = new Metadata();
-    headers.put(Link.TELL_RECEIVING, "1");
+    headers.put(Link.TELL_RECEIVING, Link.PATIENT);
     call.start(opened, headers);
     call.request(1);
     return opened;

@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import io.silkkv.router.Link;
 import io.silkkv.router.ShardMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +19,12 @@ final class Probes {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final int MOST_DOUBLINGS = 3;
+
+  /**
+   * A second probe would only queue behind the first. If each were cancelled when it is late, a
+   * node that is back and works off a backlog would answer none.
+   */
+  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final NodeStreams streams;
   private final RouteCache routes;
@@ -43,9 +50,17 @@ final class Probes {
       if (!isOfMember(address)) {
         streams.markReachable(address);
       } else if (probing.add(address)) {
-        routes.probe(address, answered -> ended(address, answered));
+        probe(address);
       }
     }
+  }
+
+  private void probe(String address) {
+    TransferTime transfer = streams.at(address, Link.SHORT).transfer();
+    LongSupplier clock = () -> nanoTime.getAsLong() - transfer.totalNanos();
+    long due = clock.getAsLong() + routes.timeoutNanos();
+    routes.probe(
+        address, PATIENCE_NANOS, answered -> ended(address, answered, clock.getAsLong() - due > 0));
   }
 
   private boolean isOfMember(String address) {
@@ -53,9 +68,13 @@ final class Probes {
     return map != null && map.nodes().stream().map(routes::address).anyMatch(address::equals);
   }
 
-  private void ended(String address, boolean answered) {
+  private void ended(String address, boolean answered, boolean late) {
     probations.keySet().removeIf(known -> !isOfMember(known));
     Probation probation = probations.computeIfAbsent(address, first -> new Probation());
+    if (answered && late) {
+      // The path was out of order meanwhile, which counts towards a relapse.
+      var unused = probation.passes(false, nanoTime.getAsLong());
+    }
     if (probation.passes(answered, nanoTime.getAsLong())) {
       streams.markReachable(address);
       probing.remove(address);

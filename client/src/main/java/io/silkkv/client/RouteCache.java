@@ -163,11 +163,17 @@ final class RouteCache {
     }
   }
 
+  /** After this time, an answer with the map is late. */
+  long timeoutNanos() {
+    return latency.timeoutNanos(nanoTime.getAsLong());
+  }
+
   /** Tells whether the node at an address serves a map in time, unless the client closes first. */
-  void probe(String address, Consumer<Boolean> answered) {
+  void probe(String address, long timeoutNanos, Consumer<Boolean> answered) {
     requestMap(
         address,
         fetched,
+        timeoutNanos,
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
@@ -298,6 +304,7 @@ final class RouteCache {
     requestMap(
         address,
         fetched,
+        timeoutNanos(),
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
@@ -338,14 +345,17 @@ final class RouteCache {
   }
 
   private void requestMap(
-      String address, @Nullable ShardMap known, StreamObserver<GetShardMapResponse> answer) {
+      String address,
+      @Nullable ShardMap known,
+      long timeoutNanos,
+      StreamObserver<GetShardMapResponse> answer) {
     if (closed) {
       return;
     }
     MapRequest.send(
         streams.at(address, Link.SHORT),
         MapChanges.request(known).build(),
-        latency.timeoutNanos(nanoTime.getAsLong()),
+        timeoutNanos,
         loop,
         answer);
   }
@@ -422,7 +432,8 @@ final class RouteCache {
         };
     AtomicInteger missing = new AtomicInteger(first ? unknown.size() + 1 : 1);
     unknown.forEach(
-        address -> requestMap(address, null, new Identification(address, missing, end)));
+        address ->
+            requestMap(address, null, timeoutNanos(), new Identification(address, missing, end)));
     if (missing.decrementAndGet() == 0) {
       end.run();
     }

@@ -135,4 +135,44 @@ class KvClientSlowNodeTest {
     assertThat(leader.calls() - calls).isEqualTo(cluster.calls() - calls).isEqualTo(6);
     assertThat(leader.opened()).isEqualTo(opened);
   }
+
+  @Test
+  void aLeaderThatAnswersEveryProbeLateGetsItsCallsBack() {
+    cluster.script((node, call) -> cluster.execute(node, call).setLeaderNodeId(leader.id()));
+    leader.delayMaps(Duration.ofMillis(1500));
+    leader.silent(true);
+    CompletableFuture<?> first = putAtLeader(client, "a");
+    pass(2000);
+    first.join();
+    long calls = leader.calls();
+
+    leader.silent(false);
+
+    await()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () -> {
+              client.put("a", "2");
+              assertThat(leader.calls()).isGreaterThan(calls);
+            });
+  }
+
+  @Test
+  void attemptsLastFourTimesANodesReportOfALagUntilThatIsOutdated() {
+    leader.reportBusy(1000);
+    // Its reply follows the report.
+    assertThat(client.get("a")).isPresent();
+    List<Integer> timeouts = new CopyOnWriteArrayList<>();
+    cluster.script(
+        (node, call) -> {
+          timeouts.add(call.getWrite().getHeader().getTimeoutMillis());
+          return null;
+        });
+
+    client.put("a", "1");
+    pass(4000);
+    client.put("a", "2");
+
+    assertThat(timeouts).containsExactly(4000, 2000);
+  }
 }

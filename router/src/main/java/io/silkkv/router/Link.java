@@ -18,6 +18,9 @@ public enum Link {
   public static final Metadata.Key<String> TELL_RECEIVING =
       Metadata.Key.of("silkkv-tell-receiving", Metadata.ASCII_STRING_MARSHALLER);
 
+  /** Its value if the client waits four times as long as the last report for the next one. */
+  public static final String PATIENT = "patient";
+
   /** What a call belongs to. */
   public static Link of(StreamCall call) {
     return call.hasScan() || call.getSerializedSize() >= Limits.ALONE_BYTES ? BULK : SHORT;

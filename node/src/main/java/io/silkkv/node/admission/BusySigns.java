@@ -26,7 +26,7 @@ final class BusySigns {
   interface Client {
     boolean wasReadSince(long nanos);
 
-    void tellBusy(long forNanos);
+    void tellBusy(long forNanos, long lagNanos);
   }
 
   /** Bounded by the limit on connections. */
@@ -63,7 +63,7 @@ final class BusySigns {
     busy = now - laggedNanos < LINGER_NANOS;
     for (Client client : List.copyOf(clients)) {
       if (client.wasReadSince(now - IDLE_NANOS)) {
-        client.tellBusy(untold);
+        client.tellBusy(untold, lagNanos);
       }
     }
   }

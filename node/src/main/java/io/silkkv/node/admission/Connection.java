@@ -147,9 +147,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
   }
 
   @Override
-  public void tellBusy(long forNanos) {
+  public void tellBusy(long forNanos, long lagNanos) {
     if (inbound != null) {
-      inbound.tellBusy(forNanos);
+      inbound.tellBusy(forNanos, lagNanos);
     }
   }
 

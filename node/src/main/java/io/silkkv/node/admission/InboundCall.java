@@ -51,6 +51,7 @@ public final class InboundCall {
         public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
           InboundCall call = current();
           call.asksReceiving = headers.containsKey(Link.TELL_RECEIVING);
+          call.patient = Link.PATIENT.equals(headers.get(Link.TELL_RECEIVING));
           call.traceParent = headers.get(TRACE_PARENT);
           return new ServerStreamTracer() {
             @Override
@@ -81,6 +82,7 @@ public final class InboundCall {
 
   // Set while the call opens.
   private volatile boolean asksReceiving;
+  private volatile boolean patient;
   private volatile @Nullable String traceParent;
   private volatile @Nullable ReceivingTime receiving;
   private volatile @Nullable StaleCalls stale;
@@ -141,10 +143,10 @@ public final class InboundCall {
   }
 
   /** See {@link BusySigns}. */
-  void tellBusy(long forNanos) {
+  void tellBusy(long forNanos, long lagNanos) {
     ReceivingTime time = receiving;
     if (time != null) {
-      time.tell(forNanos);
+      time.busy(forNanos, patient ? lagNanos : 0);
     }
   }
 

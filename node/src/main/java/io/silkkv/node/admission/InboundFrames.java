@@ -63,9 +63,9 @@ final class InboundFrames extends Http2FrameListenerDecorator {
   }
 
   /** See {@link BusySigns}. */
-  void tellBusy(long forNanos) {
+  void tellBusy(long forNanos, long lagNanos) {
     for (InboundCall call : List.copyOf(calls.values())) {
-      call.tellBusy(forNanos);
+      call.tellBusy(forNanos, lagNanos);
     }
   }
 

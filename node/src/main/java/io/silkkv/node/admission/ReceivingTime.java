@@ -11,11 +11,15 @@ import java.util.function.LongSupplier;
 final class ReceivingTime {
   private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
   private final LongSupplier nanoTime;
   private final IntConsumer millis;
   private boolean waiting;
   private long lastNanos;
   private long untoldNanos;
+  private long untoldBusyNanos;
+  private long lastToldNanos;
 
   ReceivingTime(LongSupplier nanoTime, IntConsumer millis) {
     this.nanoTime = nanoTime;
@@ -39,8 +43,24 @@ final class ReceivingTime {
     }
   }
 
+  /**
+   * The event loop has lagged for a further time. A report costs as much as several calls, so at a
+   * fixed rate they would take all of a loop that has little CPU or many clients.
+   *
+   * @param pauseNanos wanted between reports. It is reached by doubling, because the client's
+   *     patience follows the last report
+   */
+  void busy(long forNanos, long pauseNanos) {
+    untoldBusyNanos += forNanos;
+    if (untoldBusyNanos >= Math.min(pauseNanos, Math.min(2 * lastToldNanos, LONGEST_PAUSE_NANOS))) {
+      tell(untoldBusyNanos);
+      untoldBusyNanos = 0;
+    }
+  }
+
   /** The client counts no time twice, so stretches may overlap. */
-  void tell(long nanos) {
+  private void tell(long nanos) {
+    lastToldNanos = nanos;
     millis.accept((int) Math.min(Integer.MAX_VALUE, TimeUnit.NANOSECONDS.toMillis(nanos)));
   }
 }

@@ -23,7 +23,7 @@ class BusySignsTest {
         }
 
         @Override
-        public void tellBusy(long forNanos) {
+        public void tellBusy(long forNanos, long lagNanos) {
           toldMillis.add(NANOSECONDS.toMillis(forNanos));
         }
       };

@@ -42,6 +42,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private final WriteSessions sessions;
   private final NodeStreams streams;
   private final RouteCache routes;
+  private final MapLoader loader;
   private final NodeChoice nodes;
   private final Probes probes;
   private final LateAttempts late;
@@ -72,25 +73,33 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     this.sessions = new WriteSessions(runtime.sessionIds(), this::closeSession);
     this.streams = new NodeStreams(this::open);
     this.routes =
-        new RouteCache(
+        new RouteCache(options.endpoints(), streams, runtime.nanoTime(), sessions::retain);
+    this.loader =
+        new MapLoader(
             options.endpoints(),
+            routes,
             streams,
             loop,
             runtime.nanoTime(),
             retryPolicy,
-            this::dispatch,
-            sessions::retain);
+            this::dispatch);
     this.nodes = new NodeChoice(routes, streams, runtime.nanoTime());
-    this.probes = new Probes(streams, routes, loop, runtime.nanoTime());
-    this.late = new LateAttempts(options, streams, routes);
+    this.probes = new Probes(streams, routes, loader, loop, runtime.nanoTime());
+    this.late = new LateAttempts(options, streams, routes, loader);
     this.windows =
         new CallWindows(options.attemptNanos(), loop, runtime.nanoTime(), this::dispatch);
     this.budget = new RetryBudget(options.maxInFlightCalls(), runtime.nanoTime());
     this.watches =
         new WatchStreams(
-            loop, routes, streams, retryPolicy, options.endpoints(), runtime.random().nextInt());
+            loop,
+            routes,
+            loader,
+            streams,
+            retryPolicy,
+            options.endpoints(),
+            runtime.random().nextInt());
     this.order = new WriteOrder(this, loop);
-    this.retries = new Retries(this, loop, routes, sessions, retryPolicy);
+    this.retries = new Retries(this, loop, routes, loader, sessions, retryPolicy);
     this.hedges =
         new Hedges(
             options.hedgePercent(), budget, nodes, runtime.nanoTime(), loop::schedule, this::hedge);
@@ -100,9 +109,9 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     return routes.map();
   }
 
-  /** See {@link RouteCache#load}. */
+  /** See {@link MapLoader#load}. */
   CompletableFuture<Void> loadMap() {
-    return routes.load();
+    return loader.load();
   }
 
   ClientLoop loop() {
@@ -126,7 +135,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       return;
     }
     keepTicking();
-    routes.refreshIfOld();
+    loader.refreshIfOld();
     if (operation instanceof WriteOperation<?> write && this == threads.main()) {
       order.enter(write);
     } else {
@@ -164,7 +173,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   }
 
   private void disconnect() {
-    routes.close();
+    loader.close();
     streams.shutdown();
     loop.shutdown();
   }
@@ -194,12 +203,12 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
       return;
     }
     boolean namesLeader = !reply.getLeaderNodeId().isEmpty();
-    if (namesLeader) {
-      routes.ledBy(attempt.shard(), reply.getLeaderNodeId());
+    if (namesLeader && routes.ledBy(attempt.shard(), reply.getLeaderNodeId())) {
+      loader.refresh();
     }
     if (reply.hasError()) {
       ErrorDetail error = reply.getError();
-      failed(attempt, namesLeader ? ofFollower(attempt, error) : error);
+      failed(attempt, namesLeader ? retries.ofFollower(attempt, error) : error);
       return;
     }
     Operation<?> operation = attempt.operation();
@@ -223,23 +232,10 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     ErrorDetail last = operation.lastFailure();
     if (last != null && last.getReason() == Reason.NO_LEADER) {
       // There is a leader again. A node of an older release forwards to it without a word.
-      routes.refresh();
+      loader.refresh();
     }
     streams.markReachable(attempt.stream().address());
     finish(operation, operation.completion(reply));
-  }
-
-  /** The error of a reply that has named the leader. */
-  private ErrorDetail ofFollower(Attempt attempt, ErrorDetail error) {
-    // What an error says of the leader would count for the whole group.
-    ErrorDetail.Builder rest = error.toBuilder().clearLeaderNodeId();
-    if (error.getReason() == Reason.OVERLOADED
-        && attempt.needsLeader()
-        && routes.reachableLeader(attempt.shard()) != null) {
-      // A follower's load is no reason to wait, or to send fewer calls to the leader.
-      rest.setReason(Reason.NOT_LEADER).clearRetryAfterMillis();
-    }
-    return rest.build();
   }
 
   @Override
@@ -283,7 +279,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
     if (last != null && Denials.isDenial(last)) {
       refuse(operation, last);
     } else {
-      routes.await(operation);
+      loader.await(operation);
     }
   }
 

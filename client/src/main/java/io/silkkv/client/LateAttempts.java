@@ -29,23 +29,29 @@ final class LateAttempts {
   private final ClientOptions options;
   private final NodeStreams streams;
   private final RouteCache routes;
+  private final MapLoader loader;
 
-  LateAttempts(ClientOptions options, NodeStreams streams, RouteCache routes) {
+  LateAttempts(ClientOptions options, NodeStreams streams, RouteCache routes, MapLoader loader) {
     this.options = options;
     this.streams = streams;
     this.routes = routes;
+    this.loader = loader;
   }
 
   /** The timeout of an attempt that begins now. */
   long timeoutNanos(Operation<?> operation, CallWindow window, String address, long now) {
+    return timeoutNanos(
+        operation, Math.max(latencyNanos(window, now), streams.reportedNanos(address, now)));
+  }
+
+  private long timeoutNanos(Operation<?> operation, long latency) {
     long usual = operation.attemptNanos(options);
-    long latency = Math.max(latencyNanos(window, now), streams.reportedNanos(address, now));
     return operation.isUrgent() ? usual : Math.max(usual, EXTENSION * Math.min(usual, latency));
   }
 
   /** Where all nodes lack CPU, a call may get no answer from which its window would learn that. */
   private long latencyNanos(CallWindow window, long now) {
-    return Math.max(window.latencyNanos(now), HOPS * routes.latencyNanos(now));
+    return Math.max(window.latencyNanos(now), HOPS * loader.latencyNanos(now));
   }
 
   /** Call it once per tick for each attempt. */
@@ -54,12 +60,9 @@ final class LateAttempts {
     long usual = operation.attemptNanos(options);
     long latency = latencyNanos(attempt.window(), now);
     long waited = attempt.waitedNanos(now);
-    String address = attempt.stream().address();
+    long reported = streams.reportedNanos(attempt.stream().address(), now);
     // Not even an urgent call may end the connection between two reports of a busy node.
-    long silence =
-        Math.max(
-            timeoutNanos(operation, attempt.window(), address, now),
-            EXTENSION * streams.reportedNanos(address, now));
+    long silence = Math.max(timeoutNanos(operation, latency), EXTENSION * reported);
     // Calls with a short deadline never reach the timeout, but their connection does.
     boolean expiresUnheard =
         now - operation.deadlineNanos() >= 0 && attempt.stream().isSilentSince(now - silence);
@@ -80,7 +83,7 @@ final class LateAttempts {
       // At most half a timeout: no election ends sooner.
       long doubt = Math.max(usual / DOUBT_PART, Math.min(usual / 2, 2 * latency));
       if (waited >= doubt && !attempt.window().answeredSince(now - doubt)) {
-        routes.poll(usual / DOUBT_PART);
+        loader.poll(usual / DOUBT_PART);
       }
     }
     return Verdict.WAIT;

@@ -28,6 +28,7 @@ final class Probes {
 
   private final NodeStreams streams;
   private final RouteCache routes;
+  private final MapLoader loader;
   private final ClientLoop loop;
   private final LongSupplier nanoTime;
 
@@ -37,9 +38,15 @@ final class Probes {
   /** By address; bounded by the nodes of the map. */
   private final Map<String, Probation> probations = new HashMap<>();
 
-  Probes(NodeStreams streams, RouteCache routes, ClientLoop loop, LongSupplier nanoTime) {
+  Probes(
+      NodeStreams streams,
+      RouteCache routes,
+      MapLoader loader,
+      ClientLoop loop,
+      LongSupplier nanoTime) {
     this.streams = streams;
     this.routes = routes;
+    this.loader = loader;
     this.loop = loop;
     this.nanoTime = nanoTime;
   }
@@ -58,8 +65,8 @@ final class Probes {
   private void probe(String address) {
     TransferTime transfer = streams.at(address, Link.SHORT).transfer();
     LongSupplier clock = () -> nanoTime.getAsLong() - transfer.totalNanos();
-    long due = clock.getAsLong() + routes.timeoutNanos();
-    routes.probe(
+    long due = clock.getAsLong() + loader.timeoutNanos();
+    loader.probe(
         address, PATIENCE_NANOS, answered -> ended(address, answered, clock.getAsLong() - due > 0));
   }
 

@@ -31,6 +31,7 @@ final class Retries {
   private final Calls calls;
   private final ClientLoop loop;
   private final RouteCache routes;
+  private final MapLoader loader;
   private final WriteSessions sessions;
   private final RetryPolicy retryPolicy;
 
@@ -38,11 +39,13 @@ final class Retries {
       Calls calls,
       ClientLoop loop,
       RouteCache routes,
+      MapLoader loader,
       WriteSessions sessions,
       RetryPolicy retryPolicy) {
     this.calls = calls;
     this.loop = loop;
     this.routes = routes;
+    this.loader = loader;
     this.sessions = sessions;
     this.retryPolicy = retryPolicy;
   }
@@ -70,9 +73,10 @@ final class Retries {
       case OTHER_NODE -> {
         if (attempt.isAbandoned()) {
           // A late leader still leads. Other nodes would only forward its calls to it.
-          routes.poll(0);
+          loader.poll(0);
         } else {
           routes.suspect(attempt.nodeId());
+          loader.refresh();
         }
         operation.avoid(attempt.nodeId());
         retry(operation, failure);
@@ -92,7 +96,7 @@ final class Retries {
       case LATER -> {
         if (failure.getReason() == Reason.NO_LEADER) {
           // The node may be cut off from those that know one.
-          routes.poll(0);
+          loader.poll(0);
         }
         if (failure.getReason() == Reason.OVERLOADED
             || failure.getReason() == Reason.DEADLINE_EXCEEDED) {
@@ -105,6 +109,19 @@ final class Retries {
     }
   }
 
+  /** The error of a reply that has named the leader. */
+  ErrorDetail ofFollower(Attempt attempt, ErrorDetail error) {
+    // What an error says of the leader would count for the whole group.
+    ErrorDetail.Builder rest = error.toBuilder().clearLeaderNodeId();
+    if (error.getReason() == Reason.OVERLOADED
+        && attempt.needsLeader()
+        && routes.reachableLeader(attempt.shard()) != null) {
+      // A follower's load is no reason to wait, or to send fewer calls to the leader.
+      rest.setReason(Reason.NOT_LEADER).clearRetryAfterMillis();
+    }
+    return rest.build();
+  }
+
   private void reroute(Operation<?> operation, Attempt attempt, ShardMap map, ErrorDetail failure) {
     // All calls in flight are refused together, and the first refusal heals the map for the rest.
     boolean healed =
@@ -113,11 +130,11 @@ final class Retries {
     operation.avoid(wrongNode ? attempt.nodeId() : null);
     if (!healed && failure.getReason() != Reason.NOT_LEADER) {
       long delay = retryPolicy.delayNanos(operation, failure);
-      later(operation, failure, delay, () -> routes.await(operation));
+      later(operation, failure, delay, () -> loader.await(operation));
       return;
     }
     if (!healed) {
-      routes.refresh();
+      loader.refresh();
     }
     retry(operation, failure);
   }

@@ -1,95 +1,46 @@
 package io.silkkv.client;
 
-import io.grpc.stub.StreamObserver;
-import io.silkkv.router.KvErrors;
-import io.silkkv.router.Link;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.UuidBytes;
-import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetShardMapResponse;
-import io.silkkv.v1.Reason;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's copy of the shard map and of its {@link Leaders}. Loaded from any reachable node at
- * first use, healed by the routing in errors, and read again when that is not enough or a leader
- * went away. One refresh at a time; it asks the known nodes and the endpoints in turn.
- *
- * <p>Confined to the I/O thread.
+ * The client's copy of the shard map and of its {@link Leaders}. The {@link MapLoader} fills it,
+ * and the routing in errors heals it. Confined to the I/O thread.
  */
 final class RouteCache {
-
-  private static final long LEAST_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-  private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(5);
-
-  /** Without calls. Else a client would know no node once all of its map's were replaced. */
-  private static final long IDLE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-  private final List<Endpoint> endpoints;
   private final NodeAddresses addresses;
   private final NodeStreams streams;
-  private final ClientLoop loop;
   private final LongSupplier nanoTime;
-  private final RetryPolicy retryPolicy;
-  private final Consumer<Operation<?>> resume;
   private final Consumer<ShardMap> changed;
-
   private final Leaders leaders = new Leaders();
-  private final MapLatency latency = new MapLatency();
-
-  private List<Operation<?>> waiting = new ArrayList<>();
   private @Nullable ShardMap map;
 
   /** The map as a node gave it, before errors healed it: changes apply to this one. */
   private @Nullable ShardMap fetched;
 
-  /** Completes with the first map. Replaced when an attempt to load that map fails. */
-  private CompletableFuture<Void> loaded = new CompletableFuture<>();
-
-  private boolean refreshing;
-  private boolean refreshScheduled;
-  private int failedRefreshes;
-  private long refreshedAtNanos;
-  private boolean closed;
   private int turn;
 
   /**
-   * @param resume goes on with calls that waited for the map
    * @param changed told of each new map
    */
   RouteCache(
       List<Endpoint> endpoints,
       NodeStreams streams,
-      ClientLoop loop,
       LongSupplier nanoTime,
-      RetryPolicy retryPolicy,
-      Consumer<Operation<?>> resume,
       Consumer<ShardMap> changed) {
-    this.endpoints = endpoints;
     this.addresses = new NodeAddresses(endpoints);
     this.streams = streams;
-    this.loop = loop;
     this.nanoTime = nanoTime;
-    this.retryPolicy = retryPolicy;
-    this.resume = resume;
     this.changed = changed;
-    this.refreshedAtNanos = nanoTime.getAsLong() - PERIOD_NANOS;
   }
 
   /** The map; null before the first load. */
@@ -100,111 +51,6 @@ final class RouteCache {
   /** Where this client reaches a node. */
   String address(NodeInfo node) {
     return addresses.of(node);
-  }
-
-  /**
-   * Completes once there is a map; fails if every endpoint was asked twice in vain. A node that has
-   * just started may be too slow for the first request.
-   */
-  CompletableFuture<Void> load() {
-    return loadOnce().exceptionallyComposeAsync(failure -> loadOnce(), loop);
-  }
-
-  private CompletableFuture<Void> loadOnce() {
-    if (!loaded.isDone()) {
-      refresh();
-    }
-    return loaded;
-  }
-
-  /** Holds a call back until the next refresh ends, however it ends once there is a map. */
-  void await(Operation<?> operation) {
-    waiting.add(operation);
-    refresh();
-  }
-
-  /** The client ends: nothing is asked any more, also not by what was scheduled before. */
-  void close() {
-    closed = true;
-    loaded.completeExceptionally(new KvException.Closed(false));
-  }
-
-  /** Reads the map again soon. */
-  void refresh() {
-    if (refreshing || refreshScheduled) {
-      return;
-    }
-    long wait = refreshedAtNanos + LEAST_INTERVAL_NANOS - nanoTime.getAsLong();
-    schedule(Math.max(0, wait));
-  }
-
-  /** Reads the map again when that was long ago; leaders move without an error at this client. */
-  void refreshIfOld() {
-    refreshIfOlderThan(PERIOD_NANOS);
-  }
-
-  /**
-   * Reads the map again in case a leader has changed. The longer nodes take to answer, the rarer
-   * that is: such polls take the CPU that the calls of a busy node lack.
-   */
-  void poll(long leastPauseNanos) {
-    long pause = latency.pauseNanos(nanoTime.getAsLong());
-    refreshIfOlderThan(Math.max(leastPauseNanos, pause > LEAST_INTERVAL_NANOS ? pause : 0));
-  }
-
-  /** See {@link MapLatency}. */
-  long latencyNanos(long nowNanos) {
-    return latency.nanos(nowNanos);
-  }
-
-  private void refreshIfOlderThan(long nanos) {
-    if (nanoTime.getAsLong() - refreshedAtNanos >= nanos) {
-      refresh();
-    }
-  }
-
-  /** After this time, an answer with the map is late. */
-  long timeoutNanos() {
-    return latency.timeoutNanos(nanoTime.getAsLong());
-  }
-
-  /** Tells whether the node at an address serves a map in time, unless the client closes first. */
-  void probe(String address, long timeoutNanos, Consumer<Boolean> answered) {
-    requestMap(
-        address,
-        fetched,
-        timeoutNanos,
-        new StreamObserver<GetShardMapResponse>() {
-          @Override
-          public void onNext(GetShardMapResponse response) {
-            // Its map may be as old as the fault, but leaders come with their terms.
-            if (!response.hasMap()) {
-              response.getLeadersList().forEach(leaders::reported);
-            }
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            if (!closed) {
-              answered.accept(false);
-            }
-          }
-
-          @Override
-          public void onCompleted() {
-            if (!closed) {
-              answered.accept(true);
-            }
-          }
-        });
-  }
-
-  private void refreshWhileIdle() {
-    if (closed) {
-      return;
-    }
-    refreshIfOlderThan(IDLE_PERIOD_NANOS);
-    loop.schedule(this::refreshWhileIdle, PERIOD_NANOS);
   }
 
   /** Takes the routing in an error; false when only a refresh helps. */
@@ -230,12 +76,17 @@ final class RouteCache {
     return true;
   }
 
-  /** A node has forwarded or redirected a call: the shard's next ones go to its leader. */
-  void ledBy(Shard shard, String leader) {
-    if (!leader.equals(leaderOf(shard))) {
-      leaders.shardLedBy(shard, leader);
-      refresh();
+  /**
+   * A node has forwarded or redirected a call: the shard's next ones go to its leader.
+   *
+   * @return whether that is news
+   */
+  boolean ledBy(Shard shard, String leader) {
+    if (leader.equals(leaderOf(shard))) {
+      return false;
     }
+    leaders.shardLedBy(shard, leader);
+    return true;
   }
 
   /** The node that is believed to lead; null when none is. */
@@ -253,7 +104,6 @@ final class RouteCache {
   /** A node went away: it leads nothing until a refresh says otherwise. */
   void suspect(String nodeId) {
     leaders.forget(nodeId);
-    refresh();
   }
 
   /** Grows with each refresh, so that calls without a known leader try the replicas in turn. */
@@ -261,106 +111,43 @@ final class RouteCache {
     return turn;
   }
 
-  private void schedule(long delayNanos) {
-    refreshScheduled = true;
-    loop.schedule(
-        () -> {
-          refreshScheduled = false;
-          if (!refreshing && !closed) {
-            refreshing = true;
-            ask(candidates(), new ArrayList<>());
-          }
-        },
-        delayNanos);
-  }
-
-  private ArrayDeque<String> candidates() {
-    Set<String> known = new LinkedHashSet<>();
-    if (map != null) {
-      map.nodes().forEach(node -> known.add(address(node)));
-    }
-    endpoints.forEach(endpoint -> known.add(endpoint.toString()));
-    List<String> order = new ArrayList<>(known);
-    Collections.rotate(order, -turn % order.size());
+  void nextTurn() {
     turn = (turn + 1) & Integer.MAX_VALUE;
-    // Silent and unreachable ones last: they cost a second each when packets vanish.
-    long lately = nanoTime.getAsLong() - LEAST_INTERVAL_NANOS;
-    order.sort(
-        Comparator.comparing((String address) -> !streams.isUsable(address))
-            .thenComparing(address -> streams.isSilentSince(address, lately)));
-    return new ArrayDeque<>(order);
   }
 
-  private void ask(ArrayDeque<String> untried, List<ErrorDetail> failures) {
-    if (closed) {
-      return;
-    }
-    String address = untried.poll();
-    if (address == null) {
-      failed(verdict(failures));
-      return;
-    }
-    long askedNanos = nanoTime.getAsLong();
-    requestMap(
-        address,
-        fetched,
-        timeoutNanos(),
-        new StreamObserver<GetShardMapResponse>() {
-          @Override
-          public void onNext(GetShardMapResponse response) {
-            // The first request also loads classes and shakes hands.
-            if (loaded.isDone()) {
-              long now = nanoTime.getAsLong();
-              latency.answered(now - askedNanos, now);
-            }
-            try {
-              install(address, response);
-            } catch (IllegalArgumentException notAMap) {
-              // Whatever was wrong with changes, the next answer is a whole map.
-              fetched = null;
-              failures.add(noMap(address, String.valueOf(notAMap.getMessage())));
-              ask(untried, failures);
-            }
-          }
-
-          @Override
-          public void onError(Throwable failure) {
-            if (map != null) {
-              long now = nanoTime.getAsLong();
-              latency.failed(now - askedNanos, map.nodes().size(), now);
-            }
-            ErrorDetail denial = Denials.find(address, failure);
-            failures.add(
-                denial != null
-                    ? denial
-                    : noMap(address, KvErrors.fromStatus(failure).getMessage()));
-            ask(untried, failures);
-          }
-
-          @Override
-          public void onCompleted() {
-            // The answer was handled in onNext.
-          }
-        });
+  /** The map whose changes to ask for; null if a whole map is needed. */
+  @Nullable ShardMap fetched() {
+    return fetched;
   }
 
-  private void requestMap(
-      String address,
-      @Nullable ShardMap known,
-      long timeoutNanos,
-      StreamObserver<GetShardMapResponse> answer) {
-    if (closed) {
-      return;
-    }
-    MapRequest.send(
-        streams.at(address, Link.SHORT),
-        MapChanges.request(known).build(),
-        timeoutNanos,
-        loop,
-        answer);
+  void forgetFetched() {
+    fetched = null;
   }
 
-  private void install(String address, GetShardMapResponse response) {
+  /** The endpoints of which the client does not know whose they are. */
+  List<String> unknownEndpoints() {
+    return map == null ? List.of() : addresses.unknown(map);
+  }
+
+  /** One of them has answered with a whole map. */
+  void identified(String address, GetShardMapResponse response) {
+    ShardMap known = map;
+    if (known != null && UuidBytes.of(known.clusterId()).equals(response.getMap().getClusterId())) {
+      addresses.answered(
+          address, ShardMap.fromProto(response.getMap()).findNode(response.getNodeId()));
+    }
+  }
+
+  void learnLeaders(GetShardMapResponse response) {
+    response.getLeadersList().forEach(leaders::reported);
+  }
+
+  /**
+   * Takes a node's answer to a request for the map.
+   *
+   * @throws IllegalArgumentException if it is malformed, or of another cluster
+   */
+  void install(String address, GetShardMapResponse response) {
     ShardMap received = MapChanges.read(fetched, response);
     ShardMap known = map;
     if (received != null) {
@@ -386,7 +173,7 @@ final class RouteCache {
     if (received != null && (known == null || received.version() > known.version())) {
       use(received);
     }
-    response.getLeadersList().forEach(leaders::reported);
+    learnLeaders(response);
     if (received != null) {
       addresses.answered(address, received.findNode(response.getNodeId()));
     } else if (known != null && addresses.isKnown(address)) {
@@ -395,8 +182,6 @@ final class RouteCache {
     if (isAnotherNodes(address, response.getNodeId())) {
       streams.reconnect(address, nanoTime.getAsLong());
     }
-    failedRefreshes = 0;
-    identify(known == null);
   }
 
   /** Whether calls for a different node go to the address at which one has answered. */
@@ -408,119 +193,9 @@ final class RouteCache {
   }
 
   private void use(ShardMap next) {
-    if (map == null) {
-      loop.schedule(this::refreshWhileIdle, PERIOD_NANOS);
-    }
     map = next;
     leaders.mapChanged(next);
     changed.accept(next);
-  }
-
-  /**
-   * Ends a refresh, after asking the endpoints that stand in no map whose they are.
-   *
-   * @param first whether calls wait for that: without it, their first attempts might go nowhere
-   */
-  private void identify(boolean first) {
-    ShardMap known = map;
-    List<String> unknown = known == null ? List.of() : addresses.unknown(known);
-    Runnable end =
-        () -> {
-          ended();
-          resumeWaiting();
-          loaded.complete(null);
-        };
-    AtomicInteger missing = new AtomicInteger(first ? unknown.size() + 1 : 1);
-    unknown.forEach(
-        address ->
-            requestMap(address, null, timeoutNanos(), new Identification(address, missing, end)));
-    if (missing.decrementAndGet() == 0) {
-      end.run();
-    }
-  }
-
-  /** Who answers at an address; the last of several answers ends the refresh that asked. */
-  private final class Identification implements StreamObserver<GetShardMapResponse> {
-    private final String address;
-    private final AtomicInteger missing;
-    private final Runnable end;
-
-    Identification(String address, AtomicInteger missing, Runnable end) {
-      this.address = address;
-      this.missing = missing;
-      this.end = end;
-    }
-
-    @Override
-    public void onNext(GetShardMapResponse response) {
-      ShardMap known = map;
-      if (known != null
-          && UuidBytes.of(known.clusterId()).equals(response.getMap().getClusterId())) {
-        addresses.answered(
-            address, ShardMap.fromProto(response.getMap()).findNode(response.getNodeId()));
-      }
-    }
-
-    @Override
-    public void onError(Throwable failure) {
-      // Unknown as before; the next refresh asks again.
-      onCompleted();
-    }
-
-    @Override
-    public void onCompleted() {
-      if (missing.decrementAndGet() == 0) {
-        end.run();
-      }
-    }
-  }
-
-  /** Of a refresh that all nodes failed. A denial is final once half of them agree. */
-  private static ErrorDetail verdict(List<ErrorDetail> failures) {
-    List<ErrorDetail> denials = failures.stream().filter(Denials::isDenial).toList();
-    if (denials.isEmpty()) {
-      return failures.get(failures.size() - 1);
-    }
-    return 2 * denials.size() >= failures.size()
-        ? denials.get(0)
-        : KvErrors.refused(Reason.UNAVAILABLE, denials.get(0).getMessage());
-  }
-
-  private void failed(ErrorDetail failure) {
-    failedRefreshes++;
-    ended();
-    if (!loaded.isDone()) {
-      loaded.completeExceptionally(KvException.of(failure, false));
-      loaded = new CompletableFuture<>();
-    }
-    if (map != null) {
-      // The old map may still do; nodes refuse what does not fit.
-      resumeWaiting();
-    } else if (!waiting.isEmpty()) {
-      waiting.removeIf(Operation::isObsolete);
-      waiting.forEach(operation -> operation.blocked(failure));
-      if (Denials.isDenial(failure)) {
-        resumeWaiting();
-      } else {
-        schedule(LEAST_INTERVAL_NANOS / 2 + retryPolicy.jitterNanos(failedRefreshes));
-      }
-    }
-  }
-
-  private void ended() {
-    refreshing = false;
-    refreshedAtNanos = nanoTime.getAsLong();
-  }
-
-  private void resumeWaiting() {
-    List<Operation<?>> ready = waiting;
-    waiting = new ArrayList<>();
-    ready.forEach(resume);
-  }
-
-  private static ErrorDetail noMap(String address, String why) {
-    return KvErrors.detail(
-        Reason.UNAVAILABLE, Applied.NEVER, "no shard map from " + address + ": " + why);
   }
 
   private static @Nullable ShardMap merge(ShardMap known, ErrorDetail failure) {

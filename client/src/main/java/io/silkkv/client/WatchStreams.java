@@ -27,6 +27,7 @@ final class WatchStreams {
 
   private final ClientLoop loop;
   private final RouteCache routes;
+  private final MapLoader loader;
   private final NodeStreams nodes;
   private final RetryPolicy retryPolicy;
   private final List<String> endpoints;
@@ -47,12 +48,14 @@ final class WatchStreams {
   WatchStreams(
       ClientLoop loop,
       RouteCache routes,
+      MapLoader loader,
       NodeStreams nodes,
       RetryPolicy retryPolicy,
       List<Endpoint> endpoints,
       int favourite) {
     this.loop = loop;
     this.routes = routes;
+    this.loader = loader;
     this.nodes = nodes;
     this.retryPolicy = retryPolicy;
     this.endpoints = endpoints.stream().map(Endpoint::toString).toList();
@@ -93,7 +96,7 @@ final class WatchStreams {
    * The stream to the node that has not failed for longest; between equals, to a reachable replica.
    */
   WatchStream choose(ByteString key) {
-    routes.refreshIfOld();
+    loader.refreshIfOld();
     Set<String> candidates = new LinkedHashSet<>();
     ShardMap map = routes.map();
     if (map != null) {

@@ -1,6 +1,5 @@
 package io.silkkv.node.api;
 
-import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -16,7 +15,6 @@ import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.raftsm.ProposalException;
 import io.silkkv.raftsm.replica.Replica;
-import io.silkkv.router.Group;
 import io.silkkv.router.Handover;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.KvErrors;
@@ -58,7 +56,6 @@ import io.silkkv.v1.RefreshShardMapRequest;
 import io.silkkv.v1.RefreshShardMapResponse;
 import io.silkkv.v1.SetDrainingRequest;
 import io.silkkv.v1.SetDrainingResponse;
-import io.silkkv.v1.ShardLeader;
 import io.silkkv.v1.SplitShardRequest;
 import io.silkkv.v1.SplitShardResponse;
 import io.silkkv.v1.TransferLeadershipRequest;
@@ -68,11 +65,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,24 +75,17 @@ import org.slf4j.LoggerFactory;
  */
 public final class AdminService extends AdminGrpc.AdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
-  private static final int WAITING_MAPS = 1024;
 
   private final LeaderTransfers transfers;
   private final String nodeId;
-  private final String peerId;
   private final ReplicaDirectory replicas;
   private final ShardMapHolder maps;
   private final StatusReport status;
   private final Supplier<GetEventsResponse> events;
   private final MembershipCalls membership;
+  private final MapCalls mapCalls;
   private final Runnable refreshMap;
   private final EngineSettings engine;
-
-  /** Encodes what grows with the number of shards. */
-  private final Executor largeAnswers;
-
-  /** Bounds its tasks, which outlast calls that are cancelled. */
-  private final Semaphore placesForMaps = new Semaphore(WAITING_MAPS);
 
   public AdminService(
       NodeFacts facts,
@@ -111,7 +97,6 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
       ControlLoop loop) {
     this.transfers = new LeaderTransfers(data, loop);
     this.nodeId = facts.nodeId();
-    this.peerId = facts.peerId();
     this.events = facts.events();
     this.engine = facts.engine();
     this.membership = new MembershipCalls(data.mapWriter(), replicas, maps, peers);
@@ -119,86 +104,13 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     this.replicas = replicas;
     this.maps = maps;
     this.status = status;
-    this.largeAnswers = loop.lane();
+    this.mapCalls = new MapCalls(nodeId, facts.peerId(), replicas, maps, loop.lane());
   }
 
   /** On an event loop. */
   @Override
   public void getShardMap(GetShardMapRequest request, StreamObserver<GetShardMapResponse> out) {
-    if (!maps.confirmed()) {
-      out.onError(KvErrors.toStatus(Failures.mapNotLoaded(nodeId)));
-      return;
-    }
-    ShardMap map = request.getAsRecorded() ? maps.recorded() : maps.map();
-    if (request.getKnownVersion() == map.version() && request.getLeadersByGroup()) {
-      sendMap(request, map, out);
-      return;
-    }
-    if (!placesForMaps.tryAcquire()) {
-      out.onError(
-          KvErrors.toStatus(
-              KvErrors.overloaded(
-                  WAITING_MAPS + " requests for the shard map wait at this node; retry later")));
-      return;
-    }
-    Context call = Context.current();
-    try {
-      largeAnswers.execute(
-          () -> {
-            placesForMaps.release();
-            try {
-              if (!call.isCancelled()) {
-                sendMap(request, map, out);
-              }
-            } catch (RuntimeException failure) {
-              LOG.warn("cannot send the shard map", failure);
-              out.onError(failure);
-            }
-          });
-    } catch (RejectedExecutionException stopping) {
-      out.onError(KvErrors.toStatus(Failures.shuttingDown(nodeId)));
-    }
-  }
-
-  private void sendMap(
-      GetShardMapRequest request, ShardMap map, StreamObserver<GetShardMapResponse> out) {
-    GetShardMapResponse.Builder response = maps.history().answer(request, map);
-    // The id of a node that was forgotten or replaced may be its successor's by now.
-    if (map.nodes().stream().anyMatch(node -> node.peerId().equals(peerId))) {
-      response.setNodeId(nodeId);
-    }
-    for (Group group : map.groups()) {
-      ShardLeader leader = leader(map, group);
-      if (leader == null) {
-        continue;
-      }
-      if (request.getLeadersByGroup()) {
-        response.addLeaders(leader);
-      } else {
-        for (Shard shard : map.shardsOf(group.number())) {
-          response.addLeaders(leader.toBuilder().setShardId(shard.shardId()));
-        }
-      }
-    }
-    out.onNext(response.build());
-    out.onCompleted();
-  }
-
-  private @Nullable ShardLeader leader(ShardMap map, Group group) {
-    var member = replicas.group(group.number());
-    if (member == null) {
-      return null;
-    }
-    // The term first: with a later one, an outdated leader would replace its successor.
-    long term = member.term();
-    String node = StatusReport.leaderNode(map, member.leaderPeerId());
-    return node.isEmpty()
-        ? null
-        : ShardLeader.newBuilder()
-            .setGroup(group.number())
-            .setNodeId(node)
-            .setTerm(group.termBase() + term)
-            .build();
+    mapCalls.answer(request, out);
   }
 
   @Override

@@ -86,6 +86,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
   }
 
   @Override
+  public void handlerAdded(ChannelHandlerContext context) {
+    channel.config().setRecvByteBufAllocator(new ReadBuffers(this::isLate, all::open));
+  }
+
+  @Override
   public void channelActive(ChannelHandlerContext context) {
     Future<?> rounds =
         context
@@ -113,11 +118,11 @@ final class Connection extends ChannelInboundHandlerAdapter implements BusySigns
     }
     EventLoop loop = channel.eventLoop();
     long now = loop.ticker().nanoTime();
-    double filled =
-        bytes instanceof ByteBuf buffer ? (double) buffer.writerIndex() / buffer.capacity() : 0;
     Connections.LoopState state = all.of(loop);
     long lag = state.lag().nanos(now);
-    socketWait.read(now, filled, lag);
+    if (bytes instanceof ByteBuf buffer) {
+      socketWait.read(now, buffer.writerIndex(), !buffer.isWritable(), lag);
+    }
     // The loop's timers wait for the end of a turn, which may take seconds.
     state.signs().tick(now, lag);
     if (socketWait.nanos() >= GIVE_UP_NANOS && Connections.isGivenUp(channel)) {

@@ -19,8 +19,8 @@ final class SocketWait {
   /** With one per period, the bound is close for waits of up to 6 s. */
   private static final int MOST_PINGS = 64;
 
-  /** A read that fills this part of the buffer may have been all that TCP's window allowed. */
-  private static final double WINDOW_PART = 0.25;
+  /** A read of this size may have been all that TCP's window allowed. */
+  private static final int WINDOW_BYTES = 16 << 10;
 
   /** When the pings without an answer were sent, the oldest first. */
   private final Queue<Long> pings = new ArrayDeque<>(0);
@@ -39,10 +39,10 @@ final class SocketWait {
   /**
    * Bytes have been read.
    *
-   * @param filled the part of the buffer that they filled; at 1, the socket may have more
+   * @param filled whether they filled the buffer, so that the socket may have more
    * @param lagNanos see {@link LoopLag}
    */
-  void read(long now, double filled, long lagNanos) {
+  void read(long now, int bytes, boolean filled, long lagNanos) {
     lagging = lagNanos > LoopLag.PUNCTUAL_NANOS;
     boolean backlog = mayHaveBacklog();
     // If there had been more, the loop would have read it in its next turn.
@@ -52,8 +52,8 @@ final class SocketWait {
       pingedNanos = sentAfterNanos;
     }
     everRead = true;
-    full = filled >= 1;
-    large = lagging && filled >= WINDOW_PART;
+    full = filled;
+    large = lagging && bytes >= WINDOW_BYTES;
     readNanos = now;
     waitNanos = now - sentAfterNanos;
   }

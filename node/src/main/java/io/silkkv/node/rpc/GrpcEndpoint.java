@@ -7,8 +7,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
-import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.FixedRecvByteBufAllocator;
 import io.silkkv.node.admission.Connections;
 import io.silkkv.node.runtime.GrpcThreads;
 import io.silkkv.node.tls.ClientPortTls;
@@ -34,9 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class GrpcEndpoint implements AutoCloseable {
   /** Streams of one connection: a client that packs its calls needs one. */
   private static final int CALLS_PER_CONNECTION = 4096;
-
-  /** Of one connection in one turn of its event loop. */
-  private static final int READ_BYTES = 64 << 10;
 
   /** Clients probe a node with it. On a node that lacks CPU, each hand-off would add a wait. */
   private static final String GET_SHARD_MAP = AdminGrpc.getGetShardMapMethod().getFullMethodName();
@@ -71,12 +66,6 @@ public final class GrpcEndpoint implements AutoCloseable {
         NettyServerBuilder.forAddress(address)
             .bossEventLoopGroup(threads.loops())
             .workerEventLoopGroup(threads.loops())
-            // Replies are flushed between a loop's turns. With Netty's 16 reads per turn, a node
-            // with a backlog falls silent, and its clients send that backlog again. A buffer that
-            // grows with use would take several turns for the first batch after a calm time.
-            .withChildOption(
-                ChannelOption.RECVBUF_ALLOCATOR,
-                new FixedRecvByteBufAllocator(READ_BYTES).maxMessagesPerRead(1))
             // Not gRPC's own direct executor: with that one the choice below is ignored.
             .executor(Runnable::run)
             .callExecutor(new ByService(otherCalls))

@@ -23,7 +23,7 @@ class SocketWaitTest {
   }
 
   private long read(boolean more) {
-    wait.read(now, more ? 1 : 0.01, lag.nanos(now));
+    wait.read(now, more ? 64 << 10 : 600, more, lag.nanos(now));
     return wait.nanos() / MILLI;
   }
 
@@ -93,7 +93,7 @@ class SocketWaitTest {
     Queue<Long> answersDue = new ArrayDeque<>();
     for (int turn = 0; turn < 100; turn++) {
       now += 200 * MILLI;
-      wait.read(now, turn % 3 == 2 ? 0.1 : 0.7, 200 * MILLI);
+      wait.read(now, turn % 3 == 2 ? 6_000 : 45_000, false, 200 * MILLI);
       if (!answersDue.isEmpty() && answersDue.element() <= now) {
         answersDue.remove();
         wait.pingAnswered();

@@ -47,8 +47,8 @@ class GrpcEndpointTest {
             NettyChannelBuilder.forAddress("127.0.0.1", endpoint.port()).usePlaintext().build();
         try {
           sendMessagesOfOneKib(channel, 1000);
-          // One read of 64 KiB, and the HTTP/2 frame that the read before it began.
-          assertThat(service.mostInOneTurn.get()).isBetween(1, 100);
+          // One late read of 256 KiB, and the HTTP/2 frame that the read before it began.
+          assertThat(service.mostInOneTurn.get()).isBetween(1, 256 + 16);
         } finally {
           channel.shutdownNow();
         }

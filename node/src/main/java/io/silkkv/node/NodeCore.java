@@ -212,7 +212,7 @@ public final class NodeCore implements AutoCloseable {
         new LeadingNode(
             data.background().foreground(),
             data.overload(),
-            health,
+            health::verdict,
             () ->
                 maps.map().nodes().stream()
                     .anyMatch(node -> node.peerId().equals(peerId) && node.draining()),

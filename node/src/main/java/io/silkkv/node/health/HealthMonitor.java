@@ -50,9 +50,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
   /** Written by the thread. */
   private volatile DelayReport report = DelayReport.getDefaultInstance();
 
-  /** Written by the thread. */
-  private volatile boolean starved;
-
   /** Until when a neighbour wants this node's round trips; written by event loops. */
   private volatile long wantedUntil;
 
@@ -114,11 +111,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     return report.getHealth();
   }
 
-  /** Whether the node uses up a CPU quota so small that its own upkeep takes much of it. */
-  public boolean isStarved() {
-    return starved;
-  }
-
   public RoundTrips roundTrips() {
     return roundTrips;
   }
@@ -157,7 +149,6 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
     followMap();
     HealthStatus before = verdict();
     report = judge.judge(now, sample, asked);
-    starved = judge.isStarved();
     if (Evacuation.isDue(verdict())) {
       whenUnfit.run();
     }

@@ -107,11 +107,6 @@ final class Judge {
     stalls.fault(now);
   }
 
-  /** See {@link OwnLoad#isStarved}. */
-  boolean isStarved() {
-    return load.isStarved();
-  }
-
   /** The time until the next call of {@link #judge}. */
   Duration period() {
     return load.isStarved() ? STARVED_PERIOD : PERIOD;

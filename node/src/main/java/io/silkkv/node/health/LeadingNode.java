@@ -4,10 +4,12 @@ import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.shard.ReplicaDirectory;
 import io.silkkv.raftsm.replica.Group;
+import io.silkkv.v1.HealthStatus;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A running node, as {@link LostLeads} sees it.
@@ -17,7 +19,7 @@ import java.util.function.BooleanSupplier;
 public record LeadingNode(
     Foreground foreground,
     Overload overload,
-    HealthMonitor health,
+    Supplier<HealthStatus> verdict,
     BooleanSupplier draining,
     ReplicaDirectory replicas,
     Executor lane)
@@ -29,13 +31,12 @@ public record LeadingNode(
 
   @Override
   public boolean isOverloaded() {
-    // A starved node may end no call for seconds, and so not notice how long they wait.
-    return overload.isOverloaded() || health.isStarved();
+    return overload.isOverloaded();
   }
 
   @Override
   public boolean isFit() {
-    return !Evacuation.isDue(health.verdict()) && !draining.getAsBoolean();
+    return !Evacuation.isDue(verdict.get()) && !draining.getAsBoolean();
   }
 
   @Override

@@ -31,7 +31,6 @@ public final class LostLeads {
     /** Foreground calls since its start. */
     long calls();
 
-    /** Also if it uses up a very small CPU quota. */
     boolean isOverloaded();
 
     /** Whether it would keep a lead. */

@@ -141,17 +141,11 @@ final class MapLoader {
     }
   }
 
-  /** After this time, an answer with the map is late. */
-  long timeoutNanos() {
-    return latency.timeoutNanos(nanoTime.getAsLong());
-  }
-
   /** Tells whether the node at an address serves a map in time, unless the client closes first. */
-  void probe(String address, long timeoutNanos, Consumer<Boolean> answered) {
+  void probe(String address, Consumer<Boolean> answered) {
     requestMap(
         address,
         routes.fetched(),
-        timeoutNanos,
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
@@ -229,7 +223,6 @@ final class MapLoader {
     requestMap(
         address,
         routes.fetched(),
-        timeoutNanos(),
         new StreamObserver<GetShardMapResponse>() {
           @Override
           public void onNext(GetShardMapResponse response) {
@@ -271,17 +264,14 @@ final class MapLoader {
   }
 
   private void requestMap(
-      String address,
-      @Nullable ShardMap known,
-      long timeoutNanos,
-      StreamObserver<GetShardMapResponse> answer) {
+      String address, @Nullable ShardMap known, StreamObserver<GetShardMapResponse> answer) {
     if (closed) {
       return;
     }
     MapRequest.send(
         streams.at(address, Link.SHORT),
         MapChanges.request(known).build(),
-        timeoutNanos,
+        latency.timeoutNanos(nanoTime.getAsLong()),
         loop,
         answer);
   }
@@ -311,8 +301,7 @@ final class MapLoader {
         };
     AtomicInteger missing = new AtomicInteger(first ? unknown.size() + 1 : 1);
     unknown.forEach(
-        address ->
-            requestMap(address, null, timeoutNanos(), new Identification(address, missing, end)));
+        address -> requestMap(address, null, new Identification(address, missing, end)));
     if (missing.decrementAndGet() == 0) {
       end.run();
     }

@@ -1,6 +1,5 @@
 package io.silkkv.client;
 
-import io.silkkv.router.Link;
 import io.silkkv.router.ShardMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,12 +18,6 @@ final class Probes {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final int MOST_DOUBLINGS = 3;
-
-  /**
-   * A second probe would only queue behind the first. If each were cancelled when it is late, a
-   * node that is back and works off a backlog would answer none.
-   */
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final NodeStreams streams;
   private final RouteCache routes;
@@ -57,17 +50,9 @@ final class Probes {
       if (!isOfMember(address)) {
         streams.markReachable(address);
       } else if (probing.add(address)) {
-        probe(address);
+        loader.probe(address, answered -> ended(address, answered));
       }
     }
-  }
-
-  private void probe(String address) {
-    TransferTime transfer = streams.at(address, Link.SHORT).transfer();
-    LongSupplier clock = () -> nanoTime.getAsLong() - transfer.totalNanos();
-    long due = clock.getAsLong() + loader.timeoutNanos();
-    loader.probe(
-        address, PATIENCE_NANOS, answered -> ended(address, answered, clock.getAsLong() - due > 0));
   }
 
   private boolean isOfMember(String address) {
@@ -75,13 +60,9 @@ final class Probes {
     return map != null && map.nodes().stream().map(routes::address).anyMatch(address::equals);
   }
 
-  private void ended(String address, boolean answered, boolean late) {
+  private void ended(String address, boolean answered) {
     probations.keySet().removeIf(known -> !isOfMember(known));
     Probation probation = probations.computeIfAbsent(address, first -> new Probation());
-    if (answered && late) {
-      // The path was out of order meanwhile, which counts towards a relapse.
-      var unused = probation.passes(false, nanoTime.getAsLong());
-    }
     if (probation.passes(answered, nanoTime.getAsLong())) {
       streams.markReachable(address);
       probing.remove(address);

@@ -1,6 +1,5 @@
 package io.silkkv.client;
 
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.ServerCredentials;
@@ -22,9 +21,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
@@ -40,11 +37,7 @@ final class FakeNode {
   private final AtomicLong calls = new AtomicLong();
   private final AtomicLong mapRequests = new AtomicLong();
   private volatile CountDownLatch gate = new CountDownLatch(0);
-  private volatile Duration mapDelay = Duration.ZERO;
-
-  /** Incomplete while the node is silent. Replaced by the test's thread. */
-  private volatile CompletableFuture<Boolean> awake = CompletableFuture.completedFuture(true);
-
+  private volatile boolean silent;
   private Server server;
   private ServerCredentials credentials = InsecureServerCredentials.create();
   private List<ServerInterceptor> guards = List.of();
@@ -89,14 +82,7 @@ final class FakeNode {
 
   /** Answers nothing any more, like a stopped process whose connections stay. */
   void silent(boolean on) {
-    awake.complete(true);
-    if (on) {
-      awake = new CompletableFuture<>();
-    }
-  }
-
-  void delayMaps(Duration delay) {
-    mapDelay = delay;
+    silent = on;
   }
 
   /** Tells all streams that the node has been behind with reading them. */
@@ -163,13 +149,10 @@ final class FakeNode {
     public void getShardMap(
         GetShardMapRequest request, StreamObserver<GetShardMapResponse> observer) {
       mapRequests.incrementAndGet();
-      Uninterruptibles.sleepUninterruptibly(mapDelay);
-      var unused =
-          awake.thenRun(
-              () -> {
-                observer.onNext(cluster.shardMap(FakeNode.this, request));
-                observer.onCompleted();
-              });
+      if (!silent) {
+        observer.onNext(cluster.shardMap(FakeNode.this, request));
+        observer.onCompleted();
+      }
     }
   }
 
@@ -189,7 +172,7 @@ final class FakeNode {
           awaitGate();
           StreamResponse.Builder response = StreamResponse.newBuilder();
           for (StreamCall call : request.getCallsList()) {
-            StreamReply reply = awake.isDone() ? cluster.answer(FakeNode.this, call) : null;
+            StreamReply reply = silent ? null : cluster.answer(FakeNode.this, call);
             if (reply != null) {
               response.addReplies(reply);
             }

@@ -137,27 +137,6 @@ class KvClientSlowNodeTest {
   }
 
   @Test
-  void aLeaderThatAnswersEveryProbeLateGetsItsCallsBack() {
-    cluster.script((node, call) -> cluster.execute(node, call).setLeaderNodeId(leader.id()));
-    leader.delayMaps(Duration.ofMillis(1500));
-    leader.silent(true);
-    CompletableFuture<?> first = putAtLeader(client, "a");
-    pass(2000);
-    first.join();
-    long calls = leader.calls();
-
-    leader.silent(false);
-
-    await()
-        .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () -> {
-              client.put("a", "2");
-              assertThat(leader.calls()).isGreaterThan(calls);
-            });
-  }
-
-  @Test
   void attemptsLastFourTimesANodesReportOfALagUntilThatIsOutdated() {
     leader.reportBusy(1000);
     // Its reply follows the report.

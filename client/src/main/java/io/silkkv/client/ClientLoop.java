@@ -2,6 +2,8 @@ package io.silkkv.client;
 
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.silkkv.router.HostPort;
+import io.silkkv.router.names.ClusterPin;
 import java.util.concurrent.Executor;
 
 /**
@@ -27,10 +29,11 @@ interface ClientLoop extends Executor {
   void schedule(Runnable task, long delayNanos);
 
   /**
-   * A channel to one node. Its callbacks run on this loop. It connects when it is first used, and
-   * fails calls at once while the node is unreachable: repeating them elsewhere is our business.
+   * A channel to one node of a cluster. Its callbacks run on this loop. It connects when it is
+   * first used, and fails calls at once while the node is unreachable: repeating them elsewhere is
+   * our business.
    */
-  ManagedChannel channel(Endpoint endpoint, ChannelCredentials credentials);
+  ManagedChannel channel(HostPort endpoint, ChannelCredentials credentials, ClusterPin cluster);
 
   /** Ends the channels, and then the thread, which rejects all further tasks. */
   void shutdown();

@@ -1,6 +1,8 @@
 package io.silkkv.client;
 
 import io.grpc.ChannelCredentials;
+import io.silkkv.router.HostPort;
+import io.silkkv.router.names.ClusterPin;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -10,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * What a client was built with; see {@link KvClientBuilder} for meanings and defaults.
  *
  * @param endpoints nodes to ask for the shard map, {@code host:port}
+ * @param cluster the cluster with which all I/O threads stay
  * @param deadlineNanos how long a call may take with all its attempts
  * @param attemptNanos how long one attempt may take before another node is asked
  * @param maxInFlightCalls calls that have started and not ended
@@ -23,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * @param credentials plaintext, or TLS with any certificate and token
  */
 record ClientOptions(
-    List<Endpoint> endpoints,
+    List<HostPort> endpoints,
+    ClusterPin cluster,
     long deadlineNanos,
     long attemptNanos,
     int maxInFlightCalls,

@@ -1,18 +1,36 @@
 package io.silkkv.client;
 
+import io.grpc.Status;
+import io.silkkv.router.CallFailures;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.names.Addressee;
 import io.silkkv.router.tls.ClientTls;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import org.jspecify.annotations.Nullable;
 
-/** Tells refused credentials from a node that is merely unreachable. */
+/** Tells refused credentials, or another cluster, from a node that is merely unreachable. */
 final class Denials {
+  private static final String CLUSTER_FIELD = "clusterId";
+
   private Denials() {}
 
   static boolean isDenial(ErrorDetail failure) {
     return failure.getReason() == Reason.UNAUTHENTICATED
         || failure.getReason() == Reason.PERMISSION_DENIED;
+  }
+
+  /** Whether a client without a shard map gives up: only other settings would get it one. */
+  static boolean isFinal(ErrorDetail failure) {
+    return isDenial(failure) || failure.getField().equals(CLUSTER_FIELD);
+  }
+
+  /** Like {@link #find}, for a request for the map, which may also have met another cluster. */
+  static @Nullable ErrorDetail findFinal(String address, Throwable failure) {
+    return Addressee.isWrongCluster(Status.trailersFromThrowable(failure))
+        ? KvErrors.badField(
+            Reason.INVALID_ARGUMENT, CLUSTER_FIELD, address + ": " + CallFailures.describe(failure))
+        : find(address, failure);
   }
 
   /** The denial behind a failed gRPC call, by the node or by this side; null when it is none. */

@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import io.silkkv.router.HostPort;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
@@ -276,7 +277,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
 
   private void awaitFirstMap(Operation<?> operation) {
     ErrorDetail last = operation.lastFailure();
-    if (last != null && Denials.isDenial(last)) {
+    if (last != null && Denials.isFinal(last)) {
       refuse(operation, last);
     } else {
       loader.await(operation);
@@ -330,8 +331,12 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
             .setBackground(options.background() && !operation.isUrgent());
     if (operation.namesShard()) {
       header.setShardId(shard.shardId()).setEpoch(shard.epoch().toProto());
-      // Only once: the leader may be out of this client's reach.
-      header.setRedirect(operation.attempts() == 0 && node.nodeId().equals(leader));
+      // Only once: the leader may be out of this client's reach. A load balancer may lead to any
+      // node.
+      header.setRedirect(
+          operation.attempts() == 0
+              && node.nodeId().equals(leader)
+              && address.equals(node.address()));
     }
     mode.writeTo(header);
     StreamCall.Builder call = StreamCall.newBuilder().setCallId(++lastCallId);
@@ -508,7 +513,7 @@ final class Dispatcher implements NodeStream.Replies, WriteOrder.Calls, Retries.
   private NodeStream open(String address) {
     return new NodeStream(
         address,
-        loop.channel(Endpoint.parse(address), options.credentials()),
+        loop.channel(HostPort.parse(address), options.credentials(), options.cluster()),
         loop,
         runtime.nanoTime(),
         retryPolicy,

@@ -3,6 +3,9 @@ package io.silkkv.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.CompositeChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
+import io.silkkv.router.HostPort;
+import io.silkkv.router.names.ClusterIdentity;
+import io.silkkv.router.names.ClusterPin;
 import io.silkkv.router.tls.BearerToken;
 import io.silkkv.router.tls.ClientTls;
 import java.nio.file.Path;
@@ -11,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +30,8 @@ public final class KvClientBuilder {
   /** The longer a node may hold background calls, the less they disturb. */
   private static final int BACKGROUND_PATIENCE = 10;
 
-  private final List<Endpoint> endpoints = new ArrayList<>();
+  private final List<HostPort> endpoints = new ArrayList<>();
+  private Supplier<ClusterPin> cluster = ClusterPin::new;
   private @Nullable Duration deadline;
   private @Nullable Duration attemptTimeout;
   private boolean background;
@@ -56,7 +61,7 @@ public final class KvClientBuilder {
    */
   public KvClientBuilder endpoint(String address) {
     for (String each : address.split(",", -1)) {
-      endpoints.add(Endpoint.parse(each.strip()));
+      endpoints.add(HostPort.parse(each.strip()));
     }
     return this;
   }
@@ -64,6 +69,33 @@ public final class KvClientBuilder {
   /** Adds several nodes. */
   public KvClientBuilder endpoints(Iterable<String> addresses) {
     addresses.forEach(this::endpoint);
+    return this;
+  }
+
+  /**
+   * The cluster that the endpoints must belong to: its {@code cluster.id}, which {@code silkkv
+   * status} shows. If they belong to another, calls fail with {@link KvException.InvalidRequest}.
+   * By default the client stays with the cluster of the first endpoint that answers.
+   *
+   * @throws IllegalArgumentException if it is no UUID
+   */
+  public KvClientBuilder clusterId(String expected) {
+    String id = ClusterIdentity.parse(expected).toString();
+    cluster = () -> new ClusterPin(new AtomicReference<>(id));
+    return this;
+  }
+
+  /**
+   * Keeps all clients that get the same reference with one cluster, also those that are built
+   * later. It holds the expected {@link #clusterId}, or is empty; the first client that reaches a
+   * node then stores that node's cluster there. Do not change it afterwards.
+   *
+   * @throws IllegalArgumentException if it holds something else
+   */
+  public KvClientBuilder sharedClusterId(AtomicReference<String> id) {
+    ClusterPin shared = new ClusterPin(id);
+    var unused = shared.identity();
+    cluster = () -> shared;
     return this;
   }
 
@@ -275,6 +307,7 @@ public final class KvClientBuilder {
     }
     return new ClientOptions(
         List.copyOf(endpoints),
+        cluster.get(),
         nanos(deadline, DEADLINE),
         nanos(attemptTimeout, ATTEMPT_TIMEOUT),
         maxInFlightCalls,

@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import io.grpc.stub.StreamObserver;
+import io.silkkv.router.HostPort;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Link;
 import io.silkkv.router.MapChanges;
@@ -38,7 +39,7 @@ final class MapLoader {
   /** Without calls. Else a client would know no node once all of its map's were replaced. */
   private static final long IDLE_PERIOD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private final List<Endpoint> endpoints;
+  private final List<HostPort> endpoints;
   private final RouteCache routes;
   private final NodeStreams streams;
   private final ClientLoop loop;
@@ -63,7 +64,7 @@ final class MapLoader {
    * @param resume goes on with calls that waited for the map
    */
   MapLoader(
-      List<Endpoint> endpoints,
+      List<HostPort> endpoints,
       RouteCache routes,
       NodeStreams streams,
       ClientLoop loop,
@@ -248,7 +249,7 @@ final class MapLoader {
               long now = nanoTime.getAsLong();
               latency.failed(now - askedNanos, map.nodes().size(), now);
             }
-            ErrorDetail denial = Denials.find(address, failure);
+            ErrorDetail denial = Denials.findFinal(address, failure);
             failures.add(
                 denial != null
                     ? denial
@@ -295,6 +296,7 @@ final class MapLoader {
     List<String> unknown = routes.unknownEndpoints();
     Runnable end =
         () -> {
+          routes.doubtNewAddresses();
           ended();
           resumeWaiting();
           loaded.complete(null);
@@ -340,7 +342,7 @@ final class MapLoader {
 
   /** Of a refresh that all nodes failed. A denial is final once half of them agree. */
   private static ErrorDetail verdict(List<ErrorDetail> failures) {
-    List<ErrorDetail> denials = failures.stream().filter(Denials::isDenial).toList();
+    List<ErrorDetail> denials = failures.stream().filter(Denials::isFinal).toList();
     if (denials.isEmpty()) {
       return failures.get(failures.size() - 1);
     }
@@ -362,7 +364,7 @@ final class MapLoader {
     } else if (!waiting.isEmpty()) {
       waiting.removeIf(Operation::isObsolete);
       waiting.forEach(operation -> operation.blocked(failure));
-      if (Denials.isDenial(failure)) {
+      if (Denials.isFinal(failure)) {
         resumeWaiting();
       } else {
         schedule(LEAST_INTERVAL_NANOS / 2 + retryPolicy.jitterNanos(failedRefreshes));

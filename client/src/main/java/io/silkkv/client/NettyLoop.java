@@ -7,7 +7,10 @@ import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.SingleThreadIoEventLoop;
 import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
+import io.silkkv.router.HostPort;
 import io.silkkv.router.Limits;
+import io.silkkv.router.names.ClusterChannel;
+import io.silkkv.router.names.ClusterPin;
 import io.silkkv.router.names.NodeResolver;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,10 +103,11 @@ final class NettyLoop implements ClientLoop {
   }
 
   @Override
-  public ManagedChannel channel(Endpoint endpoint, ChannelCredentials credentials) {
+  public ManagedChannel channel(
+      HostPort endpoint, ChannelCredentials credentials, ClusterPin cluster) {
     String target = NodeResolver.target(endpoint.toString());
-    ManagedChannel channel =
-        NodeResolver.in(NettyChannelBuilder.forTarget(target, credentials))
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget(target, credentials)
             .eventLoopGroup(loop)
             .channelType(NioSocketChannel.class)
             .executor(this)
@@ -115,8 +119,8 @@ final class NettyLoop implements ClientLoop {
             .maxInboundMessageSize(MAX_INBOUND_BYTES)
             .proxyDetector(address -> null)
             .disableRetry()
-            .disableServiceConfigLookUp()
-            .build();
+            .disableServiceConfigLookUp();
+    ManagedChannel channel = ClusterChannel.build(builder, cluster);
     channels.add(channel);
     return channel;
   }

@@ -1,10 +1,12 @@
 package io.silkkv.client;
 
+import io.silkkv.router.HostPort;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,12 +23,32 @@ final class NodeAddresses {
   private final Map<String, String> endpointByPeer = new HashMap<>();
   private final Map<String, String> peerByEndpoint = new HashMap<>();
 
-  NodeAddresses(List<Endpoint> endpoints) {
-    this.endpoints = endpoints.stream().map(Endpoint::toString).toList();
+  /** The addresses that the client had for the map's nodes at the last refresh. */
+  private Set<String> used = Set.of();
+
+  NodeAddresses(List<HostPort> endpoints) {
+    this.endpoints = endpoints.stream().map(HostPort::toString).toList();
   }
 
   String of(NodeInfo node) {
     return endpointByPeer.getOrDefault(node.peerId(), node.address());
+  }
+
+  boolean isEndpoint(String address) {
+    return endpoints.contains(address);
+  }
+
+  /**
+   * The addresses that are new since the last call and that the application has not named, if the
+   * client may be outside of the nodes' network: it reaches a node elsewhere than the map says.
+   */
+  List<String> newlyDoubtful(ShardMap map) {
+    Set<String> before = used;
+    List<String> now = map.nodes().stream().map(this::of).toList();
+    used = Set.copyOf(now);
+    return map.nodes().stream().allMatch(node -> of(node).equals(node.address()))
+        ? List.of()
+        : now.stream().filter(each -> !before.contains(each) && !isEndpoint(each)).toList();
   }
 
   /** Whether a node of the cluster once answered there. */

@@ -8,12 +8,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the replica of a shard that gets a call. Confined to the I/O thread. */
+/**
+ * Chooses the node that gets a call: a replica of its shard, if one is within reach. Confined to
+ * the I/O thread.
+ */
 final class NodeChoice {
   /** A node that is silent for so long gets no hedges, which would pile up in its stream. */
   private static final long SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -39,9 +43,33 @@ final class NodeChoice {
         && streams.isUsable(routes.address(node))) {
       return node;
     }
-    return operation.readMode().spreads()
-        ? chooseReplica(known, shard, operation)
-        : chooseLeader(known, shard, operation);
+    NodeInfo replica =
+        operation.readMode().spreads()
+            ? chooseReplica(known, shard, operation)
+            : chooseLeader(known, shard, operation);
+    return isUsable(replica) ? replica : forwarder(known, operation).orElse(replica);
+  }
+
+  /**
+   * A node at one of the application's endpoints, for a call whose replicas are out of reach. Any
+   * node forwards. Behind a load balancer it is the only way, so it is taken even after a failure.
+   */
+  private Optional<NodeInfo> forwarder(ShardMap known, Operation<?> operation) {
+    return known.nodes().stream()
+        .filter(routes::isAtEndpoint)
+        .filter(node -> isUsable(node) || (isElsewhere(node) && !operation.avoids(node.nodeId())))
+        .min(
+            Comparator.comparing((NodeInfo node) -> !isUsable(node))
+                .thenComparing(node -> operation.avoids(node.nodeId())));
+  }
+
+  private boolean isUsable(NodeInfo node) {
+    return streams.isUsable(routes.address(node));
+  }
+
+  /** Whether the client reaches it at another address than the map's. */
+  private boolean isElsewhere(NodeInfo node) {
+    return !routes.address(node).equals(node.address());
   }
 
   /**

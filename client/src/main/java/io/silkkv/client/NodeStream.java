@@ -8,6 +8,7 @@ import io.silkkv.router.CallFailures;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Limits;
 import io.silkkv.router.Link;
+import io.silkkv.router.names.Addressee;
 import io.silkkv.v1.Applied;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.KvGrpc;
@@ -302,8 +303,9 @@ final class NodeStream {
     lastEnd = CallFailures.describe(status.asException());
     String text = "the connection to " + address + " ended: " + lastEnd;
     denial = ended.heard ? null : Denials.find(address, status.asException(trailers));
+    Applied applied = Addressee.isWrongNode(trailers) ? Applied.NEVER : Applied.MAYBE;
     ErrorDetail maybe =
-        denial != null ? denial : KvErrors.detail(Reason.UNAVAILABLE, Applied.MAYBE, text);
+        denial != null ? denial : KvErrors.detail(Reason.UNAVAILABLE, applied, text);
     ErrorDetail never = maybe.toBuilder().setApplied(Applied.NEVER).build();
     lost.forEach(attempt -> replies.failed(attempt, maybe));
     unsent.stream()

@@ -1,10 +1,10 @@
 package io.silkkv.client;
 
+import io.silkkv.router.HostPort;
 import io.silkkv.router.MapChanges;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
-import io.silkkv.router.UuidBytes;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.GetShardMapResponse;
 import java.util.List;
@@ -33,7 +33,7 @@ final class RouteCache {
    * @param changed told of each new map
    */
   RouteCache(
-      List<Endpoint> endpoints,
+      List<HostPort> endpoints,
       NodeStreams streams,
       LongSupplier nanoTime,
       Consumer<ShardMap> changed) {
@@ -51,6 +51,21 @@ final class RouteCache {
   /** Where this client reaches a node. */
   String address(NodeInfo node) {
     return addresses.of(node);
+  }
+
+  /** Whether it reaches a node at an endpoint that the application has named. */
+  boolean isAtEndpoint(NodeInfo node) {
+    return addresses.isEndpoint(address(node));
+  }
+
+  /**
+   * Keeps calls from addresses that may lead nowhere from here, until {@link Probes} reach them.
+   * Otherwise each such address would cost a call the time limit of a connect.
+   */
+  void doubtNewAddresses() {
+    if (map != null) {
+      addresses.newlyDoubtful(map).forEach(streams::markUnreachable);
+    }
   }
 
   /** Takes the routing in an error; false when only a refresh helps. */
@@ -131,11 +146,8 @@ final class RouteCache {
 
   /** One of them has answered with a whole map. */
   void identified(String address, GetShardMapResponse response) {
-    ShardMap known = map;
-    if (known != null && UuidBytes.of(known.clusterId()).equals(response.getMap().getClusterId())) {
-      addresses.answered(
-          address, ShardMap.fromProto(response.getMap()).findNode(response.getNodeId()));
-    }
+    addresses.answered(
+        address, ShardMap.fromProto(response.getMap()).findNode(response.getNodeId()));
   }
 
   void learnLeaders(GetShardMapResponse response) {
@@ -145,27 +157,17 @@ final class RouteCache {
   /**
    * Takes a node's answer to a request for the map.
    *
-   * @throws IllegalArgumentException if it is malformed, or of another cluster
+   * @throws IllegalArgumentException if it is malformed
    */
   void install(String address, GetShardMapResponse response) {
     ShardMap received = MapChanges.read(fetched, response);
     ShardMap known = map;
     if (received != null) {
       // Here a malformed address is refused with its map; later it would be in the way of a call.
-      received.nodes().forEach(node -> Endpoint.parse(node.address()));
+      received.nodes().forEach(node -> HostPort.parse(node.address()));
     }
     if (received == null && known == null) {
       throw new IllegalArgumentException("the answer has no shard map");
-    }
-    if (received != null && known != null && !received.clusterId().equals(known.clusterId())) {
-      streams.reconnect(address, nanoTime.getAsLong());
-      throw new IllegalArgumentException(
-          "node at "
-              + address
-              + " belongs to cluster "
-              + received.clusterId()
-              + ", not to "
-              + known.clusterId());
     }
     if (received != null && (known == null || received.version() >= known.version())) {
       fetched = received;

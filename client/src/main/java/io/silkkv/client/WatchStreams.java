@@ -1,6 +1,7 @@
 package io.silkkv.client;
 
 import com.google.protobuf.ByteString;
+import io.silkkv.router.HostPort;
 import io.silkkv.router.Link;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.ShardMap;
@@ -51,14 +52,14 @@ final class WatchStreams {
       MapLoader loader,
       NodeStreams nodes,
       RetryPolicy retryPolicy,
-      List<Endpoint> endpoints,
+      List<HostPort> endpoints,
       int favourite) {
     this.loop = loop;
     this.routes = routes;
     this.loader = loader;
     this.nodes = nodes;
     this.retryPolicy = retryPolicy;
-    this.endpoints = endpoints.stream().map(Endpoint::toString).toList();
+    this.endpoints = endpoints.stream().map(HostPort::toString).toList();
     this.favourite = favourite;
   }
 

@@ -63,6 +63,9 @@ final class FakeCluster implements AutoCloseable {
   /** Set by the test's thread. */
   volatile Runnable onMapRequest = () -> {};
 
+  /** What its nodes say of their cluster. Set by the test's thread. */
+  volatile String identity = CLUSTER.toString();
+
   private ShardMap map;
   private long version;
   private MapHistory history = MapHistory.NONE;

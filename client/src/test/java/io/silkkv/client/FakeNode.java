@@ -148,6 +148,11 @@ final class FakeNode {
     @Override
     public void getShardMap(
         GetShardMapRequest request, StreamObserver<GetShardMapResponse> observer) {
+      if (request.getIdentityOnly()) {
+        observer.onNext(GetShardMapResponse.newBuilder().setIdentity(cluster.identity).build());
+        observer.onCompleted();
+        return;
+      }
       mapRequests.incrementAndGet();
       if (!silent) {
         observer.onNext(cluster.shardMap(FakeNode.this, request));

@@ -3,6 +3,7 @@ package io.silkkv.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.silkkv.router.HostPort;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,20 +22,13 @@ class KvClientBuilderTest {
   void aMalformedEndpointIsNamed(String endpoint) {
     assertThatThrownBy(() -> KvClient.builder().endpoint(endpoint))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("endpoint '" + endpoint + "' must be host:port");
-  }
-
-  @Test
-  void addressesOfBothFamiliesAreUnderstood() {
-    assertThat(Endpoint.parse("localhost:7400")).isEqualTo(new Endpoint("localhost", 7400));
-    assertThat(Endpoint.parse("[::1]:7400")).isEqualTo(new Endpoint("::1", 7400));
-    assertThat(Endpoint.parse("[::1]:7400")).hasToString("[::1]:7400");
+        .hasMessageContaining("'" + endpoint + "' is not host:port");
   }
 
   @Test
   void endpointsMayStandInOneText() {
     assertThat(KvClient.builder().endpoint("a:1, [::1]:2").options().endpoints())
-        .containsExactly(new Endpoint("a", 1), new Endpoint("::1", 2));
+        .containsExactly(new HostPort("a", 1), new HostPort("::1", 2));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.silkkv.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.silkkv.router.HostPort;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import java.util.List;
@@ -13,7 +14,7 @@ class NodeAddressesTest {
   private static final NodeInfo NEXT = new NodeInfo("n1", "next:1", "", "", "n1-next", false);
 
   private final NodeAddresses addresses =
-      new NodeAddresses(List.of(Endpoint.parse("a:1"), Endpoint.parse("b:1")));
+      new NodeAddresses(List.of(HostPort.parse("a:1"), HostPort.parse("b:1")));
 
   @Test
   void aSuccessorDoesNotInheritAnEndpoint() {

@@ -1,5 +1,6 @@
 package io.silkkv.client;
 
+import io.silkkv.router.HostPort;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,7 +26,7 @@ final class ThinLink implements AutoCloseable {
   }
 
   ThinLink(String target) throws IOException {
-    int port = Endpoint.parse(target).port();
+    int port = HostPort.parse(target).port();
     var unused = threads.submit(() -> accept(port));
   }
 

@@ -1,5 +1,6 @@
 package io.silkkv.node;
 
+import io.grpc.ServerInterceptor;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.node.admin.NodeMetrics;
 import io.silkkv.node.admission.ClientMeters;
@@ -25,6 +26,7 @@ import io.silkkv.node.shard.ShardMapHolder;
 import io.silkkv.node.tls.TlsWatch;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.ClusterIdentity;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -158,7 +160,8 @@ public final class KvNode implements AutoCloseable {
   /** From here on the node can be reached. */
   private void listen(NodeMetrics metrics) throws IOException {
     NodeConfig.Member listen = config.listen();
-    Addressee self = new Addressee(config.get(Setting.CLUSTER_ID), config.self().id());
+    ServerInterceptor guard =
+        Addressee.guard(config.self().id(), () -> ClusterIdentity.of(core.maps().map()));
     Connections connections = new Connections(Options.clients(config));
     new ClientMeters(connections).bindTo(metrics.registry());
     Listening.on(
@@ -174,7 +177,7 @@ public final class KvNode implements AutoCloseable {
                     connections,
                     machine.tls(),
                     core.access(),
-                    self.guard())));
+                    guard)));
   }
 
   private void logStart(NodeConfig.Member self) {

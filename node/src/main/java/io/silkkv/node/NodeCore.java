@@ -24,6 +24,7 @@ import io.silkkv.node.boot.Fence;
 import io.silkkv.node.boot.NodeVolumes;
 import io.silkkv.node.boot.Options;
 import io.silkkv.node.boot.StartSteps;
+import io.silkkv.node.cluster.AdminRelay;
 import io.silkkv.node.cluster.ClusterView;
 import io.silkkv.node.cluster.NodeChannels;
 import io.silkkv.node.cluster.PeerClient;
@@ -358,8 +359,9 @@ public final class NodeCore implements AutoCloseable {
 
   private List<BindableService> allServices() throws IOException {
     List<BindableService> all = new ArrayList<>(data.services());
-    all.add(new AdminService(facts(), replicas, maps, status, data, client, loop));
-    all.add(placementService());
+    var relay = new AdminRelay(nodeId, node -> channels.channel(node, Link.SHORT));
+    all.add(relay.around(new AdminService(facts(), replicas, maps, status, data, client, loop)));
+    all.add(relay.around(placementService()));
     all.addAll(List.of(health, watches, watches.historyService(), access.service(), vitals));
     all.addAll(List.of(diagnostics, server.transferService()));
     all.add(closers.add("ingest", ingestService()));

@@ -137,6 +137,7 @@ final class ArchiveCommand implements Callable<Integer> {
     command.command().addAll(List.of(arguments));
     command.environment().put("SILKKV_JAVA_OPTS", javaOptions);
     // The user's credentials are for another cluster.
+    command.environment().remove(Cluster.CLUSTER_VARIABLE);
     command.environment().keySet().removeAll(CredentialOptions.VARIABLES);
     Process process = command.redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

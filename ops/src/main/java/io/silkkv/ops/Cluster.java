@@ -11,12 +11,17 @@ import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Units;
 import io.silkkv.ops.local.ClusterWish;
+import io.silkkv.router.HostPort;
+import io.silkkv.router.names.ClusterIdentity;
+import io.silkkv.router.names.ClusterPin;
 import io.silkkv.router.tls.CredentialFileException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
@@ -26,6 +31,7 @@ import picocli.CommandLine.Option;
 /** Options of every command that talks to a running cluster. */
 final class Cluster {
   static final String ENDPOINT_VARIABLE = "SILKKV_ENDPOINT";
+  static final String CLUSTER_VARIABLE = "SILKKV_EXPECTED_CLUSTER_ID";
 
   /** Ample for a JVM that starts on a busy machine. An endpoint that is down fails much sooner. */
   private static final Duration CONNECT_LIMIT = Duration.ofSeconds(30);
@@ -44,6 +50,15 @@ final class Cluster {
   private List<String> endpoints = new ArrayList<>();
 
   @Option(
+      names = "--cluster-id",
+      paramLabel = "UUID",
+      description =
+          "Refuse to act on any other cluster (default: "
+              + CLUSTER_VARIABLE
+              + ", else that of the first endpoint that answers).")
+  private @Nullable String clusterId;
+
+  @Option(
       names = "--deadline",
       paramLabel = "SECONDS",
       converter = Units.Seconds.class,
@@ -55,6 +70,9 @@ final class Cluster {
 
   /** Resolved once, because the token may come from a pipe. Guarded by this. */
   private @Nullable Credentials credentials;
+
+  /** Shared by all clients of the command. Guarded by this. */
+  private @Nullable ClusterPin pin;
 
   /** Guarded by this. */
   private Map<String, String> environment = Map.of();
@@ -78,21 +96,39 @@ final class Cluster {
     return credentials;
   }
 
-  synchronized List<String> endpoints() {
-    if (!endpoints.isEmpty()) {
-      return List.copyOf(endpoints);
+  private synchronized ClusterPin pin() {
+    if (pin == null) {
+      String stated = clusterId != null ? clusterId : inherited(CLUSTER_VARIABLE);
+      if (clusterId != null || !stated.isEmpty()) {
+        check(
+            clusterId != null ? "--cluster-id" : CLUSTER_VARIABLE, stated, ClusterIdentity::parse);
+      }
+      pin = new ClusterPin(new AtomicReference<>(stated));
     }
-    String inherited = environment.getOrDefault(ENDPOINT_VARIABLE, "").strip();
-    if (inherited.isEmpty()) {
+    return pin;
+  }
+
+  synchronized List<String> endpoints() {
+    String given = endpoints.isEmpty() ? inherited(ENDPOINT_VARIABLE) : String.join(",", endpoints);
+    if (endpoints.isEmpty() && given.isEmpty()) {
       return ClusterWish.defaultEndpoints();
     }
-    List<String> addresses = List.of(inherited.split("\\s*,\\s*", -1));
-    try {
-      var unused = KvClient.builder().endpoints(addresses);
-    } catch (IllegalArgumentException e) {
-      throw new OpsException(ExitCode.BAD_INPUT, ENDPOINT_VARIABLE + ": " + e.getMessage(), e);
-    }
+    List<String> addresses = List.of(given.strip().split("\\s*,\\s*", -1));
+    String source = endpoints.isEmpty() ? ENDPOINT_VARIABLE : "--endpoint";
+    addresses.forEach(address -> check(source, address, HostPort::parse));
     return addresses;
+  }
+
+  private synchronized String inherited(String variable) {
+    return environment.getOrDefault(variable, "").strip();
+  }
+
+  private static void check(String source, String text, Function<String, ?> parser) {
+    try {
+      var unused = parser.apply(text);
+    } catch (IllegalArgumentException e) {
+      throw new OpsException(ExitCode.BAD_INPUT, source + ": " + e.getMessage(), e);
+    }
   }
 
   /** How long a call may take. */
@@ -108,7 +144,11 @@ final class Cluster {
 
   /** Makes clients that have these options. */
   KvClientBuilder builder(int defaultSeconds) {
-    return credentials().clientBuilder().endpoints(endpoints()).deadline(deadline(defaultSeconds));
+    return credentials()
+        .clientBuilder()
+        .endpoints(endpoints())
+        .sharedClusterId(pin().id())
+        .deadline(deadline(defaultSeconds));
   }
 
   /** A client that has connected outside the deadline of any call; the caller closes it. */
@@ -152,7 +192,7 @@ final class Cluster {
   }
 
   AdminClient admin(Duration deadline) {
-    return new AdminClient(endpoints(), deadline, credentials());
+    return new AdminClient(endpoints(), deadline, credentials(), pin());
   }
 
   /**

@@ -2,12 +2,12 @@ package io.silkkv.ops;
 
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.AdminClient;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.Console;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.ops.base.Table;
-import io.silkkv.router.CallFailures;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
@@ -69,7 +69,7 @@ final class EventsCommand implements Callable<Integer> {
       ShardMap map = admin.map().shards();
       for (NodeInfo node : map.nodes()) {
         try {
-          admin.events(node.address()).forEach(event -> all.add(new At(node.nodeId(), event)));
+          admin.events(node).forEach(event -> all.add(new At(node.nodeId(), event)));
         } catch (StatusRuntimeException e) {
           Optional<OpsException> refusal = Refusals.of(e);
           code = refusal.isPresent() ? ExitCode.DENIED : ExitCode.UNAVAILABLE;
@@ -79,7 +79,7 @@ final class EventsCommand implements Callable<Integer> {
                   "silkkv: node "
                       + node.nodeId()
                       + ": "
-                      + refusal.map(Throwable::getMessage).orElse(CallFailures.describe(e)));
+                      + refusal.map(Throwable::getMessage).orElse(FailedCalls.describe(e)));
         }
       }
       all.removeIf(at -> shardId != 0 && !concerns(at.event(), map, shardId));

@@ -54,7 +54,7 @@ final class OptionsCommand implements Callable<Integer> {
         throw new OpsException(ExitCode.BAD_INPUT, "the cluster has no node '" + nodeId + "'");
       }
       for (NodeInfo node : nodes) {
-        show(node, admin.changeEngineOptions(node.address(), values), values);
+        show(node, admin.changeEngineOptions(node, values), values);
       }
     }
     return ExitCode.OK;

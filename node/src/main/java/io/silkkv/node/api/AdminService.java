@@ -70,8 +70,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * {@code silkkv.v1.Admin}: what this node knows and does itself. Nothing is forwarded: an operator
- * who asks a node means that node, and the errors name the right one.
+ * {@code silkkv.v1.Admin}: what this node knows and does itself. An operator who asks a node means
+ * that node, and the errors name the right one. Only a call that asks for it is relayed.
  */
 public final class AdminService extends AdminGrpc.AdminImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);

@@ -9,6 +9,7 @@ import io.silkkv.router.Group;
 import io.silkkv.router.KvErrors;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.names.ClusterIdentity;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.ShardLeader;
@@ -55,6 +56,12 @@ final class MapCalls {
       return;
     }
     ShardMap map = request.getAsRecorded() ? maps.recorded() : maps.map();
+    if (request.getIdentityOnly()) {
+      out.onNext(
+          GetShardMapResponse.newBuilder().setIdentity(ClusterIdentity.of(map).toString()).build());
+      out.onCompleted();
+      return;
+    }
     if (request.getKnownVersion() == map.version() && request.getLeadersByGroup()) {
       sendMap(request, map, out);
       return;
@@ -87,7 +94,7 @@ final class MapCalls {
 
   private void sendMap(
       GetShardMapRequest request, ShardMap map, StreamObserver<GetShardMapResponse> out) {
-    GetShardMapResponse.Builder response = maps.history().answer(request, map);
+    GetShardMapResponse.Builder response = maps.history().answer(request, map).setRelays(true);
     // The id of a node that was forgotten or replaced may be its successor's by now.
     if (map.nodes().stream().anyMatch(node -> node.peerId().equals(peerId))) {
       response.setNodeId(nodeId);

@@ -101,9 +101,7 @@ public final class AddressCheck {
 
   /** The IP addresses behind host:port; none when it has another port. */
   private static List<InetAddress> hosts(String stored, int port) {
-    return stored.endsWith(":" + port)
-        ? resolve(stored.substring(0, stored.lastIndexOf(':')))
-        : List.of();
+    return stored.endsWith(":" + port) ? resolve(NodeAddress.parse(stored).host()) : List.of();
   }
 
   private static List<InetAddress> resolve(String host) {

@@ -16,6 +16,7 @@ import io.silkkv.router.Limits;
 import io.silkkv.router.Membership;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
+import io.silkkv.router.names.NodeResolver;
 import io.silkkv.router.tls.ClientTls;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AdminGrpc;
@@ -202,7 +203,9 @@ public final class SeedDiscovery {
   /** A channel for each attempt, so that the name is resolved anew and no backoff delays it. */
   private static ShardMap ask(NodeAddress seed, NodeTls tls) {
     ManagedChannel channel =
-        NettyChannelBuilder.forTarget("dns:///" + seed, tls.credentials())
+        NodeResolver.in(
+                NettyChannelBuilder.forTarget(
+                    NodeResolver.target(seed.toString()), tls.credentials()))
             .proxyDetector(target -> null)
             .maxInboundMessageSize(Limits.MESSAGE_BYTES)
             .build();

@@ -33,6 +33,7 @@ final class ConfigSource {
           "SILKKV_JAVA_HOME",
           "SILKKV_JAVA_OPTS",
           "SILKKV_ENDPOINT",
+          "SILKKV_EXPECTED_CLUSTER_ID",
           "SILKKV_CACERT",
           "SILKKV_CERT",
           "SILKKV_KEY",

@@ -1,9 +1,9 @@
 package io.silkkv.node.config;
 
+import io.silkkv.router.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
-import java.util.regex.Pattern;
 
 /**
  * Where something listens.
@@ -12,30 +12,16 @@ import java.util.regex.Pattern;
  * @param port 1 to 65535
  */
 public record NodeAddress(String host, int port) {
-  /** Wide, but without what URLs and pasted lists bring along. */
-  private static final Pattern HOST = Pattern.compile("[^\\s/,@]+");
-
   /**
    * Reads {@code host:port}.
    *
    * @throws IllegalArgumentException when the text has another shape
    */
   public static NodeAddress parse(String text) {
-    int colon = text.lastIndexOf(':');
-    String host = colon > 0 ? text.substring(0, colon) : "";
-    try {
-      int port = Integer.parseInt(text.substring(colon + 1));
-      if (HOST.matcher(host).matches() && port > 0 && port <= 65535) {
-        return new NodeAddress(host, port);
-      }
-    } catch (NumberFormatException e) {
-      throw new IllegalArgumentException(shape(text), e);
-    }
-    throw new IllegalArgumentException(shape(text));
-  }
-
-  private static String shape(String text) {
-    return "'" + text + "' is not host:port, e.g. 127.0.0.1:7400";
+    HostPort address = HostPort.parseWithOptionalBrackets(text);
+    // As it was written, because stored addresses are compared as text.
+    String host = text.startsWith("[") ? "[" + address.host() + "]" : address.host();
+    return new NodeAddress(host, address.port());
   }
 
   /** Whether only this machine reaches it; a name that does not resolve counts as reachable. */

@@ -14,6 +14,7 @@ import io.silkkv.router.Link;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.ClusterIdentity;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetNodeStatusRequest;
@@ -108,7 +109,8 @@ class NodeChannelsTest {
                     answer.onCompleted();
                   }
                 });
-    server = (guarded ? builder.intercept(self.guard()) : builder).build().start();
+    var guard = Addressee.guard(self.nodeId(), () -> new ClusterIdentity(self.clusterId(), null));
+    server = (guarded ? builder.intercept(guard) : builder).build().start();
     n2 = new NodeInfo("n2", "127.0.0.1:" + server.getPort(), "h:2", "h:3");
     ShardMap map = ShardMap.initial(CLUSTER, List.of(n2), List.of(), 1);
     channels = new NodeChannels(new ShardMapHolder(map, true), threads, NodeTls.OFF, now::get);

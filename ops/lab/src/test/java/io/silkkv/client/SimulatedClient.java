@@ -3,7 +3,9 @@ package io.silkkv.client;
 import io.grpc.ChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.silkkv.raftsm.sim.Host;
+import io.silkkv.router.HostPort;
 import io.silkkv.router.UuidBytes;
+import io.silkkv.router.names.ClusterPin;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
@@ -79,7 +81,8 @@ public final class SimulatedClient {
     }
 
     @Override
-    public ManagedChannel channel(Endpoint endpoint, ChannelCredentials credentials) {
+    public ManagedChannel channel(
+        HostPort endpoint, ChannelCredentials credentials, ClusterPin cluster) {
       return channels.apply(endpoint.toString());
     }
 

@@ -4,27 +4,21 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ChannelCredentials;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.Deadline;
-import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.router.CallFailures;
 import io.silkkv.router.Handovers;
 import io.silkkv.router.KvErrors;
-import io.silkkv.router.Limits;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ShardMap;
 import io.silkkv.router.SoloGroups;
 import io.silkkv.router.names.Addressee;
-import io.silkkv.router.names.NodeResolver;
+import io.silkkv.router.names.ClusterPin;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.CancelChangeRequest;
 import io.silkkv.v1.CancelChangeResponse;
@@ -63,11 +57,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -94,14 +88,9 @@ public final class AdminClient implements AutoCloseable {
   /** For questions that any node answers at once. Bulk commands have far longer deadlines. */
   private static final long QUICK_MILLIS = 10_000;
 
-  private final List<String> endpoints;
   private final Duration deadline;
-  private final ChannelCredentials credentials;
-  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+  private final NodeRoutes routes;
   private final MapLookup maps;
-
-  /** Endpoints that have let a call run out, and until when they are not asked who they are. */
-  private final Map<String, Deadline> silent = new ConcurrentHashMap<>();
 
   /** Version of the map with the last change that this client asked for. */
   private final AtomicLong decided = new AtomicLong();
@@ -111,15 +100,21 @@ public final class AdminClient implements AutoCloseable {
     this(endpoints, deadline, Credentials.PLAINTEXT);
   }
 
+  /** For the cluster of the first endpoint that answers. */
+  public AdminClient(List<String> endpoints, Duration deadline, Credentials credentials) {
+    this(endpoints, deadline, credentials, new ClusterPin());
+  }
+
   /**
    * @param endpoints host:port of nodes; the first that answers is asked for the shard map
    * @param deadline of each call
    */
-  public AdminClient(List<String> endpoints, Duration deadline, Credentials credentials) {
-    this.credentials = credentials.forChannels();
-    this.endpoints = List.copyOf(endpoints);
+  public AdminClient(
+      List<String> endpoints, Duration deadline, Credentials credentials, ClusterPin cluster) {
     this.deadline = deadline;
-    this.maps = new MapLookup(this.endpoints, deadline, this::channel);
+    this.routes =
+        new NodeRoutes(List.copyOf(endpoints), briefly(QUICK_MILLIS), credentials, cluster);
+    this.maps = new MapLookup(List.copyOf(endpoints), deadline, routes);
   }
 
   /**
@@ -147,7 +142,7 @@ public final class AdminClient implements AutoCloseable {
       try {
         statuses.put(node, statusOf(node));
       } catch (StatusRuntimeException e) {
-        statuses.put(node, new StatusOrFailure(null, CallFailures.describe(e)));
+        statuses.put(node, new StatusOrFailure(null, FailedCalls.reason(e)));
         causes.add(e);
       }
     }
@@ -157,50 +152,14 @@ public final class AdminClient implements AutoCloseable {
     return statuses;
   }
 
-  /** The answer of another node would show this one as up. */
+  /** An older node answers in the place of another, which would show this one as up. */
   private StatusOrFailure statusOf(NodeInfo node) {
-    String address = address(node);
-    NodeStatus status = status(address);
+    NodeStatus status = routes.call(node, this::status);
     if (status.getNodeId().equals(node.nodeId())) {
       return new StatusOrFailure(status, "");
     }
-    open(address).enterIdle();
+    routes.reconnect(routes.address(node));
     return new StatusOrFailure(null, "node " + status.getNodeId() + " answers at its address");
-  }
-
-  /**
-   * Where a node is reached from here: the end point at which it answers when the map's address is
-   * none of the end points, because that may mean nothing outside of the nodes' network.
-   */
-  public String address(NodeInfo node) {
-    if (!endpoints.contains(node.address())) {
-      for (String endpoint : endpoints) {
-        if (peerAt(endpoint).equals(node.peerId())) {
-          return endpoint;
-        }
-      }
-    }
-    return node.address();
-  }
-
-  /** Peer id, which no successor inherits; empty when none answers. */
-  private String peerAt(String endpoint) {
-    Deadline shunned = silent.get(endpoint);
-    if (shunned != null && !shunned.isExpired()) {
-      return "";
-    }
-    try {
-      return quickStub(endpoint).getNodeStatus(GROUPS_ONLY).getPeerId();
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        silent.put(
-            endpoint, Deadline.after(6 * briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS));
-      }
-      if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
-        throw FailedCalls.explain(e);
-      }
-      return "";
-    }
   }
 
   /**
@@ -209,8 +168,14 @@ public final class AdminClient implements AutoCloseable {
    * @throws StatusRuntimeException when it does not answer
    */
   public NodeStatus status(String address) {
+    return status(channel(address));
+  }
+
+  private NodeStatus status(Channel node) {
     return SoloGroups.fillIn(
-        quickStub(address).getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
+        AdminGrpc.newBlockingStub(node)
+            .withDeadlineAfter(briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS)
+            .getNodeStatus(GetNodeStatusRequest.getDefaultInstance()));
   }
 
   /**
@@ -228,7 +193,16 @@ public final class AdminClient implements AutoCloseable {
    * @throws StatusRuntimeException when it does not answer
    */
   public List<Event> events(String address) {
-    return stub(address).getEvents(GetEventsRequest.getDefaultInstance()).getEventsList();
+    return events(channel(address));
+  }
+
+  /** The same of a node, wherever it is reached. */
+  public List<Event> events(NodeInfo node) {
+    return routes.call(node, this::events);
+  }
+
+  private List<Event> events(Channel node) {
+    return stub(node).getEvents(GetEventsRequest.getDefaultInstance()).getEventsList();
   }
 
   /**
@@ -239,18 +213,27 @@ public final class AdminClient implements AutoCloseable {
    * @throws OpsException with what is wrong
    */
   public List<EngineOptionStatus> changeEngineOptions(String address, Map<String, String> values) {
+    return explained(() -> changeEngineOptions(channel(address), values));
+  }
+
+  /** The same at a node, wherever it is reached. */
+  public List<EngineOptionStatus> changeEngineOptions(NodeInfo node, Map<String, String> values) {
+    return explained(() -> routes.call(node, at -> changeEngineOptions(at, values)));
+  }
+
+  private List<EngineOptionStatus> changeEngineOptions(Channel node, Map<String, String> values) {
+    var request = ChangeEngineOptionsRequest.newBuilder().putAllValues(values).build();
+    return stub(node).changeEngineOptions(request).getOptionsList();
+  }
+
+  private static <R> R explained(Supplier<R> call) {
     try {
-      return stub(address)
-          .changeEngineOptions(ChangeEngineOptionsRequest.newBuilder().putAllValues(values).build())
-          .getOptionsList();
+      return call.get();
     } catch (StatusRuntimeException e) {
       Refusals.check(e);
-      ErrorDetail detail = KvErrors.fromStatus(e);
-      boolean bad = detail.getReason() == Reason.INVALID_ARGUMENT;
+      boolean bad = KvErrors.fromStatus(e).getReason() == Reason.INVALID_ARGUMENT;
       throw new OpsException(
-          bad ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE,
-          bad ? detail.getMessage() : address + ": " + CallFailures.describe(e),
-          e);
+          bad ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE, FailedCalls.describe(e), e);
     }
   }
 
@@ -367,7 +350,7 @@ public final class AdminClient implements AutoCloseable {
   /** The same from one try at a node; empty when that fails, as at an older release. */
   public Optional<PlacementReport> placementAt(NodeInfo node) {
     try {
-      return Optional.of(explainPlacement(withDeadline(channel(node))));
+      return Optional.of(routes.call(node, at -> explainPlacement(withDeadline(at))));
     } catch (StatusRuntimeException e) {
       LOG.debug("{} does not explain the placement", node.nodeId(), e);
       return Optional.empty();
@@ -419,17 +402,21 @@ public final class AdminClient implements AutoCloseable {
    */
   public <R> R atLeader(long shardId, Function<Channel, R> call) {
     Deadline end = Deadline.after(deadline.toMillis(), TimeUnit.MILLISECONDS);
-    boolean last = false;
-    for (int attempt = 1; !last; attempt++) {
-      last = attempt >= LEAST_ATTEMPTS && end.isExpired();
+    for (int attempt = 1; ; attempt++) {
+      boolean last = attempt >= LEAST_ATTEMPTS && end.isExpired();
       ClusterMap known = map();
       String leader = known.leaders().get(shardId);
       if (known.shards().byId(shardId) == null) {
         throw new OpsException(ExitCode.UNAVAILABLE, "shard " + shardId + " does not exist");
       }
+      if (leader == null && last) {
+        throw new OpsException(
+            ExitCode.UNAVAILABLE,
+            known.whyNoLeader(shardId) + ", so nothing is changed; see 'silkkv status'");
+      }
       try {
         if (leader != null) {
-          return call.apply(withDeadline(channel(known.shards().node(leader))));
+          return routes.call(known.shards().node(leader), call.compose(this::withDeadline));
         }
       } catch (StatusRuntimeException e) {
         ErrorDetail detail = KvErrors.fromStatus(e);
@@ -447,10 +434,6 @@ public final class AdminClient implements AutoCloseable {
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
     }
-    throw new OpsException(
-        ExitCode.UNAVAILABLE,
-        (shardId == ShardMap.META_SHARD_ID ? "the meta shard" : "shard " + shardId)
-            + " has no leader now, so nothing is changed; see 'silkkv status'");
   }
 
   /** Flushes the memtables of all replicas of a node; returns when they are durable. */
@@ -459,11 +442,11 @@ public final class AdminClient implements AutoCloseable {
   }
 
   private AdminGrpc.AdminBlockingStub stub(String address) {
-    return AdminGrpc.newBlockingStub(withDeadline(channel(address)));
+    return stub(channel(address));
   }
 
-  private AdminGrpc.AdminBlockingStub quickStub(String address) {
-    return stub(address).withDeadlineAfter(briefly(QUICK_MILLIS).toMillis(), TimeUnit.MILLISECONDS);
+  private AdminGrpc.AdminBlockingStub stub(Channel channel) {
+    return AdminGrpc.newBlockingStub(withDeadline(channel));
   }
 
   /** How long a call may take. */
@@ -488,34 +471,20 @@ public final class AdminClient implements AutoCloseable {
   }
 
   /**
-   * The channel to a node's {@link #address}. Finding that may take calls, so keep the result. Any
-   * other node refuses its calls, and the next call resolves the name again.
+   * The channel to a node, without a relay. Finding its address may take calls, so keep the result.
+   * Any other node refuses its calls, and the next call resolves the name again.
    */
   public Channel channel(NodeInfo node) {
-    ManagedChannel channel = open(address(node));
-    return ClientInterceptors.intercept(
-        channel, new Addressee(null, node.nodeId()).calls(why -> channel.enterIdle()));
+    return routes.direct(node);
   }
 
   /** A channel without a deadline, which is closed with this client. */
   public Channel channel(String address) {
-    return open(address);
-  }
-
-  private ManagedChannel open(String address) {
-    return channels.computeIfAbsent(
-        address,
-        target ->
-            NodeResolver.in(NettyChannelBuilder.forTarget(NodeResolver.target(target), credentials))
-                .maxInboundMessageSize(Limits.MESSAGE_BYTES)
-                // The JVM's https.proxyHost is for the web, not for a cluster.
-                .proxyDetector(unused -> null)
-                .intercept(new CallLabels(target))
-                .build());
+    return routes.at(address);
   }
 
   @Override
   public void close() {
-    channels.values().forEach(ManagedChannel::shutdownNow);
+    routes.close();
   }
 }

@@ -6,6 +6,8 @@ import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
 import io.silkkv.router.CallFailures;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.names.Addressee;
 import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.GetShardMapRequest;
 import io.silkkv.v1.GetShardMapResponse;
@@ -21,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,15 +42,15 @@ final class MapLookup {
 
   private final List<String> endpoints;
   private final Duration deadline;
-  private final Function<String, Channel> channels;
+  private final NodeRoutes routes;
 
   /** The endpoint that answered last. Written by any thread. */
   private volatile String quickest = "";
 
-  MapLookup(List<String> endpoints, Duration deadline, Function<String, Channel> channels) {
+  MapLookup(List<String> endpoints, Duration deadline, NodeRoutes routes) {
     this.endpoints = endpoints;
     this.deadline = deadline;
-    this.channels = channels;
+    this.routes = routes;
   }
 
   /**
@@ -67,7 +68,8 @@ final class MapLookup {
     }
     while (causes.size() < endpoints.size()) {
       if (!unasked.isEmpty()) {
-        askForMap(unasked.removeFirst(), deadline, answers);
+        String endpoint = unasked.removeFirst();
+        askForMap(endpoint, routes.at(endpoint), deadline, answers);
       }
       Asked asked = next(answers, HEDGE_MILLIS);
       if (asked == null) {
@@ -76,6 +78,7 @@ final class MapLookup {
       try {
         GetShardMapResponse answer = asked.answer();
         quickest = asked.address();
+        routes.answered(asked.address(), answer);
         return survey(asked.address(), answer, least);
       } catch (StatusRuntimeException e) {
         causes.add(e);
@@ -85,6 +88,15 @@ final class MapLookup {
     }
     // Only now: one node with bad files must not hide the others.
     causes.forEach(Refusals::check);
+    for (StatusRuntimeException cause : causes) {
+      if (Addressee.isWrongCluster(cause.getTrailers())) {
+        // An endpoint that was right before may lead to the right cluster again.
+        throw new OpsException(
+            quickest.isEmpty() ? ExitCode.BAD_INPUT : ExitCode.UNAVAILABLE,
+            CallLabels.address(cause).orElse("") + ": " + CallFailures.describe(cause),
+            cause);
+      }
+    }
     throw new OpsException(
         ExitCode.UNAVAILABLE,
         "no node answers at "
@@ -115,11 +127,16 @@ final class MapLookup {
     }
   }
 
-  /** One node's map may be behind, so the others are asked too, all at once. */
+  /**
+   * One node's map may be behind, so the others are asked too, all at once. Those that are out of
+   * reach are then asked through the endpoint.
+   */
   private ClusterMap survey(String endpoint, GetShardMapResponse first, long least) {
     MapSurvey survey = new MapSurvey(first);
     Set<String> asked = new HashSet<>(Set.of(endpoint));
-    // Holds one answer per address at most.
+    Set<NodeInfo> relayed = new HashSet<>();
+    Duration limit = Duration.ofMillis(Math.min(OTHERS_MILLIS, deadline.toMillis()));
+    // Holds one answer per address and one per node at most.
     BlockingQueue<Asked> answers = new LinkedBlockingQueue<>();
     for (int taken = 1; !survey.complete() || survey.newest().version() < least; taken++) {
       List<String> addresses = new ArrayList<>(endpoints);
@@ -128,11 +145,18 @@ final class MapLookup {
           .forEach(node -> addresses.add(node.address()));
       for (String address : addresses) {
         if (asked.add(address)) {
-          askForMap(
-              address, Duration.ofMillis(Math.min(OTHERS_MILLIS, deadline.toMillis())), answers);
+          askForMap(address, routes.at(address), limit, answers);
         }
       }
-      if (taken == asked.size()) {
+      if (taken == asked.size() + relayed.size()) {
+        for (NodeInfo node : survey.silent()) {
+          Channel detour = routes.relayed(node);
+          if (detour != null && relayed.add(node)) {
+            askForMap(endpoint, detour, limit, answers);
+          }
+        }
+      }
+      if (taken == asked.size() + relayed.size()) {
         break;
       }
       try {
@@ -150,9 +174,10 @@ final class MapLookup {
     return survey.result();
   }
 
-  private void askForMap(String address, Duration limit, BlockingQueue<Asked> answers) {
+  private void askForMap(
+      String address, Channel channel, Duration limit, BlockingQueue<Asked> answers) {
     var answer =
-        AdminGrpc.newFutureStub(channels.apply(address))
+        AdminGrpc.newFutureStub(channel)
             .withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS)
             .getShardMap(MAP_REQUEST);
     answer.addListener(() -> answers.add(new Asked(address, answer)), Runnable::run);

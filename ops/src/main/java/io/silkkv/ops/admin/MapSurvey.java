@@ -1,13 +1,16 @@
 package io.silkkv.ops.admin;
 
+import io.silkkv.router.NodeInfo;
 import io.silkkv.router.Shard;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.GetShardMapResponse;
 import io.silkkv.v1.ShardLeader;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Merges what nodes say of their cluster: the newest map, and each group's leader of the highest
@@ -20,17 +23,16 @@ final class MapSurvey {
   /** What leaders said of themselves. */
   private final Set<ShardLeader> confirmed = new HashSet<>();
 
+  private final Set<String> answered = new HashSet<>();
+
   MapSurvey(GetShardMapResponse first) {
     newest = ShardMap.fromProto(first.getMap());
     add(first);
   }
 
-  /** Ignores a node of another cluster: an address of the map may mean something else from here. */
   void add(GetShardMapResponse answer) {
     ShardMap map = ShardMap.fromProto(answer.getMap());
-    if (!map.clusterId().equals(newest.clusterId())) {
-      return;
-    }
+    answered.add(answer.getNodeId());
     if (map.version() > newest.version()) {
       newest = map;
     }
@@ -57,6 +59,11 @@ final class MapSurvey {
         .allMatch(shard -> confirmed.contains(leaders.get(shard.groupNumber())));
   }
 
+  /** The nodes that have not answered so far. */
+  List<NodeInfo> silent() {
+    return newest.nodes().stream().filter(node -> !answered.contains(node.nodeId())).toList();
+  }
+
   ClusterMap result() {
     Map<Long, String> nodes = new HashMap<>();
     for (Shard shard : newest.all()) {
@@ -65,6 +72,7 @@ final class MapSurvey {
         nodes.put(shard.shardId(), leader.getNodeId());
       }
     }
-    return new ClusterMap(newest, nodes);
+    return new ClusterMap(
+        newest, nodes, silent().stream().map(NodeInfo::nodeId).collect(Collectors.toSet()));
   }
 }

@@ -3,6 +3,7 @@ package io.silkkv.ops.ingest;
 import io.grpc.Deadline;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.ops.admin.ClusterMap;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -114,8 +115,7 @@ final class Delivery {
     }
     String leader = map.leaders().get(shard.shardId());
     if (leader == null) {
-      throw retry(
-          "shard " + shard.shardId() + " has no leader, which takes a majority of its nodes");
+      throw retry(map.whyNoLeader(shard.shardId()));
     }
     CommitTableRequest.Builder request =
         CommitTableRequest.newBuilder()
@@ -200,7 +200,7 @@ final class Delivery {
         "cannot ingest the keys from "
             + KeyText.show(piece.range().start())
             + " on: "
-            + error.getMessage();
+            + FailedCalls.describe(cause);
     return error.getReason() == Reason.INVALID_ARGUMENT
         ? new OpsException(ExitCode.BAD_INPUT, why, cause)
         : new OpsException(

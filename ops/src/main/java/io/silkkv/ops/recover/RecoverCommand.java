@@ -1,5 +1,6 @@
 package io.silkkv.ops.recover;
 
+import io.silkkv.node.config.NodeAddress;
 import io.silkkv.node.recover.Recovery;
 import io.silkkv.node.recover.RecoveryPlan;
 import io.silkkv.node.recover.Reports;
@@ -11,7 +12,6 @@ import io.silkkv.router.NodeInfo;
 import io.silkkv.v1.Survivor;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -164,13 +164,8 @@ public final class RecoverCommand implements Callable<Integer> {
 
   /** Needs no credentials, and so cannot tell who listens. */
   private static boolean listens(NodeInfo node) {
-    int colon = node.address().lastIndexOf(':');
     try (Socket socket = new Socket()) {
-      socket.connect(
-          new InetSocketAddress(
-              node.address().substring(0, colon),
-              Integer.parseInt(node.address().substring(colon + 1))),
-          CONNECT_MILLIS);
+      socket.connect(NodeAddress.parse(node.address()).toSocketAddress(), CONNECT_MILLIS);
       return true;
     } catch (IOException down) {
       return false;

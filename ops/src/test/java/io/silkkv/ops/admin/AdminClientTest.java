@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -191,8 +192,17 @@ class AdminClientTest {
       assertThat(explained(() -> admin.flush(address(1))))
           .startsWith(address(1) + ": broken; the change may have been made");
       assertThat(explained(() -> admin.flush(address(2))))
-          .isEqualTo(address(2) + ": connection refused");
+          .isEqualTo(address(2) + " cannot be reached from here: connection refused");
     }
+  }
+
+  @Test
+  void replicasOutOfReachAreNamedInsteadOfAMissingLeader() {
+    assertThat(new ClusterMap(map, Map.of(), Set.of("n1", "n2", "n3")).whyNoLeader(FIRST))
+        .contains(address(1), address(2), address(3))
+        .doesNotContain("leader");
+    assertThat(new ClusterMap(map, Map.of(), Set.of("n1", "n2")).whyNoLeader(FIRST))
+        .isEqualTo("the meta shard has no leader now");
   }
 
   private static String explained(ThrowingCallable call) {

@@ -15,36 +15,116 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
 import io.silkkv.router.KvErrors;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.PlacementGrpc;
 import io.silkkv.v1.Reason;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The node for which a call is meant. An IP address can pass to another node while a name still
  * leads there, and a connection that works is never resolved again. So a caller names the node in
  * the headers, any other refuses the call, and the caller connects anew.
- *
- * @param clusterId null where the caller does not know it
  */
-public record Addressee(@Nullable UUID clusterId, String nodeId) {
+public record Addressee(UUID clusterId, String nodeId) {
   private static final Metadata.Key<byte[]> NODE =
       Metadata.Key.of("silkkv-to-node-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<String> CLUSTER =
       Metadata.Key.of("silkkv-to-cluster", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> FOUNDING =
+      Metadata.Key.of("silkkv-to-founding", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> RELAY =
+      Metadata.Key.of("silkkv-relay", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> NOT_RELAYED =
+      Metadata.Key.of("silkkv-not-relayed", Metadata.ASCII_STRING_MARSHALLER);
   private static final Metadata.Key<String> REFUSED =
       Metadata.Key.of("silkkv-wrong-node", Metadata.ASCII_STRING_MARSHALLER);
+
+  /** The value of {@link #REFUSED} from a node of another cluster. */
+  private static final String OTHER_CLUSTER = "cluster";
+
+  /** The services that nodes relay. Their calls are unary, and no answer depends on the user. */
+  private static final Set<String> RELAYED =
+      Set.of(AdminGrpc.SERVICE_NAME, PlacementGrpc.SERVICE_NAME);
 
   /** Whether a call has failed because another node got it. */
   public static boolean isWrongNode(@Nullable Metadata trailers) {
     return trailers != null && trailers.containsKey(REFUSED);
   }
 
+  /** Whether that node belongs to another cluster. */
+  public static boolean isWrongCluster(@Nullable Metadata trailers) {
+    return trailers != null && OTHER_CLUSTER.equals(trailers.get(REFUSED));
+  }
+
+  /** Whether a call has failed because its relay did not pass it on. */
+  public static boolean wasNotRelayed(@Nullable Metadata trailers) {
+    return trailers != null && trailers.containsKey(NOT_RELAYED);
+  }
+
+  /** The failure of a call that its relay did not pass on. */
+  public static StatusRuntimeException notRelayed(String why) {
+    return refusal(why, NOT_RELAYED, "1");
+  }
+
+  static StatusRuntimeException wrongCluster(String why) {
+    return refusal(why, REFUSED, OTHER_CLUSTER);
+  }
+
+  private static StatusRuntimeException refusal(
+      String why, Metadata.Key<String> key, String value) {
+    StatusRuntimeException refusal = KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, why));
+    Objects.requireNonNull(refusal.getTrailers()).put(key, value);
+    return refusal;
+  }
+
+  /** The headers that name a cluster; none for null. */
+  static Metadata headers(@Nullable ClusterIdentity cluster) {
+    Metadata headers = new Metadata();
+    if (cluster != null) {
+      headers.put(CLUSTER, cluster.clusterId().toString());
+      if (cluster.foundingId() != null) {
+        headers.put(FOUNDING, cluster.foundingId().toString());
+      }
+    }
+    return headers;
+  }
+
+  /** Names a node in the calls of a {@link ClusterChannel}, which names the cluster. */
+  public static ClientInterceptor naming(String nodeId) {
+    return MetadataUtils.newAttachHeadersInterceptor(headersOfNode(nodeId));
+  }
+
+  /** Like {@link #naming}, but any other node of the cluster is asked to pass the call on. */
+  public static ClientInterceptor relayedTo(String nodeId) {
+    Metadata headers = headersOfNode(nodeId);
+    headers.put(RELAY, "1");
+    return MetadataUtils.newAttachHeadersInterceptor(headers);
+  }
+
+  private static Metadata headersOfNode(String nodeId) {
+    Metadata headers = new Metadata();
+    headers.put(NODE, nodeId.getBytes(UTF_8));
+    return headers;
+  }
+
+  /** The node to which a call asks to be passed on; null if it does not, or may not. */
+  public static @Nullable String relayTarget(MethodDescriptor<?, ?> method, Metadata headers) {
+    byte[] node = headers.containsKey(RELAY) ? headers.get(NODE) : null;
+    return node != null && RELAYED.contains(method.getServiceName())
+        ? new String(node, UTF_8)
+        : null;
+  }
+
   /**
-   * For a channel to this node.
+   * For another node's channel to this node.
    *
    * @param wrongNode gets the reason of each refusal, before the caller does
    */
@@ -58,36 +138,52 @@ public record Addressee(@Nullable UUID clusterId, String nodeId) {
     };
   }
 
-  /** For this node's server. Calls that name no node pass. */
-  public ServerInterceptor guard() {
+  /**
+   * For a node's server. Calls that name neither a node nor a cluster pass.
+   *
+   * @param cluster the node's own, whose founding id it learns with its first shard map
+   */
+  public static ServerInterceptor guard(String nodeId, Supplier<ClusterIdentity> cluster) {
     return new ServerInterceptor() {
       @Override
       public <Q, A> ServerCall.Listener<Q> interceptCall(
           ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        String mismatch = mismatch(headers);
-        if (mismatch == null) {
+        StatusRuntimeException refusal = checkCluster(cluster.get(), headers);
+        if (refusal == null && relayTarget(call.getMethodDescriptor(), headers) == null) {
+          refusal = checkNode(nodeId, headers);
+        }
+        if (refusal == null) {
           return next.startCall(call, headers);
         }
-        StatusRuntimeException refusal =
-            KvErrors.toStatus(KvErrors.refused(Reason.UNAVAILABLE, mismatch));
-        Metadata trailers = Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new);
-        trailers.put(REFUSED, "1");
-        call.close(refusal.getStatus(), trailers);
+        call.close(refusal.getStatus(), refusal.getTrailers());
         return new ServerCall.Listener<>() {};
       }
     };
   }
 
-  /** It does not say who this node is: the caller may have no right to know. */
-  private @Nullable String mismatch(Metadata headers) {
+  private static @Nullable StatusRuntimeException checkCluster(
+      ClusterIdentity own, Metadata headers) {
     String cluster = headers.get(CLUSTER);
-    if (cluster != null && !cluster.equals(String.valueOf(clusterId))) {
-      return "a node of another cluster answers at this address; check its host name and cluster.id";
+    if (cluster == null) {
+      return null;
     }
+    String founding = headers.get(FOUNDING);
+    try {
+      String mismatch =
+          ClusterIdentity.parse(founding == null ? cluster : cluster + "/" + founding)
+              .mismatch(own);
+      return mismatch == null ? null : wrongCluster(mismatch);
+    } catch (IllegalArgumentException malformed) {
+      return wrongCluster("the header " + CLUSTER.name() + " must be the cluster's id, a UUID");
+    }
+  }
+
+  private static @Nullable StatusRuntimeException checkNode(String own, Metadata headers) {
     byte[] node = headers.get(NODE);
-    return node == null || Arrays.equals(node, nodeId.getBytes(UTF_8))
-        ? null
-        : "another node answers at this address; check its host name";
+    if (node == null || Arrays.equals(node, own.getBytes(UTF_8))) {
+      return null;
+    }
+    return refusal("node " + own + " answers at its address", REFUSED, "1");
   }
 
   private static final class Addressed<Q, A> extends SimpleForwardingClientCall<Q, A> {
@@ -103,9 +199,7 @@ public record Addressee(@Nullable UUID clusterId, String nodeId) {
     @Override
     public void start(Listener<A> listener, Metadata headers) {
       headers.put(NODE, to.nodeId().getBytes(UTF_8));
-      if (to.clusterId() != null) {
-        headers.put(CLUSTER, to.clusterId().toString());
-      }
+      headers.put(CLUSTER, to.clusterId().toString());
       super.start(
           new SimpleForwardingClientCallListener<>(listener) {
             @Override

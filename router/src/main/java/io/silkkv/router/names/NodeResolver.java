@@ -6,6 +6,7 @@ import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.Status;
 import io.grpc.StatusOr;
+import io.silkkv.router.HostPort;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -28,7 +29,8 @@ public final class NodeResolver extends NameResolverProvider {
 
   /** The target to build a channel for, from {@code host:port}. */
   public static String target(String address) {
-    return SCHEME + ":///" + address.replace("[", "%5B").replace("]", "%5D");
+    String checked = HostPort.parseWithOptionalBrackets(address).toString();
+    return SCHEME + ":///" + checked.replace("%", "%25").replace("[", "%5B").replace("]", "%5D");
   }
 
   /** Makes a channel to a {@link #target} use {@link HostAddresses#SYSTEM}. */
@@ -71,14 +73,11 @@ public final class NodeResolver extends NameResolverProvider {
     private @Nullable Listener2 channel;
 
     Resolver(HostAddresses hosts, String address, Args args) {
-      URI parsed = URI.create("//" + address);
-      if (parsed.getHost() == null) {
-        throw new IllegalArgumentException("'" + address + "' has no valid host name");
-      }
+      HostPort parsed = HostPort.parse(address);
       this.hosts = hosts;
       this.address = address;
-      this.host = parsed.getHost();
-      this.port = parsed.getPort() < 0 ? args.getDefaultPort() : parsed.getPort();
+      this.host = parsed.host();
+      this.port = parsed.port();
       this.args = args;
     }
 

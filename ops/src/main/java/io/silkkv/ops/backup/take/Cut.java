@@ -42,7 +42,7 @@ final class Cut implements AutoCloseable {
     for (Shard shard : map.shards()) {
       String leaderId = cluster.leaders().get(shard.shardId());
       if (leaderId == null) {
-        throw new Setback(Setback.Kind.CHANGED, "shard " + shard.shardId() + " has no leader");
+        throw new Setback(Setback.Kind.CHANGED, cluster.whyNoLeader(shard.shardId()));
       }
       CutNode leader = nodes.computeIfAbsent(leaderId, connect);
       CutNode source = nodes.computeIfAbsent(sources.nodeOf(shard), connect);

@@ -4,6 +4,7 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.silkkv.ops.admin.FailedCalls;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
@@ -84,10 +85,11 @@ final class CutNode {
         try {
           return answer.get();
         } catch (ExecutionException e) {
+          Status status = Status.fromThrowable(e);
           if (e.getCause() instanceof StatusRuntimeException refusal) {
             Refusals.check(refusal);
+            status = status.withDescription(FailedCalls.describe(refusal));
           }
-          Status status = Status.fromThrowable(e);
           if (status.getCode() != Status.Code.UNAVAILABLE || attempt == attempts) {
             throw explain(status);
           }

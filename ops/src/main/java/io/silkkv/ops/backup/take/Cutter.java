@@ -63,7 +63,9 @@ final class Cutter {
         if (nanoTime.getAsLong() - began >= patience.toNanos()) {
           throw new OpsException(
               ExitCode.UNAVAILABLE,
-              "no backup was taken: " + why + "; every shard needs a leader, see 'silkkv status'",
+              "no backup was taken: "
+                  + why
+                  + "; a backup must reach the nodes at their own addresses or at --endpoint, see 'silkkv status'",
               e);
         }
         if (told.add(why)) {

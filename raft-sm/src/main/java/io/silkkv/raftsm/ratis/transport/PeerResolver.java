@@ -1,5 +1,6 @@
 package io.silkkv.raftsm.ratis.transport;
 
+import io.silkkv.router.HostPort;
 import io.silkkv.router.names.HostAddresses;
 import io.silkkv.router.names.NodeResolver;
 import java.net.InetAddress;
@@ -77,14 +78,11 @@ final class PeerResolver extends NameResolverProvider {
     private @Nullable Listener2 channel;
 
     Resolver(HostAddresses hosts, String address, Args args) {
-      URI parsed = URI.create("//" + address);
-      if (parsed.getHost() == null) {
-        throw new IllegalArgumentException("'" + address + "' has no valid host name");
-      }
+      HostPort parsed = HostPort.parse(address);
       this.hosts = hosts;
       this.address = address;
-      this.host = parsed.getHost();
-      this.port = parsed.getPort() < 0 ? args.getDefaultPort() : parsed.getPort();
+      this.host = parsed.host();
+      this.port = parsed.port();
       this.args = args;
     }
 

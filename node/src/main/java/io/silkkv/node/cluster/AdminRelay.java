@@ -1,0 +1,98 @@
+package io.silkkv.node.cluster;
+
+import io.grpc.BindableService;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.ClientCalls;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.grpc.stub.StreamObserver;
+import io.silkkv.router.CallFailures;
+import io.silkkv.router.names.Addressee;
+import java.net.ConnectException;
+import java.net.UnknownHostException;
+import java.util.function.Function;
+
+/**
+ * Passes a command's call on to a node that the command cannot reach, as behind a port-forward or a
+ * load balancer. The other node sees this node as the caller, so the relay must stand behind access
+ * control, which checks and audits the user. Deadline and cancellation travel with the gRPC
+ * context, and the limits on open calls bound the relayed ones. Thread-safe.
+ */
+public final class AdminRelay implements ServerInterceptor {
+  private final String nodeId;
+  private final Function<String, Channel> channels;
+
+  /**
+   * @param channels gives the channel to a node, by its id; see {@link NodeChannels#channel}
+   */
+  public AdminRelay(String nodeId, Function<String, Channel> channels) {
+    this.nodeId = nodeId;
+    this.channels = channels;
+  }
+
+  /** The same service, but for the calls that ask to be relayed. */
+  public BindableService around(BindableService service) {
+    return () -> ServerInterceptors.intercept(service, this);
+  }
+
+  @Override
+  public <Q, A> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+    MethodDescriptor<Q, A> method = call.getMethodDescriptor();
+    String target = Addressee.relayTarget(method, headers);
+    if (target == null || target.equals(nodeId)) {
+      return next.startCall(call, headers);
+    }
+    return ServerCalls.<Q, A>asyncUnaryCall((request, out) -> relay(target, method, request, out))
+        .startCall(call, headers);
+  }
+
+  private <Q, A> void relay(
+      String target, MethodDescriptor<Q, A> method, Q request, StreamObserver<A> out) {
+    // With a handler, what is sent to a client that went away is dropped instead of thrown.
+    ((ServerCallStreamObserver<A>) out).setOnCancelHandler(() -> {});
+    var unused =
+        PeerClient.<Channel, A>call(
+                target,
+                () -> channels.apply(target),
+                (channel, answer) ->
+                    ClientCalls.asyncUnaryCall(
+                        channel.newCall(method, CallOptions.DEFAULT), request, answer))
+            .whenComplete(
+                (answer, failure) -> {
+                  if (failure == null) {
+                    out.onNext(answer);
+                    out.onCompleted();
+                  } else {
+                    out.onError(explain(target, failure));
+                  }
+                });
+  }
+
+  private Throwable explain(String target, Throwable failure) {
+    Status status = Status.fromThrowable(failure);
+    boolean unsent =
+        !(failure instanceof StatusRuntimeException)
+            || status.getCause() instanceof ConnectException
+            || status.getCause() instanceof UnknownHostException
+            || Addressee.isWrongNode(Status.trailersFromThrowable(failure));
+    if (unsent) {
+      return Addressee.notRelayed(CallFailures.describe(failure));
+    }
+    // The target's own error passes as it is. That of a connection would lose its cause.
+    return status.getCause() == null
+        ? failure
+        : status
+            .withDescription(nodeId + " has lost " + target + ": " + CallFailures.describe(failure))
+            .asRuntimeException();
+  }
+}

@@ -1,0 +1,180 @@
+package io.silkkv.ops.admin;
+
+import io.grpc.Channel;
+import io.grpc.ChannelCredentials;
+import io.grpc.ClientInterceptors;
+import io.grpc.Deadline;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
+import io.silkkv.router.Limits;
+import io.silkkv.router.NodeInfo;
+import io.silkkv.router.names.Addressee;
+import io.silkkv.router.names.ClusterChannel;
+import io.silkkv.router.names.ClusterPin;
+import io.silkkv.router.names.NodeResolver;
+import io.silkkv.v1.AdminGrpc;
+import io.silkkv.v1.GetNodeStatusRequest;
+import io.silkkv.v1.GetShardMapResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The channels of a command, and the way to each node: at its own address, at an endpoint, or
+ * through another node that relays. All of them stay with one cluster. Thread-safe.
+ */
+final class NodeRoutes implements AutoCloseable {
+  /**
+   * How long connecting to an address of the shard map may take. Packets to another network often
+   * vanish, and the command should soon turn to a relay.
+   */
+  private static final int CONNECT_MILLIS = 2_000;
+
+  private static final GetNodeStatusRequest GROUPS_ONLY =
+      GetNodeStatusRequest.newBuilder().setGroupsOnly(true).build();
+
+  private final List<String> endpoints;
+  private final Duration patience;
+  private final ChannelCredentials credentials;
+  private final ClusterPin pin;
+
+  /** By address; bounded by the endpoints and the nodes. */
+  private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+
+  /** Endpoints that have let a call run out, and until when they are not asked who they are. */
+  private final Map<String, Deadline> silent = new ConcurrentHashMap<>();
+
+  /** The endpoint that last sent the shard map, if its node relays. Written by any thread. */
+  private volatile @Nullable String relay;
+
+  /**
+   * @param patience how long an endpoint may take to say whose it is
+   */
+  NodeRoutes(List<String> endpoints, Duration patience, Credentials credentials, ClusterPin pin) {
+    this.endpoints = endpoints;
+    this.patience = patience;
+    this.credentials = credentials.forChannels();
+    this.pin = pin;
+  }
+
+  /** An endpoint has sent the shard map. */
+  void answered(String endpoint, GetShardMapResponse answer) {
+    relay = answer.getRelays() ? endpoint : null;
+  }
+
+  /**
+   * Where a node is reached from here: the endpoint at which it answers when the map's address is
+   * none of the endpoints, because that may mean nothing outside of the nodes' network.
+   */
+  String address(NodeInfo node) {
+    if (!endpoints.contains(node.address())) {
+      for (String endpoint : endpoints) {
+        if (peerAt(endpoint).equals(node.peerId())) {
+          return endpoint;
+        }
+      }
+    }
+    return node.address();
+  }
+
+  /** Peer id, which no successor inherits; empty when none answers. */
+  private String peerAt(String endpoint) {
+    Deadline shunned = silent.get(endpoint);
+    if (shunned != null && !shunned.isExpired()) {
+      return "";
+    }
+    try {
+      return AdminGrpc.newBlockingStub(at(endpoint))
+          .withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS)
+          .getNodeStatus(GROUPS_ONLY)
+          .getPeerId();
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        silent.put(endpoint, Deadline.after(6 * patience.toMillis(), TimeUnit.MILLISECONDS));
+      }
+      if (e.getStatus().getCode() == Status.Code.PERMISSION_DENIED) {
+        throw FailedCalls.explain(e);
+      }
+      return "";
+    }
+  }
+
+  /** A channel to a node's {@link #address}, whose calls any other node refuses. */
+  Channel direct(NodeInfo node) {
+    return ClientInterceptors.intercept(at(address(node)), Addressee.naming(node.nodeId()));
+  }
+
+  /** A channel through another node; null if no endpoint is known to relay. */
+  @Nullable Channel relayed(NodeInfo node) {
+    String through = relay;
+    return through == null
+        ? null
+        : ClientInterceptors.intercept(at(through), Addressee.relayedTo(node.nodeId()));
+  }
+
+  /**
+   * Makes one call at a node. It is repeated through a relay only if it has not arrived.
+   *
+   * @throws StatusRuntimeException that of the direct call, if the relay could not deliver either;
+   *     it has what the relay met as a suppressed exception
+   */
+  <R> R call(NodeInfo node, Function<Channel, R> call) {
+    try {
+      return call.apply(direct(node));
+    } catch (StatusRuntimeException direct) {
+      Channel detour = relayed(node);
+      if (detour == null || !FailedCalls.hasNotArrived(direct)) {
+        throw direct;
+      }
+      try {
+        return call.apply(detour);
+      } catch (StatusRuntimeException relayed) {
+        if (!FailedCalls.hasNotArrived(relayed)) {
+          throw relayed;
+        }
+        if (Addressee.wasNotRelayed(relayed.getTrailers())) {
+          direct.addSuppressed(relayed);
+        }
+        throw direct;
+      }
+    }
+  }
+
+  /** The channel to an address, without a deadline. */
+  Channel at(String address) {
+    return ClientInterceptors.intercept(open(address), new CallLabels(address));
+  }
+
+  /** Makes the next call resolve the address again. */
+  void reconnect(String address) {
+    open(address).enterIdle();
+  }
+
+  private ManagedChannel open(String address) {
+    return channels.computeIfAbsent(address, this::connect);
+  }
+
+  private ManagedChannel connect(String address) {
+    NettyChannelBuilder builder =
+        NettyChannelBuilder.forTarget(NodeResolver.target(address), credentials)
+            .maxInboundMessageSize(Limits.MESSAGE_BYTES)
+            // The JVM's https.proxyHost is for the web, not for a cluster.
+            .proxyDetector(unused -> null);
+    if (!endpoints.contains(address)) {
+      builder.withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+    }
+    return ClusterChannel.build(builder, pin);
+  }
+
+  @Override
+  public void close() {
+    channels.values().forEach(ManagedChannel::shutdownNow);
+  }
+}

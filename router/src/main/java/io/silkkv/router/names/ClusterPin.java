@@ -1,0 +1,44 @@
+package io.silkkv.router.names;
+
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The cluster with which a client stays: the one that its user has stated, or else that of the
+ * first node that answers. Thread-safe.
+ *
+ * @param id a {@link ClusterIdentity} as text, and empty until one is known. It is text so that the
+ *     Java client's API can share it between clients without a type of this module
+ */
+public record ClusterPin(AtomicReference<String> id) {
+  /** For a client whose user has stated no cluster. */
+  public ClusterPin() {
+    this(new AtomicReference<>(""));
+  }
+
+  /**
+   * Null until a node has answered, unless it was stated.
+   *
+   * @throws IllegalArgumentException if the stated id is malformed
+   */
+  public @Nullable ClusterIdentity identity() {
+    return parse(id.get());
+  }
+
+  /** Takes what a node says of its cluster. Returns why it is the wrong one, or null. */
+  @Nullable String admit(ClusterIdentity found) {
+    String pinned =
+        id.updateAndGet(
+            text -> {
+              ClusterIdentity known = parse(text);
+              boolean tellsMore =
+                  known == null || (known.foundingId() == null && known.mismatch(found) == null);
+              return tellsMore ? found.toString() : text;
+            });
+    return ClusterIdentity.parse(pinned).mismatch(found);
+  }
+
+  private static @Nullable ClusterIdentity parse(@Nullable String text) {
+    return text == null || text.isEmpty() ? null : ClusterIdentity.parse(text);
+  }
+}

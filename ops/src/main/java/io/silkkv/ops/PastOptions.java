@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.grpc.StatusRuntimeException;
 import io.silkkv.node.cluster.Recordings;
 import io.silkkv.node.diagnosis.Inquiry;
+import io.silkkv.node.diagnosis.Members;
 import io.silkkv.ops.admin.AdminClient;
 import io.silkkv.ops.admin.Refusals;
 import io.silkkv.ops.base.ExitCode;
@@ -14,6 +15,7 @@ import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -33,23 +35,38 @@ final class PastOptions {
       paramLabel = "TIME",
       description =
           "The time around a moment, such as 14:07, 'yesterday 2:07pm', '10m ago' or"
-              + " 2026-03-02T14:07:30Z; local time unless it names a zone.")
+              + " a time from a log; or a day, or a range such as 14:00-14:30. Local time unless it"
+              + " names a zone.")
   private @Nullable String at;
+
+  @Option(
+      names = "--from",
+      paramLabel = "TIME",
+      description = "The start of a range; a time as for --at.")
+  private @Nullable String from;
+
+  @Option(
+      names = "--to",
+      paramLabel = "TIME",
+      description = "The end of that range (default: now).")
+  private @Nullable String to;
 
   @Option(names = "--json", description = "Print one JSON document.")
   private boolean json;
 
   TimeRange range(Clock clock) {
-    if (at != null && last != null) {
-      throw new OpsException(ExitCode.BAD_INPUT, "give --last or --at, but not both");
+    if (Stream.of(last, at, from).filter(Objects::nonNull).count() > 1) {
+      throw new OpsException(ExitCode.BAD_INPUT, "give only one of --last, --at and --from");
+    }
+    if (from != null) {
+      return TimeRange.between(from, Objects.requireNonNullElse(to, "now"), clock);
+    }
+    if (to != null) {
+      throw new OpsException(ExitCode.BAD_INPUT, "--to needs --from, the start of the range");
     }
     return at == null
         ? TimeRange.last(Objects.requireNonNullElse(last, "1h"), clock)
         : TimeRange.at(at, clock);
-  }
-
-  boolean isMoment() {
-    return at != null;
   }
 
   boolean json() {
@@ -61,7 +78,7 @@ final class PastOptions {
     map.nodes().forEach(node -> channels.put(node.nodeId(), admin.channel(node)));
     var source =
         new Recordings(node -> Objects.requireNonNull(channels.get(node)), admin.deadline(), clock);
-    return new Inquiry(channels.keySet(), source, clock, true);
+    return new Inquiry(Members.of(map), source, clock, true);
   }
 
   /** An answer from some nodes is worth having, and says which are missing. */

@@ -10,6 +10,7 @@ import io.silkkv.ops.why.WhyJson;
 import io.silkkv.ops.why.WhyText;
 import io.silkkv.router.ShardMap;
 import io.silkkv.v1.SlowCallLine;
+import io.silkkv.v1.WhyReport;
 import java.time.Clock;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -56,10 +57,13 @@ final class SlowCommand implements Callable<Integer> {
       Inquiry inquiry = PastOptions.inquiry(admin, map, clock);
       List<SlowCallLine> calls = inquiry.slowest(range.fromMillis(), range.toMillis(), limit);
       PastOptions.requireAnAnswer(inquiry, map);
+      WhyReport coverage = inquiry.coverage(range.fromMillis(), range.toMillis());
       if (past.json()) {
-        console.out().print(WhyJson.calls(range, calls, inquiry.notes()));
+        console.out().print(WhyJson.calls(range, calls, coverage, inquiry.notes()));
       } else {
-        console.out().print(new WhyText(clock.getZone()).calls(calls));
+        WhyText text = new WhyText(clock.getZone());
+        console.out().print(text.calls(calls));
+        text.missing(coverage).forEach(console::report);
         inquiry.notes().forEach(console::report);
       }
     }

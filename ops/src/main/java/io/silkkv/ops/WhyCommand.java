@@ -14,6 +14,7 @@ import io.silkkv.v1.SlowPeriod;
 import io.silkkv.v1.WhyReport;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -26,8 +27,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "why",
     description =
-        "Lists the periods in which calls were slow, each with its cause, the node, and the figures"
-            + " that show it. Nodes keep at least a day.",
+        "Lists outages and the periods in which calls were slow, each with its cause, the nodes, and"
+            + " the figures that show it. Nodes keep at least a day.",
     mixinStandardHelpOptions = true)
 final class WhyCommand implements Callable<Integer> {
   private final Console console;
@@ -41,7 +42,7 @@ final class WhyCommand implements Callable<Integer> {
       paramLabel = "FILE",
       description =
           "Also write a zip file for a bug report, with the recordings, status and settings of all"
-              + " nodes. It has keys, but no values and no secrets.")
+              + " nodes. It has no values and no secrets, and keys and settings only for an admin.")
   private @Nullable Path bundle;
 
   WhyCommand(Console console, Clock clock) {
@@ -57,12 +58,20 @@ final class WhyCommand implements Callable<Integer> {
       Inquiry inquiry = PastOptions.inquiry(admin, map, clock);
       WhyReport report = inquiry.why(range.fromMillis(), range.toMillis());
       PastOptions.requireAnAnswer(inquiry, map);
-      if (past.isMoment()) {
-        report = nearestFirst(report, range.momentMillis());
+      Instant moment = range.moment();
+      if (moment != null) {
+        report = nearestFirst(report, moment.toEpochMilli());
       }
       if (bundle != null) {
         Bundle.write(bundle, report, new ClusterStatus(map, admin.statuses(map)), inquiry);
-        console.report("wrote " + bundle + "; it names keys, so look at it before you share it");
+        console.report(
+            "wrote "
+                + bundle
+                + "; it names "
+                + (report.getKeysShown()
+                    ? "keys, addresses and users"
+                    : "addresses and users but no keys")
+                + ", so look at it before you share it");
       }
       console
           .out()

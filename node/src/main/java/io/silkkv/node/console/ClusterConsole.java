@@ -8,6 +8,7 @@ import io.silkkv.node.admin.ConsoleData;
 import io.silkkv.node.console.Polled.Reading;
 import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.Intervals;
+import io.silkkv.node.diagnosis.Members;
 import io.silkkv.router.NodeInfo;
 import io.silkkv.router.ReplicaRef;
 import io.silkkv.router.Shard;
@@ -129,9 +130,8 @@ public final class ClusterConsole implements ConsoleData {
       return null;
     }
     try {
-      List<String> all = maps.get().nodes().stream().map(NodeInfo::nodeId).toList();
       long to = clock.millis() - stretch.agoMillis();
-      Inquiry inquiry = new Inquiry(all, sources.recordings(), clock, withKeys);
+      Inquiry inquiry = new Inquiry(Members.of(maps.get()), sources.recordings(), clock, withKeys);
       return json(ConsolePast.of(inquiry, to - stretch.millis(), to, chosenNode));
     } finally {
       inquiries.release();

@@ -3,16 +3,15 @@ package io.silkkv.node.diagnosis;
 import static io.silkkv.node.diagnosis.Suspect.percent;
 import static io.silkkv.node.diagnosis.Suspect.time;
 
+import io.silkkv.node.diagnosis.Tally.Vote;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.v1.Cause;
 import io.silkkv.v1.Finding;
 import io.silkkv.v1.HotKey;
 import io.silkkv.v1.Interval;
-import io.silkkv.v1.Recording;
 import io.silkkv.v1.SlowPeriod;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,18 +23,14 @@ import java.util.stream.Stream;
  * of each node votes for its best {@link Suspect}, with the time that it has cost clients. So a
  * lasting fault outweighs the events that it sets off.
  */
-public final class Diagnosis {
-  private static final int MOST_CAUSES = 3;
+final class Diagnosis {
 
-  /** A cause with a smaller share of the votes is not listed. */
-  private static final double NOTABLE = 0.1;
+  /** With this part of the best score, another node has the same fault. */
+  private static final double ALIKE = 0.8;
 
   private final Past past;
   private final Stretch stretch;
   private final LoadRules load;
-  private final List<Vote> votes = new ArrayList<>();
-
-  private record Vote(Suspect suspect, double seconds) {}
 
   private Diagnosis(Past past, Stretch stretch) {
     this.past = past;
@@ -43,19 +38,33 @@ public final class Diagnosis {
     this.load = new LoadRules(past, stretch.fromMillis(), stretch.toMillis());
   }
 
-  /**
-   * @param recordings by node, with their times on one clock
-   * @return in the order of time
-   */
-  public static List<SlowPeriod> slowPeriods(Map<String, Recording> recordings) {
-    Past past = new Past(recordings);
+  /** In the order of time. Each outage is a period of its own, so that nothing can outvote it. */
+  static List<SlowPeriod> slowPeriods(Past past, List<Outage> outages) {
     List<SlowPeriod> periods = new ArrayList<>();
-    for (Stretch stretch : Stretch.find(recordings, Symptoms::areBad)) {
-      periods.add(new Diagnosis(past, stretch).period());
+    for (Outage outage : outages) {
+      List<Symptoms> bad =
+          past.symptoms().filter(outage::explains).filter(Symptoms::areBad).toList();
+      long end =
+          bad.stream()
+              .mapToLong(each -> each.interval().getEndMillis())
+              .reduce(outage.span().upperEndpoint(), Math::max);
+      periods.add(
+          figures(past, new Stretch(outage.span().lowerEndpoint(), end, bad))
+              .addCauses(outage.cause())
+              .build());
     }
-    if (recordings.values().stream().allMatch(each -> each.getIntervalsCount() == 0)) {
+    for (Stretch stretch :
+        Stretch.find(
+            past,
+            each -> each.areBad() && outages.stream().noneMatch(outage -> outage.explains(each)))) {
+      for (Tally incident : Tally.incidents(new Diagnosis(past, stretch).steps())) {
+        periods.add(figures(past, incident.stretch()).addAllCauses(incident.findings()).build());
+      }
+    }
+    if (past.symptoms().findAny().isEmpty()) {
       periods.addAll(leaderChanges(past));
     }
+    periods.sort(Comparator.comparingLong(SlowPeriod::getFromMillis));
     return periods;
   }
 
@@ -71,6 +80,7 @@ public final class Diagnosis {
             Finding.newBuilder()
                 .setCause(Cause.LEADER_CHANGE)
                 .setNodeId(each.detail(RecordedEvents.PREVIOUS))
+                .addNodeIds(each.detail(RecordedEvents.PREVIOUS))
                 .setShare(1)
                 .setEvidence("the lead went to " + each.detail("leader") + "; no latency is known");
         periods.add(
@@ -80,29 +90,26 @@ public final class Diagnosis {
     return periods;
   }
 
-  private SlowPeriod period() {
-    stretch.symptoms().forEach(this::vote);
-    List<Interval> all =
-        past.nodes().stream()
-            .flatMap(node -> past.during(node, stretch.fromMillis(), stretch.toMillis()).stream())
-            .toList();
+  private static SlowPeriod.Builder figures(Past past, Stretch stretch) {
+    List<Interval> all = past.during(stretch.fromMillis(), stretch.toMillis());
     List<Interval> bad = stretch.symptoms().stream().map(Symptoms::interval).toList();
-    Interval sum = Intervals.merge(bad);
+    Interval sum = bad.isEmpty() ? Interval.getDefaultInstance() : Intervals.merge(bad);
     double slow = stretch.symptoms().stream().mapToDouble(Symptoms::slowCalls).sum();
-    // A call that is forwarded or refused may be slow, but is no read or write of its node.
-    double calls = Math.max(slow, all.stream().mapToDouble(Intervals::calls).sum());
+    double refused = bad.stream().mapToDouble(Intervals::refusals).sum();
+    // A call that is forwarded may be slow, but is no read or write of its node.
+    double calls = Math.max(slow, refused + all.stream().mapToDouble(Intervals::calls).sum());
     return SlowPeriod.newBuilder()
         .setFromMillis(stretch.fromMillis())
         .setToMillis(stretch.toMillis())
         .setCalls(Math.round(calls))
         .setSlowCalls(Math.round(slow))
-        .setRefusedCalls(Math.round(bad.stream().mapToDouble(Intervals::refusals).sum()))
+        .setRefusedCalls(Math.round(refused))
         .setSlowestMillis(Math.round(1e3 * sum.getSlowest()))
-        .addAllCauses(findings())
+        .setPauseMillis(Math.round(1e3 * Intervals.standstill(sum)))
+        .addAllClients(Clients.heaviest(all))
         .putAllStages(shares(sum.getSlowSecondsMap()))
         .addAllBusiest(sum.getBusiestList())
-        .addAllContended(sum.getContendedList())
-        .build();
+        .addAllContended(sum.getContendedList());
   }
 
   private static Map<String, Float> shares(Map<String, Float> seconds) {
@@ -113,18 +120,29 @@ public final class Diagnosis {
     return shares;
   }
 
-  private void vote(Symptoms symptoms) {
-    symptoms.hotKey().ifPresent(key -> cast(hotKey(symptoms, key), Symptoms.cost(key)));
-    stall(symptoms).ifPresent(stall -> cast(stall, symptoms.stallCost()));
-    if (!isEcho(symptoms)) {
-      cast(likeliest(symptoms), symptoms.delayCost());
+  /** The votes of each two seconds. */
+  private List<Tally> steps() {
+    long period = Intervals.PERIOD.toMillis();
+    Map<Long, List<Tally>> steps = new TreeMap<>();
+    for (Symptoms each : stretch.symptoms()) {
+      long step = (each.interval().getEndMillis() - stretch.fromMillis() + period / 2) / period;
+      steps.computeIfAbsent(step, first -> new ArrayList<>()).add(vote(each));
     }
+    return steps.values().stream().map(Tally::sum).toList();
   }
 
-  private void cast(Suspect suspect, double seconds) {
-    if (seconds > 0) {
-      votes.add(new Vote(suspect, seconds));
+  private Tally vote(Symptoms symptoms) {
+    List<Vote> votes = new ArrayList<>();
+    symptoms
+        .hotKey()
+        .ifPresent(key -> votes.add(new Vote(hotKey(symptoms, key), Symptoms.cost(key))));
+    stall(symptoms).ifPresent(stall -> votes.add(new Vote(stall, symptoms.stallCost())));
+    if (!isEcho(symptoms)) {
+      List<Suspect> likeliest = likeliest(symptoms);
+      likeliest.forEach(each -> votes.add(new Vote(each, symptoms.delayCost() / likeliest.size())));
     }
+    votes.removeIf(vote -> vote.seconds() <= 0);
+    return new Tally(List.of(symptoms), votes);
   }
 
   /** Whether the node has only waited for another one, whose own symptoms say more. */
@@ -138,12 +156,13 @@ public final class Diagnosis {
                         && Intervals.start(symptoms.interval()) < other.interval().getEndMillis());
   }
 
-  private Suspect likeliest(Symptoms symptoms) {
+  /** The best suspect, and other followers with the same fault: one alone holds no write up. */
+  private List<Suspect> likeliest(Symptoms symptoms) {
     List<Suspect> own =
-        Stream.of(load.overload(symptoms), load.coldStart(symptoms))
+        Stream.of(load.heavyClient(symptoms), overload(symptoms), load.coldStart(symptoms))
             .flatMap(Optional::stream)
             .toList();
-    List<Suspect> measured = ResourceRules.suspects(past, symptoms);
+    List<Suspect> measured = ResourceRules.suspects(past, stretch, symptoms);
     // The first of equals wins.
     List<Suspect> suspects = new ArrayList<>(stall(symptoms).stream().toList());
     suspects.addAll(own);
@@ -153,7 +172,28 @@ public final class Diagnosis {
     suspects.addAll(EventRules.suspects(past, symptoms));
     suspects.addAll(ownStages(symptoms));
     Suspect best = suspects.stream().max(Comparator.comparingDouble(Suspect::score)).orElseThrow();
-    return best.score() >= Suspect.CONVINCING ? best : undecided(symptoms);
+    if (best.score() < Suspect.CONVINCING) {
+      return List.of(undecided(symptoms));
+    }
+    Stream<Suspect> alike =
+        measured.stream()
+            .filter(each -> each.cause() == best.cause() && each.cause() != Cause.NETWORK)
+            .filter(
+                each -> !each.node().equals(best.node()) && each.score() >= ALIKE * best.score());
+    return Stream.concat(
+            Stream.of(best), best.node().equals(symptoms.node()) ? Stream.<Suspect>empty() : alike)
+        .toList();
+  }
+
+  /** Where a good part of all writes are conflicts, their retries are the load. */
+  private Optional<Suspect> overload(Symptoms symptoms) {
+    double writes = Intervals.count(symptoms.interval(), symptoms.interval().getWrites());
+    Optional<Suspect> fight =
+        symptoms
+            .hotKey()
+            .filter(key -> (double) key.getCount() >= writes / 5)
+            .map(key -> hotKey(symptoms, key));
+    return load.overload(symptoms).map(fight::orElse);
   }
 
   /** Stages that name their cause themselves. */
@@ -220,33 +260,5 @@ public final class Diagnosis {
               + time(slow.getLongestGc());
     }
     return new Suspect(Cause.UNDECIDED, symptoms.node(), 0, evidence);
-  }
-
-  /** Each has the evidence of its heaviest vote. */
-  private List<Finding> findings() {
-    double all = votes.stream().mapToDouble(Vote::seconds).sum();
-    Map<String, Finding.Builder> findings = new LinkedHashMap<>();
-    votes.sort(Comparator.comparingDouble(Vote::seconds).reversed());
-    for (Vote vote : votes) {
-      Suspect suspect = vote.suspect();
-      Finding.Builder finding =
-          findings.computeIfAbsent(
-              suspect.cause() + " " + suspect.node(),
-              first ->
-                  Finding.newBuilder()
-                      .setCause(suspect.cause())
-                      .setNodeId(suspect.node())
-                      .setEvidence(suspect.evidence()));
-      finding.setShare(finding.getShare() + (float) (vote.seconds() / all));
-    }
-    List<Finding> ranked =
-        findings.values().stream()
-            .map(Finding.Builder::build)
-            .sorted(Comparator.comparing(Finding::getShare).reversed())
-            .limit(MOST_CAUSES)
-            .toList();
-    return ranked.stream()
-        .filter(each -> each.getShare() >= Math.min(NOTABLE, ranked.get(0).getShare()))
-        .toList();
   }
 }

@@ -71,7 +71,7 @@ final class EventRules {
                     default -> Cause.SLOW_DISK;
                   },
                   node,
-                  VERDICT,
+                  VERDICT * waitedFor(node),
                   "it was marked slow: " + reported.detail("detail")));
       case "link_cut" ->
           Optional.of(
@@ -80,6 +80,11 @@ final class EventRules {
       case "abdicated" -> Optional.of(abdication(reported));
       default -> Optional.empty();
     };
+  }
+
+  /** The share of the delay that may have been a wait for a node. */
+  private double waitedFor(String node) {
+    return node.equals(symptoms.node()) ? 1 : symptoms.reachOfOthers();
   }
 
   private static Suspect abdication(Reported reported) {

@@ -33,6 +33,7 @@ public enum Figure {
   SHED(false),
   STALLED(false),
   LEADERLESS(false),
+  WORK(false),
   OVERLOADED(true);
 
   /** Those that the console draws. */

@@ -1,6 +1,10 @@
 package io.silkkv.node.diagnosis;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
 import io.silkkv.router.CallFailures;
+import io.silkkv.v1.Absence;
+import io.silkkv.v1.Cause;
 import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.Recording;
@@ -9,13 +13,14 @@ import io.silkkv.v1.SlowPeriod;
 import io.silkkv.v1.WhyReport;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Asks all nodes about a stretch of time, for {@code silkkv why} and the console alike. A long
@@ -27,7 +32,10 @@ public final class Inquiry {
   public static final int MOST_PERIODS = 20;
 
   /** Asked of one node at a time. */
-  private static final int INTERVALS = 600;
+  static final int INTERVALS = 600;
+
+  /** Of a report, the longest. */
+  private static final int MOST_ABSENCES = 100;
 
   /** Beyond a period's end: for the events and the delays that are recorded after it. */
   private static final long AFTER_MILLIS = 10_000;
@@ -51,7 +59,7 @@ public final class Inquiry {
    */
   public record Answer(Recording recording, long askedMillis) {}
 
-  private final List<String> nodes;
+  private final Members members;
   private final Source source;
   private final InstantSource clock;
   private final boolean withKeys;
@@ -65,37 +73,33 @@ public final class Inquiry {
   /**
    * @param withKeys whether to keep the keys that the nodes show
    */
-  public Inquiry(Collection<String> nodes, Source source, InstantSource clock, boolean withKeys) {
-    this.nodes = List.copyOf(nodes);
+  public Inquiry(Members members, Source source, InstantSource clock, boolean withKeys) {
+    this.members = members;
     this.source = source;
     this.clock = clock;
     this.withKeys = withKeys;
   }
 
-  /** The slow periods that overlap a stretch of time, with their causes. */
+  /** The outages and slow periods that overlap a stretch of time, with their causes. */
   public WhyReport why(long fromMillis, long toMillis) {
-    Map<String, Recording> overview = readAround(fromMillis, toMillis);
+    Range<Long> asked = Range.closedOpen(fromMillis, toMillis);
+    Range<Long> around = around(asked);
+    Map<String, Recording> overview = intervals(members.nodes(), around);
+    Past past = new Past(overview);
+    List<Absence> holes = holes(overview, around);
+    Absences absences = new Absences(holes, past, around);
+    List<Outage> outages = Outage.find(members, absences, past);
+    List<Range<Long>> suspect =
+        isDetailed(fromMillis, toMillis) ? List.of() : suspect(past, outages, asked);
     List<SlowPeriod> periods = new ArrayList<>();
-    int unexamined = 0;
-    if (isDetailed(fromMillis, toMillis)) {
-      periods.addAll(Diagnosis.slowPeriods(overview));
-    } else {
-      List<Stretch> suspect = new ArrayList<>(Stretch.find(overview, Symptoms::areSuspect));
-      suspect.sort(Comparator.comparingDouble(Stretch::cost).reversed());
-      unexamined = Math.max(0, suspect.size() - MOST_PERIODS);
-      suspect.stream().limit(MOST_PERIODS).forEach(each -> examine(each, periods));
-      if (suspect.isEmpty()) {
-        periods.addAll(Diagnosis.slowPeriods(overview));
-      }
+    if (suspect.isEmpty()) {
+      periods.addAll(Diagnosis.slowPeriods(past, outages));
     }
+    suspect.stream().limit(MOST_PERIODS).forEach(each -> examine(each, holes, periods));
     periods.removeIf(each -> !overlaps(each, fromMillis, toMillis));
     periods.sort(Comparator.comparingLong(Inquiry::harm).reversed());
-    Past past = new Past(overview);
-    List<Interval> all =
-        past.nodes().stream()
-            .flatMap(node -> past.during(node, fromMillis, toMillis).stream())
-            .toList();
-    return WhyReport.newBuilder()
+    List<Interval> all = past.during(fromMillis, toMillis);
+    return coverage(absences, outages, asked)
         .setFromMillis(fromMillis)
         .setToMillis(toMillis)
         .addAllPeriods(
@@ -103,7 +107,8 @@ public final class Inquiry {
                 .limit(MOST_PERIODS)
                 .sorted(Comparator.comparingLong(SlowPeriod::getFromMillis))
                 .toList())
-        .setOmittedPeriods(unexamined + Math.max(0, periods.size() - MOST_PERIODS))
+        .setOmittedPeriods(
+            Math.max(0, suspect.size() - MOST_PERIODS) + Math.max(0, periods.size() - MOST_PERIODS))
         .setCalls(Math.round(all.stream().mapToDouble(Intervals::calls).sum()))
         .addAllBusiest(Intervals.hottest(all.stream().flatMap(i -> i.getBusiestList().stream())))
         .setKeysShown(overview.values().stream().anyMatch(Recording::getKeysShown))
@@ -111,19 +116,121 @@ public final class Inquiry {
         .build();
   }
 
-  /** Adds the periods of a stretch. The margins of its neighbours may have shown some already. */
-  private void examine(Stretch stretch, List<SlowPeriod> periods) {
-    for (SlowPeriod found :
-        Diagnosis.slowPeriods(readAround(stretch.fromMillis(), stretch.toMillis()))) {
-      if (overlaps(found, stretch.fromMillis(), stretch.toMillis())
-          && periods.stream()
-              .noneMatch(p -> overlaps(p, found.getFromMillis(), found.getToMillis()))) {
-        periods.add(found);
+  /** A report that has no more than what the recordings of a time lack. */
+  public WhyReport coverage(long fromMillis, long toMillis) {
+    Range<Long> asked = Range.closedOpen(fromMillis, toMillis);
+    Range<Long> around = around(asked);
+    Map<String, Recording> overview = intervals(members.nodes(), around);
+    return coverage(
+            new Absences(holes(overview, around), new Past(overview), around), List.of(), asked)
+        .build();
+  }
+
+  private WhyReport.Builder coverage(Absences absences, List<Outage> outages, Range<Long> asked) {
+    List<Absence> during = absences.during(asked);
+    WhyReport.Builder report =
+        WhyReport.newBuilder()
+            .setComplete(failures.isEmpty() && during.stream().allMatch(Absences::isRestart));
+    RangeSet<Long> unknown = absences.ofAll(members.nodes(), asked);
+    outages.forEach(each -> unknown.remove(each.span()));
+    during.stream()
+        .filter(each -> each.getKind() != Absence.Kind.UNRECORDED || isNews(each, unknown))
+        .sorted(Comparator.comparingLong(each -> each.getFromMillis() - each.getToMillis()))
+        .limit(MOST_ABSENCES)
+        .sorted(Comparator.comparingLong(Absence::getFromMillis))
+        .forEachOrdered(report::addAbsences);
+    for (Range<Long> span : unknown.asRanges()) {
+      report
+          .setComplete(false)
+          .addUnknownBuilder()
+          .setFromMillis(span.lowerEndpoint())
+          .setToMillis(span.upperEndpoint());
+    }
+    return report;
+  }
+
+  /** A note tells of a node that cannot be asked, and one line of a time that all nodes lack. */
+  private boolean isNews(Absence unrecorded, RangeSet<Long> unknown) {
+    Range<Long> span = Absences.span(unrecorded);
+    long ofAll = unknown.subRangeSet(span).asRanges().stream().mapToLong(Intervals::length).sum();
+    return !failures.containsKey(unrecorded.getNodeId())
+        && (ofAll == 0 || Intervals.length(span) - ofAll > Gaps.SLACK_MILLIS);
+  }
+
+  private List<Absence> holes(Map<String, Recording> overview, Range<Long> span) {
+    List<Absence> holes = new ArrayList<>();
+    for (String node : members.nodes()) {
+      Gaps.Reader reader =
+          (from, to) -> own(node, intervals(List.of(node), Range.closedOpen(from, to)), from, to);
+      holes.addAll(
+          Gaps.of(
+              node, own(node, overview, span.lowerEndpoint(), span.upperEndpoint()), span, reader));
+    }
+    return holes;
+  }
+
+  /** An older release sends all that it has. */
+  private static List<Interval> own(
+      String node, Map<String, Recording> recordings, long fromMillis, long toMillis) {
+    return recordings.getOrDefault(node, Recording.getDefaultInstance()).getIntervalsList().stream()
+        .filter(each -> each.getEndMillis() >= fromMillis && Intervals.start(each) <= toMillis)
+        .toList();
+  }
+
+  /** What to read in detail: first the times with an outage, and then those that cost most. */
+  private static List<Range<Long>> suspect(Past past, List<Outage> outages, Range<Long> asked) {
+    return Stream.concat(
+            outages.stream()
+                .map(Outage::span)
+                .sorted(Comparator.comparingLong(Intervals::length).reversed()),
+            Stretch.find(past, Symptoms::areSuspect).stream()
+                .sorted(Comparator.comparingDouble(Stretch::cost).reversed())
+                .map(Stretch::span))
+        .filter(asked::isConnected)
+        .map(asked::intersection)
+        .toList();
+  }
+
+  /** Adds the periods of a span. The margins of its neighbours may have shown some already. */
+  private void examine(Range<Long> span, List<Absence> holes, List<SlowPeriod> periods) {
+    Range<Long> around = around(span);
+    Past past = new Past(intervals(members.nodes(), around));
+    List<Outage> outages = Outage.find(members, new Absences(holes, past, around), past);
+    for (SlowPeriod found : Diagnosis.slowPeriods(past, outages)) {
+      if (overlaps(found, span.lowerEndpoint(), span.upperEndpoint())) {
+        Predicate<SlowPeriod> same = known -> isSame(known, found);
+        // A margin may have cut it short.
+        periods.removeIf(same.and(known -> length(known) < length(found)));
+        if (periods.stream().noneMatch(same)) {
+          periods.add(found);
+        }
       }
     }
   }
 
+  /** Whether it was one, of all nodes or of a majority. */
+  public static boolean isOutage(SlowPeriod period) {
+    return period.getCausesList().stream()
+        .anyMatch(each -> each.getCause() == Cause.OUTAGE || each.getCause() == Cause.NO_QUORUM);
+  }
+
+  /** Neighbours overlap a little, because the nodes' intervals are not in step. */
+  private static boolean isSame(SlowPeriod one, SlowPeriod other) {
+    long common =
+        Math.min(one.getToMillis(), other.getToMillis())
+            - Math.max(one.getFromMillis(), other.getFromMillis());
+    return isOutage(one) == isOutage(other)
+        && 4 * common >= 3 * Math.min(length(one), length(other));
+  }
+
+  private static long length(SlowPeriod period) {
+    return period.getToMillis() - period.getFromMillis();
+  }
+
   private static long harm(SlowPeriod period) {
+    if (isOutage(period)) {
+      return Long.MAX_VALUE;
+    }
     return period.getSlowCalls()
         + period.getRefusedCalls()
         + (period.getContendedCount() > 0 ? period.getContended(0).getCount() : 0);
@@ -138,10 +245,18 @@ public final class Inquiry {
         <= INTERVALS * Intervals.PERIOD.toMillis();
   }
 
-  private Map<String, Recording> readAround(long fromMillis, long toMillis) {
+  private Range<Long> around(Range<Long> span) {
+    long end = span.upperEndpoint();
+    return Range.closedOpen(
+        span.lowerEndpoint() - BEFORE_MILLIS,
+        Math.max(end, Math.min(clock.millis(), end + AFTER_MILLIS)));
+  }
+
+  private Map<String, Recording> intervals(List<String> nodes, Range<Long> span) {
     return read(
-        fromMillis - BEFORE_MILLIS,
-        toMillis + AFTER_MILLIS,
+        nodes,
+        span.lowerEndpoint(),
+        span.upperEndpoint(),
         GetRecordingRequest.newBuilder().setMostIntervals(INTERVALS));
   }
 
@@ -172,6 +287,11 @@ public final class Inquiry {
    */
   public Map<String, Recording> read(
       long fromMillis, long toMillis, GetRecordingRequest.Builder wanted) {
+    return read(members.nodes(), fromMillis, toMillis, wanted);
+  }
+
+  private Map<String, Recording> read(
+      List<String> nodes, long fromMillis, long toMillis, GetRecordingRequest.Builder wanted) {
     Map<String, CompletableFuture<Answer>> answers = new TreeMap<>();
     for (String node : nodes) {
       if (!failures.containsKey(node)) {

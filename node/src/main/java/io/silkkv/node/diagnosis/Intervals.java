@@ -1,5 +1,6 @@
 package io.silkkv.node.diagnosis;
 
+import com.google.common.collect.Range;
 import io.silkkv.v1.Curve;
 import io.silkkv.v1.HotKey;
 import io.silkkv.v1.Interval;
@@ -21,6 +22,9 @@ public final class Intervals {
   /** So many of the busiest keys are kept, and as many of the most contended. */
   public static final int HOT_KEYS = 3;
 
+  /** So many of the heaviest clients are kept. */
+  public static final int CLIENTS = 3;
+
   private Intervals() {}
 
   static long start(Interval interval) {
@@ -30,6 +34,27 @@ public final class Intervals {
   /** How many of something an interval had at a rate. */
   static double count(Interval interval, double rate) {
     return rate * (double) interval.getMillis() / 1e3;
+  }
+
+  static Range<Long> span(Interval interval) {
+    return Range.closedOpen(start(interval), interval.getEndMillis());
+  }
+
+  static long length(Range<Long> span) {
+    return span.upperEndpoint() - span.lowerEndpoint();
+  }
+
+  /** Whether another node is known to have answered a probe. */
+  static boolean heard(Interval interval, String node) {
+    return interval.hasWork()
+        && interval.containsRoundTrips(node)
+        && !interval.getUnansweredList().contains(node);
+  }
+
+  /** The seconds for which the node stood still at once; 0 below one. */
+  static double standstill(Interval interval) {
+    double longest = Math.max(interval.getLongestCpuWait(), interval.getLongestGc());
+    return longest >= 1 ? longest : 0;
   }
 
   /** Calls that were answered. */
@@ -49,9 +74,9 @@ public final class Intervals {
       return last;
     }
     Interval.Builder whole = Interval.newBuilder().setEndMillis(last.getEndMillis());
-    if (last.hasUptimeMillis()) {
-      whole.setUptimeMillis(last.getUptimeMillis());
-    }
+    parts.stream()
+        .filter(Interval::hasUptimeMillis)
+        .forEach(part -> whole.setUptimeMillis(part.getUptimeMillis()));
     for (Figure figure : Figure.values()) {
       figure.set(whole, merge(parts, figure));
     }
@@ -65,6 +90,14 @@ public final class Intervals {
     return whole
         .putAllSlowSeconds(seconds)
         .putAllRoundTrips(roundTrips)
+        .setStopped(last.getStopped())
+        .addAllUnanswered(
+            parts.stream()
+                .flatMap(part -> part.getUnansweredList().stream())
+                .distinct()
+                .filter(node -> parts.stream().noneMatch(part -> heard(part, node)))
+                .toList())
+        .addAllClients(Clients.heaviest(parts))
         .addAllBusiest(hottest(parts.stream().flatMap(part -> part.getBusiestList().stream())))
         .addAllContended(hottest(parts.stream().flatMap(part -> part.getContendedList().stream())))
         .build();
@@ -140,6 +173,16 @@ public final class Intervals {
       float value = figure.of(interval);
       for (int at = (int) Math.max(0, first); at <= Math.min(last, points - 1); at++) {
         values[at] = figure.isPeak() ? figure.combine(values[at], value) : value;
+      }
+    }
+    // The interval that is under way at the end is missing, so a sum would lack some of its nodes.
+    if (!intervals.isEmpty()) {
+      Interval newest = intervals.get(intervals.size() - 1);
+      long behind = firstMillis + (points - 1) * stepMillis - newest.getEndMillis();
+      if (behind <= 2 * PERIOD.toMillis() && !newest.getStopped()) {
+        for (int at = (int) Math.max(0, points - 1 - behind / stepMillis); at < points; at++) {
+          values[at] = Float.isNaN(values[at]) ? figure.of(newest) : values[at];
+        }
       }
     }
     return values;

@@ -1,5 +1,6 @@
 package io.silkkv.node.diagnosis;
 
+import io.silkkv.v1.ClientLoad;
 import io.silkkv.v1.HotKey;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.Recording;
@@ -20,6 +21,7 @@ public final class KeyMask {
   public static void mask(Interval.Builder interval) {
     interval.getBusiestBuilderList().forEach(HotKey.Builder::clearKey);
     interval.getContendedBuilderList().forEach(HotKey.Builder::clearKey);
+    interval.getClientsBuilderList().forEach(ClientLoad.Builder::clearPrefix);
   }
 
   public static Recording masked(Recording recording) {

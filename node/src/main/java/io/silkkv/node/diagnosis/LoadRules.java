@@ -4,14 +4,16 @@ import static io.silkkv.node.diagnosis.Suspect.cpus;
 import static io.silkkv.node.diagnosis.Suspect.percent;
 import static io.silkkv.node.diagnosis.Suspect.time;
 
+import com.google.common.collect.Range;
 import io.silkkv.node.latency.Stage;
 import io.silkkv.v1.Cause;
 import io.silkkv.v1.Interval;
+import java.util.List;
 import java.util.Optional;
 
 /**
- * Suspects what a node's own work explains: too many calls, or code that is not compiled yet. Both
- * also show as a lack of CPU, which is then not the cause.
+ * Suspects what a node's own work explains: too many calls, heavy ones, or code that is not
+ * compiled yet. All also show as a lack of CPU, which is then not the cause.
  */
 final class LoadRules {
   /** The calm time that a period is compared with. */
@@ -29,18 +31,43 @@ final class LoadRules {
   private static final double SATURATED = 0.8;
   private static final double RISEN = 1.25;
 
+  /** More than the calls that catch up after a pause. */
+  private static final double BURST = 4;
+
   private final Past past;
   private final long beforeMillis;
   private final double rateBefore;
   private final double rateDuring;
 
+  /** A write stall is named itself, whoever wrote: it has its own remedies. */
+  private final boolean stalled;
+
   /** For the slow period between two times. */
   LoadRules(Past past, long fromMillis, long toMillis) {
     this.past = past;
     // The load may have risen in the interval before the first slow one.
-    this.beforeMillis = fromMillis - Intervals.PERIOD.toMillis();
-    this.rateBefore = rate(beforeMillis - BEFORE_MILLIS, beforeMillis);
+    long before = fromMillis - Intervals.PERIOD.toMillis();
+    // Without a usual time before it, the period's own beginning has to do.
+    this.beforeMillis =
+        isUsual(past.during(before - BEFORE_MILLIS, before)) ? before : fromMillis + BEFORE_MILLIS;
+    this.rateBefore =
+        Rise.usual(
+            past.nodes().stream()
+                .map(node -> past.during(node, beforeMillis - BEFORE_MILLIS, beforeMillis))
+                .toList(),
+            each -> each.getReads() + each.getWrites());
+    this.stalled =
+        past.during(fromMillis, toMillis).stream().anyMatch(each -> each.getStalled() > 0);
     this.rateDuring = rate(fromMillis, toMillis);
+  }
+
+  /** After an outage, the usual load would seem to be a burst. */
+  private static boolean isUsual(List<Interval> intervals) {
+    return 3
+            * intervals.stream()
+                .filter(each -> each.getLeaderless() > 0 || hasJustStarted(each))
+                .count()
+        < intervals.size();
   }
 
   /** Calls per second that all nodes have answered. */
@@ -61,6 +88,31 @@ final class LoadRules {
         && (before == null || slow.getCpuLimit() >= SATURATED * before.getCpuLimit());
   }
 
+  private Optional<Rise> rise(Symptoms symptoms) {
+    return Rise.find(past, symptoms, Range.closedOpen(beforeMillis - BEFORE_MILLIS, beforeMillis));
+  }
+
+  /** It ranks above the collections, queues and flushes that its bytes bring about. */
+  Optional<Suspect> heavyClient(Symptoms symptoms) {
+    Interval slow = symptoms.interval();
+    if (stalled || hasJustStarted(slow) || slow.getLongestCpuWait() >= 1) {
+      return Optional.empty();
+    }
+    return rise(symptoms)
+        .filter(Rise::isHeavy)
+        .map(
+            rise -> {
+              double unrelated =
+                  symptoms.share(Stage.LEADER, Stage.MOVE, Stage.LOCK)
+                      + (rise.writes() ? 0 : symptoms.share(Stage.LOG_SYNC, Stage.REPLICATION));
+              return new Suspect(
+                  Cause.HEAVY_CLIENT,
+                  symptoms.node(),
+                  Math.min(Suspect.CERTAIN, 1.5 * (1 - unrelated)),
+                  rise.evidence());
+            });
+  }
+
   Optional<Suspect> overload(Symptoms symptoms) {
     Interval slow = symptoms.interval();
     boolean strained = slow.getShed() > 0 || slow.getOverloaded() > 0;
@@ -68,8 +120,13 @@ final class LoadRules {
         rateDuring > RISEN * rateBefore
             ? strained || (rateBefore > 0 && rateDuring > 2 * rateBefore)
             : slow.getShed() > 0 && slow.getCpuUsed() >= SATURATED * slow.getCpuLimit();
+    // On a shared machine, a node that serves many times its calls may get no more CPU for them.
+    Optional<Rise> rise = rise(symptoms);
+    boolean burst =
+        rise.filter(each -> each.calls() >= BURST * rateBefore).isPresent()
+            && Intervals.standstill(slow) == 0;
     // Before its start a node served nothing, so any load would seem to have risen.
-    if (!overloaded || hasJustStarted(slow) || !slow.hasCpuUsed() || !isBusy(symptoms)) {
+    if (hasJustStarted(slow) || !(burst || (overloaded && slow.hasCpuUsed() && isBusy(symptoms)))) {
       return Optional.empty();
     }
     // A slow disk or link makes queues too, but sheds calls only if they are very slow.
@@ -79,7 +136,8 @@ final class LoadRules {
             Cause.OVERLOAD,
             symptoms.node(),
             clear ? Suspect.CERTAIN : 0.7,
-            "the cluster served "
+            rise.map(each -> each.evidence() + "; ").orElse("")
+                + "the cluster served "
                 + Math.round(rateDuring)
                 + " calls/s, after "
                 + Math.round(rateBefore)
@@ -103,14 +161,15 @@ final class LoadRules {
     }
     return Optional.of(
         new Suspect(
-            Cause.COLD_START,
-            symptoms.node(),
-            hasJustStarted(slow) ? 0.95 : 0.55,
-            "it had started "
-                + time((double) uptime / 1e3)
-                + " before"
-                + (slow.hasCpuWait()
-                    ? "; threads waited for a CPU " + percent(slow.getCpuWait()) + " of the time"
-                    : "")));
+            Cause.COLD_START, symptoms.node(), hasJustStarted(slow) ? 0.95 : 0.55, started(slow)));
+  }
+
+  static String started(Interval figures) {
+    return "it had started "
+        + time((double) figures.getUptimeMillis() / 1e3)
+        + " before"
+        + (figures.hasCpuWait()
+            ? "; threads waited for a CPU " + percent(figures.getCpuWait()) + " of the time"
+            : "");
   }
 }

@@ -48,7 +48,9 @@ public final class OlderRelease {
         Curve curve = curve(vitals, figure);
         figure.set(interval, at < curve.getValuesCount() ? curve.getValues(at) : Float.NaN);
       }
-      recording.addIntervals(withSlowCalls(interval, calls));
+      if (interval.hasReads()) {
+        recording.addIntervals(withSlowCalls(interval, calls));
+      }
     }
     return recording.build();
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The recordings of several nodes on one clock, to be looked up by time. Immutable. */
@@ -48,6 +49,19 @@ final class Past {
     return intervals.keySet();
   }
 
+  /** The intervals of all nodes that overlap a stretch of time. */
+  List<Interval> during(long fromMillis, long toMillis) {
+    return nodes().stream().flatMap(node -> during(node, fromMillis, toMillis).stream()).toList();
+  }
+
+  /** Of every interval of every node. */
+  Stream<Symptoms> symptoms() {
+    return intervals.entrySet().stream()
+        .flatMap(
+            node ->
+                node.getValue().values().stream().map(each -> new Symptoms(node.getKey(), each)));
+  }
+
   /** A node's intervals that overlap a stretch of time, in order. */
   List<Interval> during(String node, long fromMillis, long toMillis) {
     List<Interval> found = new ArrayList<>();
@@ -61,7 +75,7 @@ final class Past {
     return found;
   }
 
-  /** The same as one interval; null if the node has recorded nothing then. */
+  /** Those of a node as one interval; null if the node has recorded nothing then. */
   @Nullable Interval around(String node, long fromMillis, long toMillis) {
     List<Interval> found = during(node, fromMillis, toMillis);
     return found.isEmpty() ? null : Intervals.merge(found);

@@ -29,12 +29,19 @@ final class ResourceRules {
   /** In a larger cluster, only the nodes to which round trips were recorded are looked at. */
   private static final int SMALL_CLUSTER = 16;
 
-  /** Background I/O matters from this part of the disk's bandwidth, or from this rate. */
+  /**
+   * Background I/O matters from this part of the disk's bandwidth, or if that is unknown from this
+   * rate.
+   */
   private static final double HEAVY_SHARE = 0.25;
 
   private static final double HEAVY_RATE = 4e6;
 
+  /** The share of the time in which the threads of a starved node wait for a CPU. */
+  private static final double STARVED = 0.25;
+
   private final Past past;
+  private final Stretch stretch;
   private final Symptoms symptoms;
 
   /** By node: the worst of what it measured while the calls waited. */
@@ -42,7 +49,8 @@ final class ResourceRules {
 
   private final List<Suspect> suspects = new ArrayList<>();
 
-  private ResourceRules(Past past, Symptoms symptoms) {
+  private ResourceRules(Past past, Stretch stretch, Symptoms symptoms) {
+    this.stretch = stretch;
     this.past = past;
     this.symptoms = symptoms;
     Interval slow = symptoms.interval();
@@ -61,8 +69,8 @@ final class ResourceRules {
     }
   }
 
-  static List<Suspect> suspects(Past past, Symptoms symptoms) {
-    ResourceRules rules = new ResourceRules(past, symptoms);
+  static List<Suspect> suspects(Past past, Stretch stretch, Symptoms symptoms) {
+    ResourceRules rules = new ResourceRules(past, stretch, symptoms);
     rules.measured.forEach(
         (node, figures) -> {
           if (node.equals(symptoms.node())) {
@@ -76,7 +84,8 @@ final class ResourceRules {
   }
 
   private void suspectOwn(String node, Interval figures) {
-    double gc = Math.max(seen(Stage.GC), explains(figures.getLongestGc()));
+    // A call meets the longest pause once.
+    double gc = Math.max(seen(Stage.GC), explains(figures.getLongestGc() / WAITS_PER_CALL));
     add(Cause.GARBAGE_COLLECTION, node, gc * symptoms.reach(Stage.GC), collector(figures));
 
     double cpu = Math.max(seen(Stage.CPU), explains(figures.getLongestCpuWait()));
@@ -110,7 +119,15 @@ final class ResourceRules {
         node,
         explains(figures.getLongestGc()) * reach,
         collector(figures));
-    add(Cause.LACK_OF_CPU, node, cpu * reach, processors(figures));
+    if (LoadRules.hasJustStarted(figures)) {
+      add(
+          Cause.COLD_START,
+          node,
+          reach * Math.max(cpu, symptoms.share(Stage.REPLICATION, Stage.FORWARD)),
+          LoadRules.started(figures));
+    } else {
+      add(Cause.LACK_OF_CPU, node, cpu * reach, processors(figures));
+    }
     addUnlessBackground(
         new Suspect(Cause.SLOW_DISK, node, explains(diskDelay(figures)) * reach, disk(figures)),
         figures);
@@ -127,6 +144,9 @@ final class ResourceRules {
       if (other == null || !past.outlived(link.getKey(), Intervals.start(symptoms.interval()))) {
         continue;
       }
+      if (isSlowToAnswer(figures) || isSlowToAnswer(other)) {
+        continue;
+      }
       double delay = withoutPauses(withoutPauses(link.getValue(), figures), other);
       sum += delay;
       if (delay > worst) {
@@ -136,7 +156,7 @@ final class ResourceRules {
     }
     if (worst > 0) {
       double ofAll = sum / figures.getRoundTripsCount() / worst;
-      double reach = OTHER_NODE * symptoms.reach(Stage.REPLICATION, Stage.FORWARD);
+      double reach = OTHER_NODE * symptoms.reachOfOthers();
       add(
           Cause.NETWORK,
           node,
@@ -147,6 +167,11 @@ final class ResourceRules {
               + time(figures.getRoundTripsOrThrow(farthest))
               + ", which no pause of either node explains");
     }
+  }
+
+  /** Such a node delays probes by itself. */
+  private static boolean isSlowToAnswer(Interval figures) {
+    return LoadRules.hasJustStarted(figures) || figures.getCpuWait() >= STARVED;
   }
 
   /** A node that stands still measures a slow disk and slow links too. */
@@ -171,11 +196,8 @@ final class ResourceRules {
 
   /** A resource that the node's own background work uses up is not at fault itself. */
   private void addUnlessBackground(Suspect suspect, Interval figures) {
-    double heavy =
-        figures.hasDeviceRate()
-            ? Math.min(HEAVY_RATE, HEAVY_SHARE * figures.getDeviceRate())
-            : HEAVY_RATE;
-    if (figures.getBackgroundRate() < Math.max(heavy, figures.getClientRate())) {
+    if (!hasHeavyBackground(figures)
+        || (suspect.cause() == Cause.SLOW_DISK && isSlowByItself(suspect.node(), figures))) {
       suspects.add(suspect);
     } else if (figures.getCopyRate() > figures.getBackgroundRate() / 2) {
       String copies = "copies of replicas moved " + rate(figures.getCopyRate());
@@ -184,6 +206,24 @@ final class ResourceRules {
       String evidence = background(figures) + "; " + suspect.evidence();
       add(Cause.COMPACTION, suspect.node(), suspect.score(), evidence);
     }
+  }
+
+  private static boolean hasHeavyBackground(Interval figures) {
+    double heavy = figures.hasDeviceRate() ? HEAVY_SHARE * figures.getDeviceRate() : HEAVY_RATE;
+    return figures.getBackgroundRate() >= Math.max(heavy, figures.getClientRate());
+  }
+
+  /**
+   * Whether the disk was about as slow in two of the period's intervals with next to no such work.
+   */
+  private boolean isSlowByItself(String node, Interval figures) {
+    return past.during(node, stretch.fromMillis(), stretch.toMillis()).stream()
+            .filter(
+                each ->
+                    each.getBackgroundRate() < figures.getBackgroundRate() / 10
+                        && diskDelay(each) > diskDelay(figures) / 2)
+            .count()
+        >= 2;
   }
 
   private void add(Cause cause, String node, double score, String evidence) {

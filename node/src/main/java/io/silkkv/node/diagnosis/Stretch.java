@@ -1,11 +1,9 @@
 package io.silkkv.node.diagnosis;
 
-import io.silkkv.v1.Recording;
+import com.google.common.collect.Range;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -18,13 +16,8 @@ record Stretch(long fromMillis, long toMillis, List<Symptoms> symptoms) {
   static final long GAP_MILLIS = 3_000;
 
   /** In the order of time. */
-  static List<Stretch> find(Map<String, Recording> recordings, Predicate<Symptoms> counts) {
-    List<Symptoms> found = new ArrayList<>();
-    new TreeMap<>(recordings)
-        .forEach(
-            (node, recording) ->
-                recording.getIntervalsList().forEach(each -> found.add(new Symptoms(node, each))));
-    found.removeIf(counts.negate());
+  static List<Stretch> find(Past past, Predicate<Symptoms> counts) {
+    List<Symptoms> found = new ArrayList<>(past.symptoms().filter(counts).toList());
     found.sort(Comparator.comparingLong(each -> Intervals.start(each.interval())));
     List<Stretch> stretches = new ArrayList<>();
     int first = 0;
@@ -39,6 +32,10 @@ record Stretch(long fromMillis, long toMillis, List<Symptoms> symptoms) {
       }
     }
     return stretches;
+  }
+
+  Range<Long> span() {
+    return Range.closedOpen(fromMillis, toMillis);
   }
 
   /** The seconds that it has cost clients, roughly. */

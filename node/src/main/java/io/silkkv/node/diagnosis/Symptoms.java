@@ -22,6 +22,9 @@ record Symptoms(String node, Interval interval) {
   private static final double HOT_CONFLICTS = 10;
   private static final double HOT_CHANGES = 1;
 
+  /** Conflicts for each success. Writers that back off wait long, and yet succeed most times. */
+  private static final double HOT_RATIO = 0.1;
+
   /** Calls wait in these stages behind others, or for an election, whatever the cause is. */
   private static final List<Stage> UNSPECIFIC =
       List.of(Stage.SOCKET, Stage.QUEUE, Stage.BATCH, Stage.LEADER, Stage.OTHER);
@@ -29,14 +32,21 @@ record Symptoms(String node, Interval interval) {
   /** Whether clients had reason to complain. */
   boolean areBad() {
     double suffered = slowCalls() + Intervals.refusals(interval);
-    return (suffered > 0 && suffered >= TAIL * Intervals.calls(interval)) || hotKey().isPresent();
+    return (suffered > 0 && suffered >= TAIL * Intervals.calls(interval))
+        || hotKey().isPresent()
+        || unseenSeconds() > 0;
   }
 
   /** Whether a part of this interval may have been bad, if it was merged from several. */
   boolean areSuspect() {
-    return slowCalls() + Intervals.refusals(interval) > 0
+    return slowCalls() + Intervals.refusals(interval) + unseenSeconds() > 0
         || interval.getContendedList().stream()
             .anyMatch(key -> isHot(key, Intervals.PERIOD.toMillis() / 1e3));
+  }
+
+  /** A node that stands still cannot measure the calls that wait for it; their clients move on. */
+  private double unseenSeconds() {
+    return Intervals.calls(interval) > 0 ? Intervals.standstill(interval) : 0;
   }
 
   double slowCalls() {
@@ -51,14 +61,17 @@ record Symptoms(String node, Interval interval) {
   }
 
   private static boolean isHot(HotKey key, double seconds) {
-    return (double) key.getCount() >= Math.max(HOT_CONFLICTS * seconds, (double) key.getChanges())
+    return (double) key.getCount()
+            >= Math.max(HOT_CONFLICTS * seconds, HOT_RATIO * (double) key.getChanges())
         && (double) key.getChanges() >= HOT_CHANGES * seconds;
   }
 
   /** The seconds that slow calls and refusals have cost, without those of write stalls. */
   double delayCost() {
     double refused = Intervals.count(interval, interval.getShed() + interval.getLeaderless());
-    return Math.max(slowSeconds(), RETRY_SECONDS * slowCalls()) + RETRY_SECONDS * refused;
+    return Math.max(slowSeconds(), RETRY_SECONDS * slowCalls())
+        + RETRY_SECONDS * refused
+        + unseenSeconds();
   }
 
   double stallCost() {
@@ -83,6 +96,11 @@ record Symptoms(String node, Interval interval) {
   /** The share that a cause can explain if it makes calls wait in these stages. */
   double reach(Stage... stages) {
     return slowSeconds() == 0 ? 1 : share(Stream.concat(Stream.of(stages), UNSPECIFIC.stream()));
+  }
+
+  /** The same for other nodes and the links to them, which do not fill this node's own queues. */
+  double reachOfOthers() {
+    return reach(Stage.REPLICATION, Stage.FORWARD) - share(Stage.SOCKET, Stage.QUEUE);
   }
 
   private double share(Stream<Stage> stages) {

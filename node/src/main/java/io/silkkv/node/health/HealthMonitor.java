@@ -173,7 +173,8 @@ public final class HealthMonitor extends PeerHealthGrpc.PeerHealthImplBase
         peers
             .delays(neighbour, request)
             .whenComplete(
-                (answer, failure) -> roundTrips.add(neighbour, nanoTime.getAsLong() - sent))
+                (answer, failure) ->
+                    roundTrips.add(neighbour, nanoTime.getAsLong() - sent, failure == null))
             .thenAcceptAsync(
                 answer ->
                     judge.heard(neighbour, answer, Sensors.millis(nanoTime.getAsLong() - sent)),

@@ -46,6 +46,9 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
   /** Taken while a write is due or under way. */
   private final Semaphore writing = new Semaphore(1);
 
+  /** Whether the last interval has been recorded. Confined to the loop. */
+  private boolean stopped;
+
   /**
    * @param diskFull while it is, the reserve is left to compactions
    */
@@ -67,13 +70,20 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
 
   /** Begins to record. */
   public void start() {
-    loop.every("pulse", Intervals.PERIOD, this::record);
+    loop.every("pulse", Intervals.PERIOD, () -> record(false));
   }
 
-  private void record() {
+  private void record(boolean last) {
+    if (stopped) {
+      return;
+    }
+    stopped = last;
     Interval.Builder interval = pulse.take(loop.nanoTime().getAsLong());
+    if (interval == null && last) {
+      interval = Interval.newBuilder();
+    }
     if (interval != null) {
-      recorder.end(interval.setEndMillis(clock.millis()));
+      recorder.end(interval.setEndMillis(clock.millis()).setStopped(last));
     }
     if (recorder.hasUnwritten() && !diskFull.getAsBoolean() && writing.tryAcquire()) {
       writer.execute(
@@ -90,7 +100,8 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
   /** Records the interval that a stop cuts short, with the events of the stop. */
   public void finish() {
     CompletableFuture<Void> written =
-        CompletableFuture.runAsync(this::record, loop::execute).thenRunAsync(() -> {}, writer);
+        CompletableFuture.runAsync(() -> record(true), loop::execute)
+            .thenRunAsync(() -> {}, writer);
     loop.awaitOrGoOn("writing the recording", written, LAST_WRITE);
   }
 

@@ -3,6 +3,7 @@ package io.silkkv.node.recorder;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.node.diagnosis.Figure;
 import io.silkkv.node.diagnosis.Intervals;
+import io.silkkv.node.figures.ClientLoads;
 import io.silkkv.node.figures.HotKeys;
 import io.silkkv.node.health.RoundTrips;
 import io.silkkv.node.health.Sensors;
@@ -12,8 +13,6 @@ import io.silkkv.node.latency.SlowTotals;
 import io.silkkv.node.rpc.CallCounters;
 import io.silkkv.v1.Interval;
 import io.silkkv.v1.NodeStatus;
-import java.util.Comparator;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -88,10 +87,14 @@ public final class Pulse {
     addSlowCalls(interval, seconds);
     addDisk(interval, status, before, now, seconds);
     addProcessors(interval, status, before, now, seconds);
-    meters.roundTrips.take().entrySet().stream()
-        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
-        .limit(NEIGHBOURS)
-        .forEach(link -> interval.putRoundTrips(link.getKey(), link.getValue()));
+    for (RoundTrips.Probes link : meters.roundTrips.take().stream().limit(NEIGHBOURS).toList()) {
+      interval.putRoundTrips(link.neighbour(), link.seconds());
+      if (!link.answered()) {
+        interval.addUnanswered(link.neighbour());
+      }
+    }
+    ClientLoads.Heaviest heaviest = meters.calls.clients().take(Intervals.CLIENTS);
+    interval.setWork((float) (heaviest.work() / seconds)).addAllClients(heaviest.clients());
     HotKeys.Hottest keys = meters.keys.take(Intervals.HOT_KEYS);
     return interval.addAllBusiest(keys.busiest()).addAllContended(keys.contended());
   }

@@ -91,7 +91,7 @@ public final class RecordingFiles {
     Deque<Segment> segments = known == null ? measure() : known;
     // After a failure, or if somebody has deleted files, the directory tells what is there.
     known = null;
-    byte[] bytes = frame(record.toByteArray());
+    byte[] bytes = frame(stored(record).toByteArray());
     long time = record.getInterval().getEndMillis();
     Segment last = segments.peekLast();
     if (last == null || !last.overlaps(time, time) || last.bytes + bytes.length > fileBytes()) {
@@ -114,6 +114,19 @@ public final class RecordingFiles {
         files.delete(directory.resolve(oldest.name()));
       }
     }
+  }
+
+  private static RecordedInterval stored(RecordedInterval record) {
+    RecordedInterval.Builder stored =
+        record.toBuilder().addAllClients(record.getInterval().getClientsList());
+    stored.getIntervalBuilder().clearClients();
+    return stored.build();
+  }
+
+  private static RecordedInterval restored(RecordedInterval stored) {
+    RecordedInterval.Builder record = stored.toBuilder().clearClients();
+    record.getIntervalBuilder().addAllClients(stored.getClientsList());
+    return record.build();
   }
 
   private static byte[] frame(byte[] body) {
@@ -208,7 +221,7 @@ public final class RecordingFiles {
           && length <= bytes.length - body
           && file.getInt(at + 8) == checksum(bytes, body, length)) {
         try {
-          records.accept(RecordedInterval.parser().parseFrom(bytes, body, length));
+          records.accept(restored(RecordedInterval.parser().parseFrom(bytes, body, length)));
         } catch (InvalidProtocolBufferException e) {
           whole = false;
         }

@@ -1,15 +1,21 @@
 package io.silkkv.node.rpc;
 
+import com.google.protobuf.ByteString;
 import io.silkkv.node.access.Caller;
+import io.silkkv.node.figures.ClientLoads;
+import io.silkkv.node.latency.SlowCall;
 import io.silkkv.node.request.Foreground;
 import io.silkkv.node.request.Overload;
 import io.silkkv.node.request.Overload.Shed;
+import io.silkkv.router.Routing;
 import io.silkkv.v1.ErrorDetail;
 import io.silkkv.v1.Reason;
 import io.silkkv.v1.RequestHeader;
+import io.silkkv.v1.StreamCall;
 import io.silkkv.v1.StreamReply;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.LongAdder;
@@ -22,6 +28,7 @@ public final class CallCounters {
   private final CallWaits waits;
   private final Foreground foreground;
   private final Overload overload;
+  private final ClientLoads clients = new ClientLoads();
   private final LongAdder served = new LongAdder();
   private final LongAdder leaderless = new LongAdder();
   private final Map<Reason, LongAdder> failed = new EnumMap<>(Reason.class);
@@ -74,6 +81,11 @@ public final class CallCounters {
     return waits;
   }
 
+  /** Who made the calls. */
+  public ClientLoads clients() {
+    return clients;
+  }
+
   Overload overload() {
     return overload;
   }
@@ -112,6 +124,44 @@ public final class CallCounters {
         waits.refused(call, caller, reason, nanoTime.getAsLong());
       }
     }
+  }
+
+  /**
+   * Counts a call for its client, at the node where it arrived. Calls that fail for want of a
+   * leader are repeated, and would look like a burst.
+   */
+  void attribute(PendingCall call, @Nullable Caller caller, StreamReply reply) {
+    StreamCall request = call.call();
+    long bytes = (long) request.getSerializedSize() + reply.getSerializedSize();
+    long keys =
+        reply.getScan().getCount()
+            + reply.getScan().getEntriesCount()
+            + reply.getBatchGet().getValuesCount()
+            + call.write().getMutationsCount();
+    long work = ClientLoads.work(bytes, keys);
+    if (clients.draws(call.arrivalNanos() + request.getCallId(), work)
+        && call.header().getHops() == 0
+        && BackgroundCalls.isWork(request, call.header())
+        && (!reply.hasError() || reply.getError().getReason() == Reason.OVERLOADED)) {
+      clients.add(
+          new ClientLoads.Call(
+              caller == null ? "" : caller.name(),
+              caller == null ? "" : caller.address(),
+              request.hasScan() ? "scan" : call.isWrite() ? "write" : "read",
+              firstKey(call),
+              bytes,
+              work));
+    }
+  }
+
+  private static ByteString firstKey(PendingCall call) {
+    if (call.isWrite()) {
+      return call.write().getMutationsCount() == 0
+          ? ByteString.EMPTY
+          : Routing.key(call.write().getMutations(0));
+    }
+    List<ByteString> keys = SlowCall.keys(call.call());
+    return keys.isEmpty() ? ByteString.EMPTY : keys.get(0);
   }
 
   /** Counts calls that were refused undecoded, and returns their error. */

@@ -62,6 +62,7 @@ final class ReplyMemory {
       afterThisTurn(() -> account.wastedBytes().addAndGet(-read));
     }
     counters.count(call, guard.caller(), answer);
+    counters.attribute(call, guard.caller(), reply);
     guard.charge(reply);
     return new Reserved(reply, memory);
   }

@@ -42,7 +42,7 @@ class DiagnosisTest {
 
   private static List<SlowPeriod> during(
       int fromSecond, int toSecond, Map<String, Recording> recordings) {
-    return Diagnosis.slowPeriods(recordings).stream()
+    return Diagnosis.slowPeriods(new Past(recordings), List.of()).stream()
         .filter(period -> period.getToMillis() > START_MILLIS + 1_000L * fromSecond)
         .filter(period -> period.getFromMillis() < START_MILLIS + 1_000L * toSecond)
         .toList();

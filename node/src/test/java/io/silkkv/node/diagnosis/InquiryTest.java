@@ -2,104 +2,143 @@ package io.silkkv.node.diagnosis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.TextFormat;
-import io.grpc.Status;
 import io.silkkv.v1.Cause;
 import io.silkkv.v1.Curve;
 import io.silkkv.v1.Event;
-import io.silkkv.v1.Finding;
-import io.silkkv.v1.GetRecordingRequest;
 import io.silkkv.v1.Interval;
-import io.silkkv.v1.Recording;
-import io.silkkv.v1.SlowPeriod;
 import io.silkkv.v1.Vitals;
 import io.silkkv.v1.WhyReport;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Made-up recordings of a leader a and its followers b and c, for what real ones rarely show. */
-class InquiryTest {
-  private static final long NOW = 1_700_000_000_000L;
-  private static final long HOUR = Duration.ofHours(1).toMillis();
-  private static final long PERIOD = Intervals.PERIOD.toMillis();
-  private static final long INCIDENT = NOW - 120_000;
-  private static final List<String> NODES = List.of("a", "b", "c");
+class InquiryTest extends MadeUpCluster {
+  private static final String LIGHT =
+      "work: 200 clients {user: 'shop' kind: 'write' calls: 400 bytes: 40000 work: 400} ";
 
-  private static final Interval CALM =
-      parse(
-          "millis: 2000 uptime_millis: 900000000 writes: 200 cpu_used: 0.1 cpu_limit: 4 cpu_wait: 0 gc: 0 fsync: 0.002");
-
-  /** All of a's calls take 300 ms. */
-  private static final String SLOW =
-      "slow_calls: 200 slowest: 0.4 slow_seconds {key: 'batch' value: 40} ";
-
-  private final Map<String, Map<Long, Interval>> unusual = new HashMap<>();
-  private final Map<String, Long> clocksAhead = new HashMap<>();
-  private final Set<String> down = new HashSet<>();
-
-  private static Interval parse(String text) {
-    try {
-      return TextFormat.parse(text, Interval.class);
-    } catch (TextFormat.ParseException e) {
-      throw new IllegalArgumentException(text, e);
-    }
+  private static String heavy(String kind) {
+    return "work: 5200 clients {user: 'reports' client: '10.0.0.7:99' kind: '"
+        + kind
+        + "' prefix: 'secret/' calls: 40 bytes: 40000000 work: 10000} ";
   }
 
-  private static String slowIn(String stage) {
-    return SLOW + "slow_seconds {key: '" + stage + "' value: 80} ";
+  @ParameterizedTest
+  @ValueSource(strings = {"scan", "read", "write"})
+  void aClientWhoseBytesRoseRanksAboveTheCollectionsThatItCauses(String kind) {
+    has("a", INCIDENT - 60_000, NOW, LIGHT);
+    has("a", INCIDENT, slowIn("queue") + heavy(kind) + "longest_gc: 0.2");
+
+    assertThat(firstCause()).isEqualTo("HEAVY_CLIENT a");
+    assertThat(period().getCauses(0).getEvidence())
+        .contains(kind + "s of \"secret/\" by user reports from 10.0.0.7:99", "MB/s");
+    assertThat(why(HOUR, false).toString()).contains("by user reports").doesNotContain("secret");
   }
 
-  /** For ten seconds from a time. */
-  private void has(String node, long fromMillis, String figures) {
-    for (long end = fromMillis + PERIOD; end <= fromMillis + 10_000; end += PERIOD) {
-      unusual.computeIfAbsent(node, first -> new HashMap<>()).put(end, parse(figures));
-    }
+  @Test
+  void aHeavyClientIsNotBlamedForASlowLogIfItOnlyReadsOrHasNotRisen() {
+    has("a", INCIDENT - 60_000, NOW, LIGHT);
+    has("a", INCIDENT, slowIn("log_sync") + heavy("scan") + "fsync: 0.2");
+    assertThat(firstCause()).isEqualTo("SLOW_DISK a");
+
+    has("a", INCIDENT - 60_000, NOW, heavy("write"));
+    has("a", INCIDENT, slowIn("log_sync") + heavy("write") + "fsync: 0.2");
+    assertThat(firstCause()).isEqualTo("SLOW_DISK a");
+    assertThat(period().getClients(0).getUser()).isEqualTo("reports");
   }
 
-  private CompletableFuture<Inquiry.Answer> answer(String node, GetRecordingRequest request) {
-    if (down.contains(node)) {
-      return CompletableFuture.failedFuture(
-          Status.UNAVAILABLE.withDescription("gone").asException());
-    }
-    long ahead = clocksAhead.getOrDefault(node, 0L);
-    Recording.Builder recording =
-        Recording.newBuilder().setNowMillis(NOW + ahead).setKeysShown(true);
-    long span = request.getFromMillisAgo() - request.getToMillisAgo();
-    long merged = Math.max(1, span / request.getMostIntervals() / PERIOD);
-    List<Interval> parts = new ArrayList<>();
-    long last = Math.min(NOW, NOW - request.getToMillisAgo());
-    for (long end = (NOW - request.getFromMillisAgo()) / PERIOD * PERIOD;
-        end <= last;
-        end += PERIOD) {
-      Interval changed = unusual.getOrDefault(node, Map.of()).getOrDefault(end, CALM);
-      parts.add(CALM.toBuilder().mergeFrom(changed).setEndMillis(end + ahead).build());
-      if (parts.size() == merged) {
-        recording.addIntervals(Intervals.merge(parts));
-        parts.clear();
-      }
-    }
-    return CompletableFuture.completedFuture(new Inquiry.Answer(recording.build(), NOW));
+  @Test
+  void aBurstNamesItsClient() {
+    has("a", INCIDENT - 60_000, NOW, LIGHT);
+    has(
+        "a",
+        INCIDENT,
+        slowIn("socket")
+            + "writes: 9000 work: 9000 clients {user: 'import' kind: 'write' calls: 18000 work: 18000}");
+
+    assertThat(firstCause()).isEqualTo("OVERLOAD a");
+    assertThat(period().getCauses(0).getEvidence()).contains("writes by user import rose");
   }
 
-  private WhyReport why(long millis, boolean withKeys) {
-    InstantSource clock = InstantSource.fixed(Instant.ofEpochMilli(NOW));
-    return new Inquiry(NODES, this::answer, clock, withKeys).why(NOW - millis, NOW);
+  @Test
+  void bothFollowersAreNamedAndAFlushDoesNotExcuseTheirDisks() {
+    has("a", INCIDENT, slowIn("replication"));
+    has("b", INCIDENT, "fsync: 0.25 background_rate: 6e6 device_rate: 2e8");
+    has("c", INCIDENT, "fsync: 0.25");
+    has("c", INCIDENT, INCIDENT + 6_000, "fsync: 0.25 background_rate: 9e6");
+
+    assertThat(firstCause()).isEqualTo("SLOW_DISK b c");
+    assertThat(period().getCausesList()).hasSize(1);
   }
 
-  private String firstCause() {
-    List<SlowPeriod> periods = why(HOUR / 6, true).getPeriodsList();
-    assertThat(periods).hasSize(1);
-    Finding first = periods.get(0).getCauses(0);
-    return first.getCause() + " " + first.getNodeId();
+  @Test
+  void theSlowAnswersOfANewProcessAreNoSlowNetwork() {
+    wasDown("b", INCIDENT - 20_000, INCIDENT);
+    has(
+        "a",
+        INCIDENT + 2_000,
+        INCIDENT + 8_000,
+        slowIn("replication") + "round_trips {key: 'b' value: 0.2}");
+
+    assertThat(firstCause()).isEqualTo("COLD_START b");
+  }
+
+  @Test
+  void aNodeThatStoodStillIsNotCalmThoughItMeasuredNoSlowCall() {
+    has("a", INCIDENT, INCIDENT + 2_000, "longest_cpu_wait: 1.5 cpu_wait: 0.75");
+
+    assertThat(firstCause()).isEqualTo("LACK_OF_CPU a");
+    assertThat(period().getPauseMillis()).isEqualTo(1_500);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {5, 60})
+  void incidentsStayApartInAClusterThatIsAlwaysALittleSlow(int minutes) {
+    has("a", NOW - HOUR, NOW, LIGHT);
+    has("a", NOW - HOUR / 6, NOW, LIGHT + "slow_calls: 5 slow_seconds {key: 'cpu' value: 1.2}");
+    has("a", INCIDENT, LIGHT + slowIn("log_sync") + "fsync: 0.2");
+    has("a", INCIDENT + 40_000, slowIn("queue") + heavy("scan"));
+
+    assertThat(why(minutes * 60_000L, true).getPeriodsList())
+        .extracting(each -> each.getCauses(0).getCause())
+        .containsSubsequence(Cause.LACK_OF_CPU, Cause.SLOW_DISK, Cause.HEAVY_CLIENT);
+  }
+
+  @Test
+  void aShortCollectionDoesNotExplainLongQueues() {
+    has("a", INCIDENT, slowIn("queue") + "longest_gc: 0.07");
+
+    assertThat(firstCause()).isEqualTo("UNDECIDED a");
+  }
+
+  @Test
+  void aFightGoesOnWhileMostWritesSucceed() {
+    has("a", INCIDENT, "contended {key: 'k' count: 200 changes: 100}");
+    has("a", INCIDENT + 2_000, INCIDENT + 8_000, "contended {key: 'k' count: 80 changes: 200}");
+
+    assertThat(firstCause()).isEqualTo("HOT_KEY a");
+  }
+
+  @Test
+  void theLastPointOfASumHasTheNodesWhoseIntervalIsUnderWay() {
+    List<List<Interval>> nodes =
+        Stream.of(100, 1_900, 30_000)
+            .map(
+                ago ->
+                    List.of(
+                        Interval.newBuilder()
+                            .setEndMillis(NOW - ago)
+                            .setMillis(2_000)
+                            .setCpuLimit(2)
+                            .build()))
+            .toList();
+
+    assertThat(Intervals.curves(nodes, NOW, 3_000, 20))
+        .hasEntrySatisfying("cpu_limit", curve -> assertThat(curve.getValues(19)).isEqualTo(4));
   }
 
   @Test
@@ -198,7 +237,9 @@ class InquiryTest {
                 + Instant.ofEpochMilli(NOW - 4_000)
                 + " call=write total_ms=320 gc_ms=300 other_ms=20");
 
-    var periods = Diagnosis.slowPeriods(Map.of("a", OlderRelease.recording(vitals.build(), NOW)));
+    var periods =
+        Diagnosis.slowPeriods(
+            new Past(Map.of("a", OlderRelease.recording(vitals.build(), NOW))), List.of());
 
     assertThat(periods)
         .singleElement()
@@ -216,7 +257,9 @@ class InquiryTest {
       events.add(event.build());
     }
 
-    var periods = Diagnosis.slowPeriods(Map.of("c", OlderRelease.recording(events, NOW)));
+    var periods =
+        Diagnosis.slowPeriods(
+            new Past(Map.of("c", OlderRelease.recording(events, NOW))), List.of());
 
     assertThat(periods)
         .singleElement()

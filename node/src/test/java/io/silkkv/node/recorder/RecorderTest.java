@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.silkkv.node.rpc.LatencyHistogram;
 import io.silkkv.node.runtime.LocalMount;
+import io.silkkv.v1.ClientLoad;
 import io.silkkv.v1.Event;
 import io.silkkv.v1.EventDetail;
 import io.silkkv.v1.GetRecordingRequest;
@@ -97,6 +98,23 @@ class RecorderTest {
         .extracting(SlowCallLine::getTotalMicros)
         .startsWith(8L, 7L)
         .hasSizeLessThan(8);
+  }
+
+  @Test
+  void prefixesAreStoredWhereAnOlderReleaseDoesNotPassThemOn() throws IOException {
+    ClientLoad load = ClientLoad.newBuilder().setPrefix("secret/").build();
+    Recorder recorder = open(SIZE, true);
+    recorder.end(Interval.newBuilder().setEndMillis(now).addClients(load));
+    recorder.write();
+    byte[] file = Files.readAllBytes(files().get(0));
+
+    assertThat(
+            RecordedInterval.parser()
+                .parseFrom(file, 12, file.length - 12)
+                .getInterval()
+                .getClientsList())
+        .isEmpty();
+    assertThat(read(open(SIZE, true)).get(0).getInterval().getClientsList()).containsExactly(load);
   }
 
   @Test

@@ -2,42 +2,52 @@ package io.silkkv.ops.why;
 
 import io.silkkv.ops.base.ExitCode;
 import io.silkkv.ops.base.OpsException;
-import io.silkkv.ops.base.Units;
+import io.silkkv.ops.time.Moment;
+import io.silkkv.ops.time.TimeText;
+import io.silkkv.ops.time.UnclearTimeException;
 import java.time.Clock;
-import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
-import java.time.LocalTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stretch of the past, from a duration or a time as people type them.
+ * A stretch of the past, from the options that name one.
  *
- * @param momentMillis what was asked about, within it
+ * @param moment what was asked about, within it; null if all of it was
  */
-public record TimeRange(long fromMillis, long toMillis, long momentMillis) {
+public record TimeRange(long fromMillis, long toMillis, @Nullable Instant moment) {
   /** Around a moment: dashboards and people round times, and their clocks differ. */
-  private static final Duration MARGIN = Duration.ofSeconds(30);
+  private static final Duration MARGIN = TimeText.AHEAD;
 
   /** Nodes delete their recording after about so long, however small it is. */
   private static final Duration LONGEST = Duration.ofDays(45);
 
-  private static final Pattern UNIX_TIME = Pattern.compile("@?(\\d{10})(\\d{3})?");
-  private static final Pattern AGO = Pattern.compile("-(.+)|(.+?)\\s*ago");
-  private static final Pattern MOMENT =
-      Pattern.compile(
-          "(?:(?<day>today|yesterday|\\d{4}[-/]\\d\\d?[-/]\\d\\d?)(?:t|,?\\s+(?:at\\s+)?))?"
-              + "(?<hour>\\d\\d?)(?:[:.h](?<minute>\\d\\d)(?::(?<second>\\d\\d)(?:[.,]\\d+)?)?)?"
-              + "\\s*(?:(?<half>[ap])\\.?m\\.?)?"
-              + "\\s*(?<zone>z|utc|gmt|(?:utc|gmt)?[+-]\\d\\d?(?::?\\d\\d)?)?");
+  /** A longer range over midnight is more likely one whose ends were swapped. */
+  private static final Duration NIGHT = Duration.ofHours(16);
+
+  private static final List<Pattern> RANGES =
+      Stream.of(
+              "(?:from )?(.+?)(?: to | until | - | ?\\.\\. ?| ?[–—] ?)(.+)",
+              // Grafana's address, and what its time picker copies.
+              "(?:.*[?&])?from=([^&]+)&to=([^&]+).*",
+              "\\{\"from\": ?\"(.+)\", ?\"to\": ?\"(.+)\"}",
+              "(\\d{4}-.+)/(\\d{4}-.+)",
+              "(\\d{10,})-(\\d{10,})",
+              // A hyphen before what is no zone's offset, or between two times of one morning.
+              "(.*[\\dm])-(?!(?:0?\\d|1[0-2]):[03]0$)(\\d\\d?(?:[:.h]\\d\\d| ?[ap]m).*)",
+              "((?:today |yesterday )?(?:0?\\d|1[0-2]):\\d\\d)-(\\d\\d?:\\d\\d)")
+          .map(form -> Pattern.compile(form, Pattern.CASE_INSENSITIVE))
+          .toList();
+
+  private static final Pattern HALF = Pattern.compile("(?i)\\d\\h?[ap]\\.?m\\b");
+  private static final Pattern EITHER_HALF = Pattern.compile("(?:^| )(?:0?[1-9]|1[0-2])[:.]\\d\\d");
 
   /**
    * The time up to now.
@@ -45,7 +55,7 @@ public record TimeRange(long fromMillis, long toMillis, long momentMillis) {
    * @throws OpsException for what is no duration
    */
   public static TimeRange last(String text, Clock clock) {
-    long millis = millis(text);
+    long millis = TimeText.millis(text);
     if (millis <= 0 || millis > LONGEST.toMillis()) {
       throw new OpsException(
           ExitCode.BAD_INPUT,
@@ -56,110 +66,121 @@ public record TimeRange(long fromMillis, long toMillis, long momentMillis) {
               + "d");
     }
     long now = clock.millis();
-    return new TimeRange(now - millis, now, now);
+    return new TimeRange(now - millis, now, null);
   }
 
   /**
-   * The time around a moment. Without seconds, it stands for its whole minute.
+   * A range, a day, or the time around a moment. Without seconds, that stands for its whole minute.
    *
    * @param clock has the zone of a time that names none
    * @throws OpsException for what is no time of the past
    */
   public static TimeRange at(String text, Clock clock) {
-    TimeRange moment;
     try {
-      // Some locales put a narrow no-break space before PM.
-      moment = moment(text.replaceAll("\\h+", " ").strip().toLowerCase(Locale.ROOT), clock);
-    } catch (DateTimeException noSuchTime) {
-      moment = null;
+      return momentOrRange(text, clock);
+    } catch (UnclearTimeException e) {
+      throw e.of("--at", text);
     }
-    if (moment == null) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT,
-          "--at is '"
-              + text
-              + "', which is not a time; write for example 14:07, 2:07pm, 'yesterday 14:07',"
-              + " '2026-03-02 14:07 UTC', 2026-03-02T14:07:30+01:00 or '10m ago'");
+  }
+
+  /**
+   * The time between two. One that lacks a day or a zone has that of the other.
+   *
+   * @throws OpsException for what is no range of the past
+   */
+  public static TimeRange between(String from, String to, Clock clock) {
+    check("--from", from, clock);
+    check("--to", to, clock);
+    try {
+      return range(from, to, clock);
+    } catch (UnclearTimeException e) {
+      throw e.of("the range of --from and --to", from + " to " + to);
     }
+  }
+
+  private static void check(String option, String text, Clock clock) {
+    try {
+      Moment unused = TimeText.parse(text, clock);
+    } catch (UnclearTimeException e) {
+      throw e.of(option, text);
+    }
+  }
+
+  private static TimeRange momentOrRange(String text, Clock clock) {
+    Moment moment;
+    try {
+      moment = TimeText.parse(text, clock);
+    } catch (UnclearTimeException noMoment) {
+      Matcher ends =
+          RANGES.stream()
+              .map(form -> form.matcher(text.strip().replace("%3A", ":")))
+              .filter(Matcher::matches)
+              .findFirst()
+              .orElseThrow(() -> noMoment);
+      return range(ends.group(1), ends.group(2), clock);
+    }
+    return moment.isDay()
+        ? past(moment.start(), moment.end(), null, clock)
+        : past(
+            moment.start().minus(MARGIN),
+            moment.end().plus(MARGIN),
+            moment.start().plus(moment.length().dividedBy(2)),
+            clock);
+  }
+
+  private static TimeRange range(String first, String second, Clock local) {
+    if (lacksHalf(first, second) || lacksHalf(second, first)) {
+      throw new UnclearTimeException("has am or pm at one end only; write it at both");
+    }
+    ZoneId zone =
+        Stream.of(first, second)
+            .flatMap(end -> Stream.ofNullable(TimeText.parse(end, local).zone()))
+            .findFirst()
+            .orElse(local.getZone());
+    Clock clock = local.withZone(zone);
+    Moment from = TimeText.parse(first, clock);
+    Moment to = TimeText.parse(second, clock);
+    if (!to.dated()) {
+      to = latestBefore(second, from.start().atZone(zone).plusDays(1));
+    }
+    Instant end = to.isDay() ? to.end() : to.start();
+    if (to.dated() && !from.dated()) {
+      from = latestBefore(first, end.atZone(zone));
+    }
+    Duration length = Duration.between(from.start(), end);
+    boolean overnight =
+        !LocalDate.ofInstant(from.start(), zone).equals(LocalDate.ofInstant(end, zone));
+    // 11:00 to 1:00 may end at night or after noon.
+    boolean fromMorning = from.start().atZone(zone).getHour() <= 12;
+    if (!end.isAfter(from.start())
+        || (!to.dated() && overnight && (fromMorning || length.compareTo(NIGHT) > 0))) {
+      throw new UnclearTimeException(
+          "does not end after it begins; put the earlier time first, or give both their dates");
+    }
+    if (length.compareTo(LONGEST) > 0) {
+      throw new UnclearTimeException(
+          "is longer than nodes keep a recording; ask for at most " + LONGEST.toDays() + " days");
+    }
+    return past(from.start(), end, null, clock);
+  }
+
+  private static boolean lacksHalf(String end, String other) {
+    return HALF.matcher(other).find()
+        && !HALF.matcher(end).find()
+        && EITHER_HALF.matcher(end).find();
+  }
+
+  private static Moment latestBefore(String timeOfDay, ZonedDateTime limit) {
+    return TimeText.parse(
+        timeOfDay,
+        Clock.fixed(limit.toInstant().minus(TimeText.AHEAD).minusNanos(1), limit.getZone()));
+  }
+
+  private static TimeRange past(Instant from, Instant to, @Nullable Instant moment, Clock clock) {
     long now = clock.millis();
-    if (moment.fromMillis - MARGIN.toMillis() > now) {
-      throw new OpsException(
-          ExitCode.BAD_INPUT,
-          "--at is '" + text + "', which is in the future; check the date and the time zone");
+    if (from.toEpochMilli() > now) {
+      throw new UnclearTimeException("is in the future; check the date and the time zone");
     }
-    return new TimeRange(
-        moment.fromMillis - MARGIN.toMillis(),
-        Math.min(now, moment.toMillis + MARGIN.toMillis()),
-        moment.momentMillis);
-  }
-
-  private static @Nullable TimeRange moment(String text, Clock clock) {
-    Matcher unix = UNIX_TIME.matcher(text);
-    Matcher ago = AGO.matcher(text);
-    Matcher moment = MOMENT.matcher(text);
-    if (text.equals("now")) {
-      return instant(clock.millis());
-    } else if (unix.matches()) {
-      return instant(1000 * Long.parseLong(unix.group(1)));
-    } else if (ago.matches()) {
-      String duration = ago.group(1) == null ? ago.group(2) : ago.group(1);
-      long millis = millis(duration);
-      return millis < 0 ? null : instant(clock.millis() - millis);
-    }
-    // A number alone could as well be minutes ago.
-    return moment.matches() && (moment.group("minute") != null || moment.group("half") != null)
-        ? timeOfDay(moment, clock)
-        : null;
-  }
-
-  /** Negative for what is no duration. Units may be words. */
-  private static long millis(String duration) {
-    String brief =
-        duration.replaceAll(
-            "(?i)(?<=[\\d\\s])(?:(s)ec(?:ond)?|(m)in(?:ute)?|(h)(?:ou)?r|(d)ay)s?\\b", "$1$2$3$4");
-    return Units.duration(brief, TimeUnit.MILLISECONDS).orElse(-1);
-  }
-
-  private static TimeRange instant(long millis) {
-    return new TimeRange(millis, millis, millis);
-  }
-
-  private static TimeRange timeOfDay(Matcher moment, Clock clock) {
-    ZoneId zone = moment.group("zone") == null ? clock.getZone() : zone(moment.group("zone"));
-    int hour = number(moment, "hour");
-    if (moment.group("half") != null && hour <= 12) {
-      hour = hour % 12 + (moment.group("half").equals("p") ? 12 : 0);
-    }
-    LocalTime time = LocalTime.of(hour, number(moment, "minute"), number(moment, "second"));
-    Instant now = clock.instant();
-    String day = moment.group("day");
-    ZonedDateTime start = date(day, LocalDate.ofInstant(now, zone)).atTime(time).atZone(zone);
-    if (day == null && start.toInstant().isAfter(now.plus(MARGIN))) {
-      start = start.minusDays(1);
-    }
-    long from = start.toInstant().toEpochMilli();
-    long millis = moment.group("second") == null ? TimeUnit.MINUTES.toMillis(1) : 0;
-    return new TimeRange(from, from + millis, from + millis / 2);
-  }
-
-  private static LocalDate date(@Nullable String day, LocalDate today) {
-    if (day == null || day.equals("today")) {
-      return today;
-    }
-    if (day.equals("yesterday")) {
-      return today.minusDays(1);
-    }
-    String[] parts = day.split("[-/]", -1);
-    return LocalDate.of(
-        Integer.parseInt(parts[0]), Integer.parseInt(parts[1]), Integer.parseInt(parts[2]));
-  }
-
-  private static ZoneId zone(String text) {
-    String offset = text.replaceFirst("^(z|utc|gmt)", "").replaceFirst("^([+-])(\\d:)", "$10$2");
-    return offset.isEmpty() ? ZoneOffset.UTC : ZoneOffset.of(offset);
-  }
-
-  private static int number(Matcher moment, String group) {
-    return moment.group(group) == null ? 0 : Integer.parseInt(moment.group(group));
+    return new TimeRange(from.toEpochMilli(), Math.min(now, to.toEpochMilli()), moment);
   }
 }

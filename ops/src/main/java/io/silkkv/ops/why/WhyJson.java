@@ -1,9 +1,12 @@
 package io.silkkv.ops.why;
 
+import com.google.common.base.Strings;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.silkkv.node.diagnosis.SlowLines;
+import io.silkkv.v1.Absence;
+import io.silkkv.v1.ClientLoad;
 import io.silkkv.v1.Finding;
 import io.silkkv.v1.HotKey;
 import io.silkkv.v1.SlowCallLine;
@@ -27,7 +30,40 @@ public final class WhyJson {
     root.add("periods", periods);
     root.addProperty("omittedPeriods", report.getOmittedPeriods());
     root.add("busiestKeys", keys(report.getBusiestList(), "calls"));
+    addCoverage(root, report);
     return text(root, report.getNotesList());
+  }
+
+  private static void addCoverage(JsonObject root, WhyReport report) {
+    root.addProperty("complete", report.getComplete());
+    JsonArray unknown = new JsonArray();
+    report
+        .getUnknownList()
+        .forEach(span -> unknown.add(between(span.getFromMillis(), span.getToMillis())));
+    root.add("unknown", unknown);
+    JsonArray absences = new JsonArray();
+    for (Absence absence : report.getAbsencesList()) {
+      JsonObject item = between(absence.getFromMillis(), absence.getToMillis());
+      item.addProperty("node", absence.getNodeId());
+      item.addProperty("kind", absence.getKind().name().toLowerCase(Locale.ROOT));
+      absences.add(item);
+    }
+    root.add("absences", absences);
+  }
+
+  private static JsonArray clients(List<ClientLoad> loads) {
+    JsonArray items = new JsonArray();
+    for (ClientLoad load : loads) {
+      JsonObject item = new JsonObject();
+      item.addProperty("user", Strings.emptyToNull(load.getUser()));
+      item.addProperty("client", Strings.emptyToNull(load.getClient()));
+      item.addProperty("kind", load.getKind());
+      item.addProperty("prefix", Strings.emptyToNull(load.getPrefix()));
+      item.addProperty("calls", load.getCalls());
+      item.addProperty("bytes", load.getBytes());
+      items.add(item);
+    }
+    return items;
   }
 
   private static JsonObject period(SlowPeriod period) {
@@ -36,17 +72,22 @@ public final class WhyJson {
     item.addProperty("slowCalls", period.getSlowCalls());
     item.addProperty("refusedCalls", period.getRefusedCalls());
     item.addProperty("slowestMillis", period.getSlowestMillis());
+    item.addProperty("pauseMillis", period.getPauseMillis());
     JsonArray causes = new JsonArray();
     for (Finding finding : period.getCausesList()) {
       JsonObject cause = new JsonObject();
       cause.addProperty("cause", finding.getCause().name().toLowerCase(Locale.ROOT));
       cause.addProperty("node", finding.getNodeId());
+      JsonArray nodes = new JsonArray();
+      finding.getNodeIdsList().forEach(nodes::add);
+      cause.add("nodes", nodes);
       cause.addProperty("share", finding.getShare());
       cause.addProperty("evidence", finding.getEvidence());
       causes.add(cause);
     }
     item.add("causes", causes);
     item.add("stageShares", numbers(period.getStagesMap()));
+    item.add("heaviestClients", clients(period.getClientsList()));
     item.add("busiestKeys", keys(period.getBusiestList(), "calls"));
     item.add("contendedKeys", keys(period.getContendedList(), "conflicts"));
     return item;
@@ -65,7 +106,8 @@ public final class WhyJson {
     return items;
   }
 
-  public static String calls(TimeRange range, List<SlowCallLine> calls, List<String> notes) {
+  public static String calls(
+      TimeRange range, List<SlowCallLine> calls, WhyReport coverage, List<String> notes) {
     JsonObject root = between(range.fromMillis(), range.toMillis());
     JsonArray items = new JsonArray();
     for (SlowCallLine call : calls) {
@@ -81,6 +123,7 @@ public final class WhyJson {
       items.add(item);
     }
     root.add("calls", items);
+    addCoverage(root, coverage);
     return text(root, notes);
   }
 

@@ -1,13 +1,18 @@
 package io.silkkv.ops.why;
 
+import io.silkkv.node.diagnosis.Clients;
+import io.silkkv.node.diagnosis.Inquiry;
 import io.silkkv.node.diagnosis.SlowLines;
 import io.silkkv.ops.base.ByteText;
 import io.silkkv.ops.base.Table;
+import io.silkkv.v1.Absence;
 import io.silkkv.v1.Cause;
+import io.silkkv.v1.ClientLoad;
 import io.silkkv.v1.Finding;
 import io.silkkv.v1.HotKey;
 import io.silkkv.v1.SlowCallLine;
 import io.silkkv.v1.SlowPeriod;
+import io.silkkv.v1.TimeSpan;
 import io.silkkv.v1.WhyReport;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -24,25 +29,19 @@ public record WhyText(ZoneId zone) {
   /** A stage with a smaller share of the slow calls' time is left out. */
   private static final double NOTABLE_SHARE = 0.05;
 
+  private static final String TIME = "HH:mm:ss";
+  private static final String DATE_AND_TIME = "yyyy-MM-dd " + TIME;
+
   public String report(WhyReport report) {
-    List<String> lines = new ArrayList<>();
-    String range =
-        " from "
-            + time("yyyy-MM-dd HH:mm:ss", report.getFromMillis())
-            + " to "
-            + time(pattern(report) + " z", report.getToMillis());
-    int periods = report.getPeriodsCount();
-    if (periods > 0) {
-      lines.add(periods + (periods == 1 ? " slow period" : " slow periods") + range + ".");
-    } else if (report.getCalls() > 0) {
-      lines.add("No slow period among " + count(report.getCalls()) + " calls" + range + ".");
-      lines.add("Nodes do not see time that a call spends in its client, or on the way to them.");
-    } else {
-      lines.add("No slow period: the nodes have recorded no call" + range + ".");
-    }
+    List<String> lines = new ArrayList<>(headline(report));
     for (SlowPeriod period : report.getPeriodsList()) {
       lines.add("");
       describe(period, pattern(report), lines);
+    }
+    List<String> missing = missing(report, pattern(report));
+    if (!missing.isEmpty()) {
+      lines.add("");
+      lines.addAll(missing);
     }
     List<String> notes = new ArrayList<>();
     if (report.getOmittedPeriods() > 0) {
@@ -67,31 +66,119 @@ public record WhyText(ZoneId zone) {
         .collect(Collectors.joining());
   }
 
+  private List<String> headline(WhyReport report) {
+    String range =
+        " from "
+            + time(DATE_AND_TIME, report.getFromMillis())
+            + " to "
+            + time(pattern(report) + " z", report.getToMillis());
+    long outages = report.getPeriodsList().stream().filter(Inquiry::isOutage).count();
+    long slow = report.getPeriodsCount() - outages;
+    if (outages > 0) {
+      return List.of(
+          plural(outages, "outage")
+              + (slow > 0 ? " and " + plural(slow, "slow period") : "")
+              + range
+              + ".");
+    }
+    if (slow > 0) {
+      return List.of(plural(slow, "slow period") + range + ".");
+    }
+    if (report.getUnknownList().stream()
+        .anyMatch(
+            each ->
+                each.getToMillis() - each.getFromMillis()
+                    == report.getToMillis() - report.getFromMillis())) {
+      return List.of("Nothing is known of the time" + range + ".");
+    }
+    String calls = plural(report.getCalls(), "call");
+    if (!report.getComplete() || report.getAbsencesCount() > 0) {
+      return List.of(
+          (report.getComplete() ? "Not every node was up" : "The recordings are incomplete")
+              + range
+              + ".",
+          "What is recorded (" + calls + ") was not slow, but the rest may have been.");
+    }
+    return report.getCalls() > 0
+        ? List.of(
+            "No slow period among " + calls + range + ".",
+            "Nodes do not see time that a call spends in its client, or on the way to them.")
+        : List.of("No slow period: the nodes have recorded no call" + range + ".");
+  }
+
+  /** A line for each time that the recording of a node, or of all, lacks. */
+  public List<String> missing(WhyReport report) {
+    return missing(report, DATE_AND_TIME);
+  }
+
+  private List<String> missing(WhyReport report, String pattern) {
+    List<String> lines = new ArrayList<>();
+    for (TimeSpan span : report.getUnknownList()) {
+      lines.add(
+          span(pattern, span.getFromMillis(), span.getToMillis())
+              + "  no recording covers this time");
+    }
+    for (Absence absence : report.getAbsencesList()) {
+      String what =
+          switch (absence.getKind()) {
+            case DOWN -> " was down";
+            case STOPPED -> " was shut down";
+            case UNREACHABLE -> " did not answer the other nodes";
+            case UNRECORDED, UNRECOGNIZED -> " has no recording";
+          };
+      lines.add(
+          span(pattern, absence.getFromMillis(), absence.getToMillis())
+              + "  "
+              + absence.getNodeId()
+              + what);
+    }
+    return lines;
+  }
+
   private String pattern(WhyReport report) {
-    return time("yyyyDDD", report.getFromMillis()).equals(time("yyyyDDD", report.getToMillis()))
-        ? "HH:mm:ss"
-        : "yyyy-MM-dd HH:mm:ss";
+    return isOneDay(report.getFromMillis(), report.getToMillis()) ? TIME : DATE_AND_TIME;
+  }
+
+  private boolean isOneDay(long fromMillis, long toMillis) {
+    return time("yyyyDDD", fromMillis).equals(time("yyyyDDD", toMillis));
+  }
+
+  private String span(String pattern, long fromMillis, long toMillis) {
+    return isOneDay(fromMillis, toMillis)
+        ? time(pattern, fromMillis) + " to " + time(TIME, toMillis)
+        : time(DATE_AND_TIME, fromMillis) + " to " + time(DATE_AND_TIME, toMillis);
   }
 
   private void describe(SlowPeriod period, String pattern, List<String> lines) {
-    lines.add(
-        time(pattern, period.getFromMillis())
-            + " to "
-            + time("HH:mm:ss", period.getToMillis())
-            + "  "
-            + harm(period));
+    lines.add(span(pattern, period.getFromMillis(), period.getToMillis()) + "  " + harm(period));
     for (Finding finding : period.getCausesList()) {
       lines.add(
           "  "
               + title(finding.getCause())
-              + " on "
-              + finding.getNodeId()
+              + (finding.getCause() == Cause.NO_QUORUM ? " without " : " on ")
+              + String.join(", ", finding.getNodeIdsList())
               + (period.getCausesCount() > 1 ? " (" + percent(finding.getShare()) + ")" : "")
               + ": "
               + finding.getEvidence());
     }
+    if (period.getPauseMillis() > 0) {
+      lines.add(
+          "  A node stood still for "
+              + count(period.getPauseMillis())
+              + " ms; calls on their way to it waited unmeasured");
+    }
     if (period.getStagesCount() > 0) {
       lines.add("  Stages of the slow calls: " + stages(period.getStagesMap()));
+    }
+    if (period.getClientsCount() > 0) {
+      ClientLoad load = period.getClients(0);
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "  Heaviest client: %s (%s, %,.1f MB)",
+              Clients.describe(load),
+              plural(load.getCalls(), "call"),
+              (double) load.getBytes() / 1e6));
     }
     if (period.getContendedCount() > 0) {
       lines.add("  Contended keys: " + keys(period.getContendedList(), "conflicts"));
@@ -102,15 +189,21 @@ public record WhyText(ZoneId zone) {
   }
 
   private static String harm(SlowPeriod period) {
-    List<String> parts = new ArrayList<>(List.of(count(period.getCalls()) + " calls"));
+    List<String> parts = new ArrayList<>();
     if (period.getSlowCalls() > 0) {
-      parts.add(count(period.getSlowCalls()) + " slow");
-      parts.add("the slowest " + count(period.getSlowestMillis()) + " ms");
+      parts.add(
+          count(period.getSlowCalls())
+              + " slow, the slowest "
+              + count(period.getSlowestMillis())
+              + " ms at a node");
     }
     if (period.getRefusedCalls() > 0) {
-      parts.add(count(period.getRefusedCalls()) + " refused");
+      parts.add(
+          count(period.getRefusedCalls())
+              + (parts.isEmpty() ? " refused" : " refused, slow or not"));
     }
-    return String.join(", ", parts);
+    return plural(period.getCalls(), "call")
+        + (parts.isEmpty() ? "" : ": " + String.join("; ", parts));
   }
 
   private static String title(Cause cause) {
@@ -125,6 +218,9 @@ public record WhyText(ZoneId zone) {
       case SPLIT_OR_MOVE -> "Split or move";
       case HOT_KEY -> "Hot key";
       case OVERLOAD -> "Overload";
+      case NO_QUORUM -> "No quorum";
+      case OUTAGE -> "Outage";
+      case HEAVY_CLIENT -> "Heavy client";
       case UNDECIDED, UNRECOGNIZED -> "Undecided";
     };
   }
@@ -181,6 +277,10 @@ public record WhyText(ZoneId zone) {
   private String time(String pattern, long millis) {
     return DateTimeFormatter.ofPattern(pattern, Locale.ROOT)
         .format(Instant.ofEpochMilli(millis).atZone(zone));
+  }
+
+  private static String plural(long number, String noun) {
+    return count(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
   private static String count(long number) {

@@ -133,9 +133,7 @@ final class Incidents {
     happen("overload", leader -> flood());
     happen("split_or_move", leader -> reshape());
     happen("leader_change", this::kill);
-    cluster.killAll();
-    pause(CALM.dividedBy(2));
-    happen("cold_start", "", none -> restart());
+    happen("outage", "", none -> restart());
     pacer.shutdownNow();
     return incidents;
   }
@@ -288,8 +286,9 @@ final class Incidents {
   }
 
   private void restart() throws IOException, InterruptedException {
+    cluster.killAll();
+    pause(CALM);
     cluster.restartAll();
-    pause(FAULT);
   }
 
   /** Repeats a step in each thread for the time of a fault. */

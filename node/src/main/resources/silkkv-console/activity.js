@@ -2,11 +2,11 @@
 
 import { $, chip, el, emptyRow, fill, meter, titled } from "./dom.js";
 import { eventText } from "./events.js";
-import { bytes, clock, number, seconds, sentence, span, words } from "./format.js";
+import { bytes, clock, number, readable, seconds, sentence, span, words } from "./format.js";
 
 const STEPS = 30;
 
-const entry = (mark, title, detail) => el("div.entry", mark, el("div", title, detail && el("div.muted", detail)));
+const entry = (mark, title, detail) => el("div.entry", mark, el("div", title, detail && el("div.muted", readable(detail))));
 const group = (title, entries) => (entries.length ? [el("h3", title), ...entries] : []);
 
 function step(each, mark) {
@@ -51,7 +51,7 @@ function slowRow({ nodeId, line, unixMillis }) {
     .map(([name, millis]) => ({ name: words(name.slice(0, -3)), seconds: millis / 1000 }))
     .sort((a, b) => b.seconds - a.seconds);
   const total = fields.get("total_ms") / 1000;
-  const key = fields.get("key") ?? "";
+  const key = readable(fields.get("key") ?? "");
   const outcome = fields.get("outcome");
   const failure = outcome !== "ok" && `${outcome === "deadline_exceeded" ? "timed out" : words(outcome)}, `;
   const origin = ["shard", "client", "user", "trace"].filter((name) => fields.has(name)).map((name) => `${name} ${fields.get(name)}`);

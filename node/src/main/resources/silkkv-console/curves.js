@@ -3,14 +3,14 @@
 import { $, el, fill } from "./dom.js";
 import { eventText } from "./events.js";
 import { brief, bytes, clock, count, number, rate, seconds } from "./format.js";
-import { axis, color, figure, fromZero, valueAxis } from "./plot.js";
+import { axis, color, decadeAxis, figure, fromZero, logarithmic, valueAxis } from "./plot.js";
 
 const cpus = (value) => (number(value) === null ? "–" : String(Number(Number(value).toFixed(2))));
 const percent = (value) => (number(value) === null ? "–" : `${Math.round(100 * value)}%`);
 
 const CHARTS = [
   {
-    caption: "Latency", format: seconds, least: 0.001,
+    caption: "Latency", format: seconds, least: 0.001, log: true, events: true,
     lines: [
       { key: "write_p99", label: "Write p99", tone: "accent" },
       { key: "read_p99", label: "Read p99", tone: "teal" },
@@ -59,7 +59,7 @@ const CHARTS = [
     lines: [{ key: "longest_gc", label: "Pause", tone: "amber" }],
   },
   {
-    caption: "Fsync time", format: seconds, least: 0.01,
+    caption: "Fsync time", format: seconds, least: 0.001, log: true,
     lines: [
       { key: "fsync", label: "Raft log", tone: "accent" },
       { key: "disk_probe", label: "Probe", tone: "muted", dashed: true },
@@ -73,28 +73,32 @@ const TIME_STEPS = [60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 21600];
 let marks = [];
 let periods = [];
 
-function drawMarks(plot) {
+/** Outside the curves: slow periods as bars below them, and events as triangles above. */
+function drawMarks(plot, withEvents) {
   const { ctx, bbox: { left, top, width, height } } = plot;
   const x = (time) => plot.valToPos(time, "x", true);
   const size = 4 * devicePixelRatio;
   ctx.save();
   ctx.beginPath();
-  ctx.rect(left, top, width, height);
+  ctx.rect(left, 0, width, top + height + 2 * size);
   ctx.clip();
-  ctx.fillStyle = color("bad", 0.09)();
-  periods.forEach(({ from, to }) => ctx.fillRect(x(from), top, Math.max(size / 2, x(to) - x(from)), height));
-  for (const mark of marks) {
-    ctx.fillStyle = color("muted", 0.25)();
-    ctx.fillRect(x(mark.seconds), top, devicePixelRatio, height);
-    ctx.fillStyle = color("muted")();
-    ctx.fill(new Path2D(`M${x(mark.seconds) - size} ${top}h${2 * size}l${-size} ${1.5 * size}z`));
+  ctx.fillStyle = color("bad", 0.7)();
+  periods.forEach(({ from, to }) => ctx.fillRect(x(from), top + height + size / 2, Math.max(size / 2, x(to) - x(from)), size * 0.75));
+  ctx.fillStyle = color("muted")();
+  let free = -Infinity;
+  for (const at of withEvents ? marks.map((mark) => x(mark.seconds)).sort((a, b) => a - b) : []) {
+    // One triangle stands for all the events that it would touch.
+    if (at >= free) {
+      ctx.fill(new Path2D(`M${at - size} ${top - 1.75 * size}h${2 * size}l${-size} ${1.5 * size}z`));
+      free = at + 2.5 * size;
+    }
   }
   ctx.restore();
 }
 
 /** The events whose marks are under the pointer. */
 const pointedMarks = (plot) =>
-  marks.filter((mark) => Math.abs(plot.valToPos(mark.seconds, "x") - plot.cursor.left) < 5).map((mark) => mark.title);
+  marks.filter((mark) => Math.abs(plot.valToPos(mark.seconds, "x") - plot.cursor.left) < 10).map((mark) => mark.title);
 
 /** A value between two gaps has no line, so it gets a dot. */
 const lonely = (plot, series) =>
@@ -118,13 +122,13 @@ function create(chart) {
     height: 130,
     padding: [8, 8, 0, 0],
     cursor: { y: false, drag: { x: false }, points: { show: false }, sync: { key: "time" } },
-    scales: { y: fromZero(chart.least) },
+    scales: { y: (chart.log ? logarithmic : fromZero)(chart.least) },
     axes: [
       axis({
         size: 26, gap: 8, space: 44, incrs: TIME_STEPS, grid: { show: false },
         values: (_, ticks) => ticks.map((tick) => clock(1000 * tick).slice(-8, -3)),
       }),
-      valueAxis(chart.ticks ?? chart.format, chart.binary),
+      chart.log ? decadeAxis(chart.format) : valueAxis(chart.ticks ?? chart.format, chart.binary),
     ],
     series: [{}, ...chart.lines.map((line) => ({
       show: !line.limit,
@@ -134,7 +138,7 @@ function create(chart) {
       dash: line.dashed ? [3, 3] : undefined,
       points: { show: false, filter: lonely, size: 3 },
     }))],
-    hooks: { setCursor: [showValues], setData: [showValues], drawAxes: [drawMarks] },
+    hooks: { setCursor: [showValues], setData: [showValues], drawAxes: [(drawn) => drawMarks(drawn, chart.events)] },
   });
   place.append(legend);
   return plot;

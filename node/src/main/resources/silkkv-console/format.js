@@ -37,11 +37,20 @@ export function clock(millis) {
 }
 
 export const words = (name) => name.toLowerCase().replaceAll("_", " ");
-export const sentence = (text) => text.charAt(0).toUpperCase() + text.slice(1);
+export const sentence = (text) => text.charAt(0).toUpperCase() + readable(text.slice(1));
 
-/** A key, given as one character per byte, in the notation of the command line. */
+const ESCAPED_UTF8 = /\\\\|\\x[cd][\da-f]\\x[89ab][\da-f]|\\xe[\da-f](?:\\x[89ab][\da-f]){2}|\\xf[0-4](?:\\x[89ab][\da-f]){3}/g;
+const VISIBLE = /^[^\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\ufffd]$/u;
+
+/** Shows the escaped UTF-8 in a text with keys. What is invisible or steers other text stays escaped. */
+export const readable = (text) => text.replace(ESCAPED_UTF8, (escapes) => {
+  const character = new TextDecoder().decode(Uint8Array.from(escapes.split("\\x").slice(1), (hex) => parseInt(hex, 16)));
+  return VISIBLE.test(character) ? character : escapes;
+});
+
+/** A key, given as one character per byte, as the command line takes it. */
 export const keyText = (key) =>
-  key.replace(/[^ -~]|\\/g, (byte) => (byte === "\\" ? "\\\\" : `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`));
+  readable(key.replace(/[^ -~]|\\/g, (byte) => (byte === "\\" ? "\\\\" : `\\x${byte.charCodeAt(0).toString(16).padStart(2, "0")}`)));
 
 /** The reverse, for what a person types. */
 export const parseKey = (text) =>

@@ -21,7 +21,8 @@ function labels(plot, ticks) {
   while (keys.length > 1 && shared < keys[0].length && keys[0][shared] === keys.at(-1)[shared]) {
     shared++;
   }
-  const skip = shared > 6 ? shared - 2 : 0;
+  // Not within a character.
+  const skip = shared > 6 ? keys[0].slice(0, shared - 1).search(/(?:[\xc2-\xf4][\x80-\xbf]{1,3}|[^])$/) : 0;
   return ticks.map((tick) => {
     const text = keyText(shards[tick]?.start.slice(skip) ?? "");
     return (skip && text ? "…" : "") + (text.length > 12 ? `${text.slice(0, 11)}…` : text);

@@ -40,6 +40,18 @@ export const valueAxis = (format, binary) =>
 /** From zero, and at least up to a value, so that an idle cluster does not magnify noise. */
 export const fromZero = (least) => ({ range: (_, min, max) => [0, Math.max(least, (max ?? 0) * 1.08)] });
 
+/** Whole decades, so that one long pause does not flatten all other incidents. */
+export const logarithmic = (least) => ({
+  distr: 3,
+  range: (_, min, max) => [Math.min(least, 10 ** Math.floor(Math.log10(min || least))), 10 ** Math.ceil(Math.log10(Math.max(10 * least, max || 0)))],
+});
+
+export const decadeAxis = (format) => ({
+  ...valueAxis(format),
+  filter: (_, ticks) => ticks,
+  splits: (_, __, min, max) => Array.from({ length: Math.round(Math.log10(max / min)) + 1 }, (_, power) => min * 10 ** power),
+});
+
 /** A chart with a caption that is as wide as its place. */
 export function figure(parent, caption, options) {
   const place = parent.appendChild(el("figure", el("figcaption", caption)));

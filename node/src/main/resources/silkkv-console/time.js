@@ -37,5 +37,10 @@ export function onTimeChange(changed) {
   on("length", "change", () => {});
   on("until", "change", () => end(Date.parse($("until").value) || null));
   on("now", "click", () => end(null));
-  on("why", "click", ({ target: { dataset } }) => Boolean(dataset.from) && showPeriod(Number(dataset.from), Number(dataset.to)));
+  on("why", "click", ({ target }) => {
+    const period = target.closest(".period")?.dataset;
+    // A drag that selects a key ends with a click too.
+    const selects = !getSelection().isCollapsed && !target.closest("button");
+    return Boolean(period) && !selects && showPeriod(Number(period.from), Number(period.to));
+  });
 }

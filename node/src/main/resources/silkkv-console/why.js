@@ -1,7 +1,7 @@
 // Slow periods and their causes, as `silkkv why` lists them.
 
-import { $, chip, el, fill } from "./dom.js";
-import { clock, count, plural, seconds, sentence, words } from "./format.js";
+import { $, chip, el, fill, titled } from "./dom.js";
+import { bytes, clock, count, plural, readable, seconds, sentence, words } from "./format.js";
 
 const CAUSES = {
   SLOW_DISK: "Slow disk",
@@ -14,44 +14,72 @@ const CAUSES = {
   SPLIT_OR_MOVE: "Split or move",
   HOT_KEY: "Hot key",
   OVERLOAD: "Overload",
+  NO_QUORUM: "No quorum",
+  OUTAGE: "Outage",
+  HEAVY_CLIENT: "Heavy client",
 };
+
+const ABSENCES = { DOWN: "was down", STOPPED: "was shut down", UNREACHABLE: "did not answer the other nodes" };
+
+const isOutage = (period) => ["OUTAGE", "NO_QUORUM"].includes(period.causes[0]?.cause);
+const times = (span) => `${clock(span.fromMillis)} – ${clock(span.toMillis)}`;
+const heading = ({ cause, nodeIds }) => `${CAUSES[cause] ?? "Undecided"} ${cause === "NO_QUORUM" ? "without" : "on"} ${nodeIds.join(", ")}`;
 
 const percent = (share) => `${Math.round(100 * share)}%`;
 
 function keys(title, hot, unit) {
-  const each = hot.flatMap((key, i) => [i ? ", " : "", key.key ? el("code", key.key) : "not shown", ` (${count(key.count)} ${unit})`]);
+  const each = hot.flatMap((key, i) => [i ? ", " : "", key.key ? el("code", readable(key.key)) : "not shown", ` (${count(key.count)} ${unit})`]);
   return hot.length > 0 && el("div.muted", `${title}: `, each);
 }
 
+const heaviest = (load) => load && el("div.muted", `Heaviest client: ${load.kind}s`,
+  load.prefix && [" of ", el("code", readable(load.prefix))], load.user && ` by user ${load.user}`, load.client && ` from ${load.client}`,
+  ` (${count(load.calls)} calls, ${bytes(load.bytes)})`);
+
 function harm(period) {
-  return [
-    `${count(period.calls)} calls`,
-    period.slowCalls > 0 && `${count(period.slowCalls)} slow, the slowest ${seconds(period.slowestMillis / 1000)}`,
-    period.refusedCalls > 0 && `${count(period.refusedCalls)} refused`,
-  ].filter(Boolean).join(", ");
+  const parts = [
+    period.slowCalls > 0 && `${count(period.slowCalls)} slow, the slowest ${seconds(period.slowestMillis / 1000)} at a node`,
+    period.refusedCalls > 0 && `${count(period.refusedCalls)} refused${period.slowCalls > 0 ? ", slow or not" : ""}`,
+    period.pauseMillis > 0 && `a node stood still for ${seconds(period.pauseMillis / 1000)}, and calls on their way to it waited unmeasured`,
+  ].filter(Boolean).join("; ");
+  return `${count(period.calls)} calls${parts && `: ${parts}`}`;
 }
 
 function periodEntry(period) {
   const causes = period.causes.map((finding, i, all) => el("div",
-    chip(i || !CAUSES[finding.cause] ? "muted" : "warn", `${CAUSES[finding.cause] ?? "Undecided"} on ${finding.nodeId}`),
+    chip(i || !CAUSES[finding.cause] ? "muted" : isOutage(period) ? "bad" : "warn", heading(finding)),
     " ", sentence(finding.evidence), all.length > 1 && el("span.muted", ` (${percent(finding.share)})`)));
   const stages = Object.entries(period.stages).filter(([, share]) => share >= 0.05).sort((a, b) => b[1] - a[1])
     .map(([stage, share]) => `${words(stage)} ${percent(share)}`).join(", ");
-  const time = el("button.link", `${clock(period.fromMillis)} – ${clock(period.toMillis)}`);
-  Object.assign(time.dataset, { from: period.fromMillis, to: period.toMillis });
-  time.title = "Show this time";
-  return el("div.entry", time, el("div", causes,
+  const time = titled(el("button.link", times(period)), "Show this time");
+  const entry = el("div.entry.period", time, el("div", causes,
     el("div.muted", harm(period), stages && `; stages: ${stages}`),
+    heaviest(period.clients[0]),
     keys("Contended keys", period.contended, "conflicts"),
     keys("Busiest keys", period.busiest, "calls")));
+  Object.assign(entry.dataset, { from: period.fromMillis, to: period.toMillis });
+  return entry;
+}
+
+const missing = (span, text) => el("div.entry", el("span.muted", times(span)), el("span.warn", text));
+
+function noPeriod(report) {
+  if (report.complete && !report.absences.length) {
+    return "No slow period in this time.";
+  }
+  return `${report.complete ? "Not every node was up" : "The recordings are incomplete"}. Calls that are not recorded may have been slow.`;
 }
 
 export function showWhy(report) {
   const omitted = report.omittedPeriods > 0 ? `, and about ${count(report.omittedPeriods)} milder ones` : "";
-  $("why-count").textContent = report.periods.length ? plural(report.periods.length, "slow period") + omitted : "";
+  const outages = report.periods.filter(isOutage).length;
+  const slow = report.periods.length - outages;
+  $("why-count").textContent = [outages && plural(outages, "outage"), slow && plural(slow, "slow period")].filter(Boolean).join(", ") + omitted;
   const busiest = keys("Busiest keys of the whole time", report.busiest, "calls");
   fill($("why"), [
-    ...(report.periods.length ? report.periods.map(periodEntry).reverse() : [el("p.empty", "No slow period in this time.")]),
+    ...(report.periods.length ? report.periods.map(periodEntry).reverse() : [el("p.empty", noPeriod(report))]),
+    ...report.absences.map((each) => missing(each, `${each.nodeId} ${ABSENCES[each.kind] ?? "has no recording"}`)).reverse(),
+    ...report.unknown.map((span) => missing(span, "No recording covers this time")).reverse(),
     busiest && el("div.entry", busiest),
     ...report.notes.map((note) => el("div.entry", el("span.warn", sentence(note)))),
   ]);

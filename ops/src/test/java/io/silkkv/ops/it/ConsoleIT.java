@@ -93,6 +93,11 @@ class ConsoleIT {
       browser.awaitText(part, StagedCluster.MARKUP);
     }
     browser.awaitText("#nodes", StagedCluster.ODD_NODE);
+    // An accent, a direction mark, half a character, and a backslash before what looks like an
+    // escape.
+    browser.evaluate(
+        "void import('./assets/format.js').then(f => document.querySelector('footer').append(f.keyText('caf\\xc3\\xa9\\xe2\\x80\\xae\\xc3\\\\xa9')))");
+    browser.awaitText("footer", "café\\xe2\\x80\\xae\\xc3\\\\xa9");
     assertThat(browser.evaluate("document.querySelectorAll('main img').length")).isEqualTo("0");
     assertThat(
             browser.evaluate(
@@ -110,7 +115,7 @@ class ConsoleIT {
     browser.awaitText("#charts", "Fsync time", "Longest GC pause", "CPUs");
     assertThat(browser.evaluate("document.querySelectorAll('main img').length")).isEqualTo("0");
 
-    browser.click("#why button");
+    browser.click("#why .chip");
     browser.awaitText("#now", "Now");
     assertThat(browser.evaluate("document.querySelector('#length').value")).isEqualTo("300000");
     browser.awaitText("#why", "Slow disk on n1");

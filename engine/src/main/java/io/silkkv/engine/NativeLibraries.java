@@ -4,8 +4,8 @@ import com.github.luben.zstd.util.Native;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.sun.jna.NativeLibrary;
+import io.silkkv.engine.sstable.Lz4;
 import java.nio.file.Path;
-import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ public final class NativeLibraries {
       Path first = Path.of(System.getProperty("ZstdTempFolder", temporary));
       Path directory = loadZstd(first, fallback);
       loadJna(directory);
-      LOG.debug("LZ4 uses {}", LZ4Factory.fastestInstance());
+      LOG.debug("LZ4 uses {}", Lz4.factory());
       loadedFrom = directory;
     }
     return loadedFrom;

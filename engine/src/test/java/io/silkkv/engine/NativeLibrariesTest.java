@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -31,6 +33,8 @@ class NativeLibrariesTest {
         fixture.rotate("").join();
         System.out.println("read " + fixture.get("key").length());
       }
+      // As a node ends: no file is deleted at the exit.
+      Runtime.getRuntime().halt(0);
     }
 
     private RoundTrip() {}
@@ -57,10 +61,22 @@ class NativeLibrariesTest {
         .contains("NativeLibraryException", fallback, "-Djava.io.tmpdir=DIRECTORY");
   }
 
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void aProcessLeavesNoLibraryBehindAndSparesThoseOfOthers() throws Exception {
+    Path temporary = Files.createDirectory(directory.resolve("temporary"));
+    Files.createFile(temporary.resolve("liblz4-java-1.so"));
+
+    assertThat(run("LZ4")).contains("read 1000");
+    assertThat(run("ZSTD", directory.toString())).contains("read 1000");
+
+    assertThat(temporary.toFile().list()).containsExactly("liblz4-java-1.so");
+  }
+
   private String run(String... arguments) throws Exception {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Djava.io.tmpdir=" + directory.resolve("missing"));
+    command.add("-Djava.io.tmpdir=" + directory.resolve("temporary"));
     command.addAll(
         List.of("-cp", System.getProperty("java.class.path"), RoundTrip.class.getName()));
     command.addAll(List.of(arguments));

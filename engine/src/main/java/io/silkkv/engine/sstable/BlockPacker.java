@@ -7,7 +7,6 @@ import io.silkkv.engine.api.Compression;
 import io.silkkv.engine.base.Crc32c;
 import io.silkkv.engine.base.LittleEndian;
 import net.jpountz.lz4.LZ4Compressor;
-import net.jpountz.lz4.LZ4Factory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class BlockPacker implements AutoCloseable {
   private static final int ZSTD_LEVEL = 3;
-  private static final LZ4Compressor LZ4 = LZ4Factory.fastestInstance().fastCompressor();
+  private static final LZ4Compressor LZ4 = Lz4.factory().fastCompressor();
 
   /**
    * After this many blocks in a row that did not shrink, as with images or encrypted values, only

@@ -5,7 +5,6 @@ import com.github.luben.zstd.ZstdException;
 import io.silkkv.engine.base.LittleEndian;
 import java.nio.ByteBuffer;
 import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
 import net.jpountz.lz4.LZ4SafeDecompressor;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * reader ask for memory out of proportion to the file. Stateless.
  */
 final class BlockUnpacker {
-  private static final LZ4SafeDecompressor LZ4 = LZ4Factory.fastestInstance().safeDecompressor();
+  private static final LZ4SafeDecompressor LZ4 = Lz4.factory().safeDecompressor();
 
   private BlockUnpacker() {}
 

@@ -9,6 +9,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.api.StorageEngine;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.io.PrivateDirectories;
 import io.silkkv.engine.volume.OfflineFileSystem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +42,7 @@ public record EngineDigest(LogPosition flushed, long entries, String sha256) {
    */
   public static EngineDigest of(Path directory, Path scratch, LongSupplier nanoTime)
       throws IOException {
-    Files.createDirectory(scratch);
+    PrivateDirectories.createNew(scratch);
     try {
       try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
         for (Path file : files) {

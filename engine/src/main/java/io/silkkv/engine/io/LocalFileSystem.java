@@ -139,7 +139,7 @@ public final class LocalFileSystem implements FileSystem {
     for (Path each : missing) {
       // Another thread may create the same parent; only the last step must tell file from
       // directory.
-      Files.createDirectories(each);
+      PrivateDirectories.create(each);
     }
     // Also the parent of a directory that exists: the process that made it may have died before it
     // could sync.

@@ -7,12 +7,12 @@ import io.silkkv.engine.io.DirectIo;
 import io.silkkv.engine.io.FileSystem;
 import io.silkkv.engine.io.IoCounters;
 import io.silkkv.engine.io.LocalFileSystem;
+import io.silkkv.engine.io.PrivateDirectories;
 import io.silkkv.node.runtime.LocalMount;
 import io.silkkv.node.runtime.Mount;
 import io.silkkv.node.storage.MeasuredDirectory;
 import io.silkkv.node.storage.VolumeFacts;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.SplittableRandom;
@@ -65,7 +65,7 @@ public final class Volume {
   public static long share(Path root, int nodes, LongSupplier nanoTime) throws IOException {
     Mount files = new LocalMount(new LocalFileSystem(new IoCounters(), DirectIo.ON));
     try (MeasuredDirectory directory =
-        MeasuredDirectory.openPlain(files, Files.createDirectories(root))) {
+        MeasuredDirectory.openPlain(files, PrivateDirectories.create(root))) {
       Volume volume = of(directory, files, nanoTime);
       VolumeFacts stored = volume.stored();
       VolumeFacts facts = stored == null ? volume.measure(SHARE_MILLIS) : stored;

@@ -1,5 +1,6 @@
 package io.silkkv.node.warmup;
 
+import io.silkkv.engine.io.PrivateDirectories;
 import io.silkkv.node.config.NodeConfig;
 import io.silkkv.node.fault.FaultHandler;
 import io.silkkv.router.ShardMap;
@@ -86,7 +87,7 @@ public final class WarmUp {
     // An operator would take the trial's nodes for real ones.
     QuietLog quiet = QuietLog.begin(nanoTime);
     try (quiet;
-        TrialCluster cluster = new TrialCluster(Files.createDirectory(scratch))) {
+        TrialCluster cluster = new TrialCluster(PrivateDirectories.createNew(scratch))) {
       return cluster.start(starter, over)
           ? TrialLoad.run(cluster, over)
           : new TrialLoad.Counts(0, 0);

@@ -1,5 +1,6 @@
 package io.silkkv.ops.local;
 
+import io.silkkv.engine.io.PrivateDirectories;
 import io.silkkv.node.boot.Volume;
 import io.silkkv.ops.base.AtomicText;
 import io.silkkv.ops.base.ExitCode;
@@ -120,7 +121,7 @@ public final class ClusterDirectory implements AutoCloseable {
 
   private FileChannel openLockFile() {
     try {
-      Files.createDirectories(root);
+      PrivateDirectories.create(root);
       return FileChannel.open(
           root.resolve("LOCK"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     } catch (IOException e) {
@@ -232,7 +233,7 @@ public final class ClusterDirectory implements AutoCloseable {
   /** Writes a node's configuration. */
   public void writeNodeConfig(ClusterSpec spec, String nodeId, boolean bootstrap)
       throws IOException {
-    Files.createDirectories(logDirectory(nodeId));
+    PrivateDirectories.create(logDirectory(nodeId));
     String members =
         spec.nodeIds().stream()
             .map(

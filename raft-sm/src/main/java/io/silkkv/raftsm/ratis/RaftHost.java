@@ -1,6 +1,7 @@
 package io.silkkv.raftsm.ratis;
 
 import io.silkkv.engine.io.FileSystem;
+import io.silkkv.engine.io.PrivateDirectories;
 import io.silkkv.raftsm.GroupSpec;
 import io.silkkv.raftsm.PeerSpec;
 import io.silkkv.raftsm.ReplicaListener;
@@ -147,8 +148,8 @@ public final class RaftHost implements AutoCloseable {
     RatisMember.checkAll();
     checkPort(options.raftHost(), options.raftPort());
     keepLibraryFromExiting();
-    Files.createDirectories(options.raftDirectory());
-    Files.createDirectories(options.removedDirectory());
+    PrivateDirectories.create(options.raftDirectory());
+    PrivateDirectories.create(options.removedDirectory());
     transport.votes().prepareAll();
     RaftProperties properties =
         new RatisProperties(options.raft())

@@ -39,6 +39,7 @@ public final class GuestNode implements AutoCloseable {
   private final KvNode node;
   private final FaultHandler faults;
   private final UncaughtErrors uncaught;
+  private final UncaughtErrors.Group threads;
   private final CountDownLatch failed = new CountDownLatch(1);
 
   /** Guarded by this. */
@@ -48,7 +49,8 @@ public final class GuestNode implements AutoCloseable {
     CompletableFuture<Void> fatal = new CompletableFuture<>();
     faults = new FaultHandler(exitCode -> fatal.complete(null));
     uncaught = new UncaughtErrors(faults);
-    node = startIn(uncaught.group("silkkv-node"), config, nanoTime);
+    threads = uncaught.group("silkkv-node");
+    node = startIn(threads, config, nanoTime);
     var unused =
         fatal.thenRun(
             () -> {
@@ -60,13 +62,14 @@ public final class GuestNode implements AutoCloseable {
   }
 
   /** The node's threads inherit the group. The JVM's own handler stays with its owner. */
-  private KvNode startIn(ThreadGroup group, NodeConfig config, LongSupplier nanoTime) {
+  private KvNode startIn(UncaughtErrors.Group group, NodeConfig config, LongSupplier nanoTime) {
     FutureTask<KvNode> start = new FutureTask<>(() -> KvNode.start(config, faults, nanoTime));
     Threads.thread(group, "silkkv-start", start).start();
     try {
       // A node that is left half started could not be closed.
       return Objects.requireNonNull(Uninterruptibles.getUninterruptibly(start));
     } catch (ExecutionException e) {
+      group.detach();
       Throwables.throwIfUnchecked(Objects.requireNonNull(e.getCause()));
       throw new IllegalStateException(e);
     }
@@ -123,7 +126,11 @@ public final class GuestNode implements AutoCloseable {
     if (!closed) {
       closed = true;
       uncaught.expectStop();
-      node.close();
+      try {
+        node.close();
+      } finally {
+        threads.detach();
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package io.silkkv.node.fault;
 
 import java.util.Arrays;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,14 +34,38 @@ public final class UncaughtErrors implements Thread.UncaughtExceptionHandler {
     LoggedErrors.tell(faults);
   }
 
-  /** A group whose threads, and all that they start, report here. */
-  public ThreadGroup group(String name) {
-    return new ThreadGroup(name) {
-      @Override
-      public void uncaughtException(Thread thread, Throwable failure) {
-        UncaughtErrors.this.uncaughtException(thread, failure);
+  /** A group whose threads, and all that they start, report here until it is detached. */
+  public Group group(String name) {
+    return new Group(name, this);
+  }
+
+  /**
+   * The threads of one node. A group outlives its node: before JDK 19 its parent keeps it, and so
+   * does any shared thread that a library has started in it.
+   */
+  public static final class Group extends ThreadGroup {
+    /** Set to null once, by any thread. */
+    private volatile @Nullable UncaughtErrors errors;
+
+    private Group(String name, UncaughtErrors errors) {
+      super(name);
+      this.errors = errors;
+    }
+
+    /** Lets go of the node, so that it can be collected. Later failures are only logged. */
+    public void detach() {
+      errors = null;
+    }
+
+    @Override
+    public void uncaughtException(Thread thread, Throwable failure) {
+      UncaughtErrors attached = errors;
+      if (attached == null) {
+        LOG.error("thread {} of a closed node failed", thread.getName(), failure);
+      } else {
+        attached.uncaughtException(thread, failure);
       }
-    };
+    }
   }
 
   /** From now on threads meet closed parts, and their exceptions are only logged. */

@@ -124,13 +124,6 @@ public final class Failures {
         "shard " + shardId + " is being created, split, merged or handed over; retry");
   }
 
-  static ErrorDetail expiryNotLogged(long shardId) {
-    return KvErrors.retryLater(
-        Reason.NO_LEADER,
-        NO_LEADER_RETRY_MILLIS,
-        "shard " + shardId + " is slow to commit the expiry of a key that this call reads; retry");
-  }
-
   static ErrorDetail tooManyHops(long shardId, String nodeId, int hops) {
     return KvErrors.retryLater(
         Reason.TOO_MANY_HOPS,

@@ -76,13 +76,25 @@ final class Retries {
     if ((call.retries() > 0 && now - call.arrivalNanos() > PATIENCE_NANOS)
         || call.deadlineNanos() - now < MARGIN_NANOS + LOOK_NANOS) {
       call.fail(refusal);
-    } else if (inFlight.admit(call) && call.hold()) {
-      call.timeline().enter(stage, now);
+    } else {
+      retryUntilDeadline(call, stage, refusal);
+    }
+  }
+
+  /**
+   * Takes a read that no other node could answer sooner. It needs no margin, since a read that
+   * meets its deadline leaves nothing unknown.
+   *
+   * @param refusal its answer when the node stops
+   */
+  void retryUntilDeadline(PendingCall call, Stage stage, ErrorDetail refusal) {
+    if (inFlight.admit(call) && call.hold()) {
+      call.timeline().enter(stage, nanoTime.getAsLong());
       park(new Parked(call, refusal));
     }
   }
 
-  /** A leader, a roster or the map has changed. Returns at once. */
+  /** A leader, a roster, the map or a shard's logged time has changed. Returns at once. */
   void wake() {
     synchronized (this) {
       changedNanos = nanoTime.getAsLong();

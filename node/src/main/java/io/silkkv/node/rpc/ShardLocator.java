@@ -154,7 +154,7 @@ final class ShardLocator {
   /** Retries a read once its shard has logged the present time. */
   void awaitTime(PendingCall call, Replica leader) {
     leader.logTime(retries::wake);
-    retries.retry(call, Stage.OTHER, Failures.expiryNotLogged(leader.shardId()));
+    retries.retryUntilDeadline(call, Stage.OTHER, Failures.ofClosed(leader.shardId()));
   }
 
   /** Fails or retries a call that its replica refused. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.silkkv.node.latency.Stage;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.Reason;
 import io.silkkv.v1.StreamReply;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -87,6 +88,22 @@ class RetriesTest {
     retries.retry(call(25), Stage.LEADER, REFUSAL);
 
     assertThat(errors).containsExactly(REFUSAL);
+  }
+
+  @Test
+  void aReadThatAwaitsACommitIsTriedUpToItsDeadline() {
+    PendingCall call = call(5);
+    retries.retryUntilDeadline(call, Stage.OTHER, REFUSAL);
+    now += 4 * MILLI;
+    retries.wake();
+    run(due);
+    assertThat(routed).containsExactly(call);
+
+    retries.retryUntilDeadline(call, Stage.OTHER, REFUSAL);
+    assertThat(errors).isEmpty();
+    inFlight.expire(now + MILLI);
+
+    assertThat(errors).extracting(ErrorDetail::getReason).containsExactly(Reason.DEADLINE_EXCEEDED);
   }
 
   @Test

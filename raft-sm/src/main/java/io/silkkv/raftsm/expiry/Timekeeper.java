@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -48,6 +49,9 @@ public final class Timekeeper {
 
   /** Held from the making of a stamp of its own until the outcome. */
   private final AtomicBoolean stamping = new AtomicBoolean();
+
+  /** Whom the next stamp of its own wakes. One is enough: all reads of a node wait together. */
+  private final AtomicReference<@Nullable Runnable> waiter = new AtomicReference<>();
 
   /** By the nano clock; null without a doubt. Written by whoever is stamping. */
   private volatile @Nullable Long doubtSince;
@@ -123,7 +127,7 @@ public final class Timekeeper {
       catchUp();
     } else if (!logged.origins().isEmpty()) {
       // Without origins the shard needs no stamps, and no call ever waits for one.
-      propose(() -> clock.stampRightAfter(logged).with(WallOrigins.NONE), () -> {});
+      propose(() -> clock.stampRightAfter(logged).with(WallOrigins.NONE));
     }
     if (!log.leaseHeld()) {
       grace = grace == 0 ? 0 : FIRST_GRACE_TICKS;
@@ -152,15 +156,6 @@ public final class Timekeeper {
 
   /** Logs the present time, unless that is under way or waits for witnesses. */
   public void catchUp() {
-    catchUp(() -> {});
-  }
-
-  /**
-   * The same with a callback.
-   *
-   * @param logged runs on the applying thread, and only if this call has logged a stamp
-   */
-  public void catchUp(Runnable logged) {
     propose(
         () -> {
           TimeStamp stamp = stamp();
@@ -168,8 +163,17 @@ public final class Timekeeper {
             return stamp;
           }
           return countDowntime() ? stamp() : null;
-        },
-        logged);
+        });
+  }
+
+  /**
+   * The same with a callback.
+   *
+   * @param logged runs on the applying thread after the next stamp, unless a later call replaces it
+   */
+  public void catchUp(Runnable logged) {
+    waiter.set(logged);
+    catchUp();
   }
 
   /** False while it waits for witnesses. */
@@ -196,7 +200,7 @@ public final class Timekeeper {
     return new Witnesses(means.walls(), log.voters(), logged.origins());
   }
 
-  private void propose(Supplier<@Nullable TimeStamp> next, Runnable logged) {
+  private void propose(Supplier<@Nullable TimeStamp> next) {
     if (!log.leaderReady() || !stamping.compareAndSet(false, true)) {
       return;
     }
@@ -208,6 +212,13 @@ public final class Timekeeper {
     var unused =
         log.propose(Command.updating(null, List.of(), List.of()).at(stamp))
             .whenComplete((result, failure) -> stamping.set(false))
-            .thenRun(logged);
+            .thenRun(this::wake);
+  }
+
+  private void wake() {
+    Runnable waiting = waiter.getAndSet(null);
+    if (waiting != null) {
+      waiting.run();
+    }
   }
 }

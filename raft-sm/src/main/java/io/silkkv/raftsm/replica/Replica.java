@@ -111,7 +111,8 @@ public interface Replica {
   /**
    * Logs the shard's present time, unless that is under way. Returns at once.
    *
-   * @param logged runs on the applying thread, and only if this call has logged the time
+   * @param logged runs on the applying thread once a time is logged, which may be one that was
+   *     under way. It replaces the callback of an earlier call.
    */
   void logTime(Runnable logged);
 

@@ -77,7 +77,10 @@ final class EngineWriter {
       mutation.accept(
           put -> memtable.add(put, at),
           delete -> memtable.add(ValueKind.DELETE, delete.key(), at, Slice.EMPTY),
-          range -> ranges.add(new RangeDeletion(range.start(), range.end(), at)));
+          range -> {
+            memtable.expectRange();
+            ranges.add(new RangeDeletion(range.start(), range.end(), at));
+          });
     }
     if (!ranges.isEmpty()) {
       rangeMemory.awaitRoom();

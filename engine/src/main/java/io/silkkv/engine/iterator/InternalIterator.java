@@ -2,6 +2,7 @@ package io.silkkv.engine.iterator;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
+import io.silkkv.engine.range.RangeDeletion;
 
 /**
  * A position in a run of internal entries, ordered by user key ascending, then sequence descending
@@ -29,6 +30,32 @@ public interface InternalIterator extends AutoCloseable {
 
   /** Requires {@link #valid()}. */
   void prev();
+
+  /**
+   * Leaves an entry that a range tombstone hides, like {@link #next} or {@link #prev}. It may leave
+   * out any further entries that the tombstone hides, and no others.
+   */
+  default void skip(RangeDeletion tombstone, boolean ascending) {
+    step(ascending);
+  }
+
+  /** {@link #next} or {@link #prev}. */
+  default void step(boolean ascending) {
+    if (ascending) {
+      next();
+    } else {
+      prev();
+    }
+  }
+
+  /** Moves to the first entry behind a range, or to the last one before it. */
+  default void seekPast(RangeDeletion range, boolean ascending) {
+    if (ascending) {
+      seek(range.end(), Long.MAX_VALUE);
+    } else {
+      seekForPrev(range.start(), Long.MAX_VALUE);
+    }
+  }
 
   /** User key; valid until the next move. */
   Slice key();

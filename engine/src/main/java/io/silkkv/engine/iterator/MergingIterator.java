@@ -2,6 +2,7 @@ package io.silkkv.engine.iterator;
 
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
+import io.silkkv.engine.range.RangeDeletion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -94,6 +95,17 @@ public final class MergingIterator implements InternalIterator {
       return;
     }
     children[top].prev();
+    replaceTop(top);
+  }
+
+  @Override
+  public void skip(RangeDeletion tombstone, boolean ascending) {
+    if (ascending != forward) {
+      step(ascending);
+      return;
+    }
+    int top = top();
+    children[top].skip(tombstone, ascending);
     replaceTop(top);
   }
 

@@ -120,6 +120,11 @@ public final class MemTable {
     return hasExpiring;
   }
 
+  /** Announces a range deletion before any newer entry, so that scans can skip what it hides. */
+  public void expectRange() {
+    list.beginMarks();
+  }
+
   /** Adds the range deletions of one batch, oldest first, after its other entries. */
   public void addRanges(List<RangeDeletion> deletions) {
     checkHeld();

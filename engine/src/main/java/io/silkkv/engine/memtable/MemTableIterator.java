@@ -3,6 +3,7 @@ package io.silkkv.engine.memtable;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.range.RangeDeletion;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +68,16 @@ final class MemTableIterator implements InternalIterator {
   public void prev() {
     checkValid();
     moveTo(list.before(key(), list.sequence(node)));
+  }
+
+  @Override
+  public void skip(RangeDeletion tombstone, boolean ascending) {
+    int survivor = new SurvivorSearch(list, key(), sequence(), tombstone, ascending).find();
+    if (survivor == SkipList.NONE) {
+      seekPast(tombstone, ascending);
+    } else {
+      moveTo(survivor);
+    }
   }
 
   private void moveTo(int target) {

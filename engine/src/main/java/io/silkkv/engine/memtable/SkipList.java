@@ -7,6 +7,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node, addressed by the reference to its header, is
  *
  * <pre>
- *   next[height - 1] .. next[0]   int each   references of the following nodes, below the header
+ *   link[height - 1] .. link[0]   below the header; each is int next node, int mark
  *   header + 0   long   sequence * 256 + kind code
  *   header + 8   int    key length
  *   header + 12  int    value length, or its complement when the value lies in extents
@@ -25,7 +26,11 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * and an extent is {@code int next extent, int length, bytes}. Extents let a value span slabs.
- * Nodes are never changed after publication, except for {@code next}.
+ * Nodes are never changed after publication, except for their links.
+ *
+ * <p>A link's <em>mark</em> is an upper bound for the sequences from its node up to the next one in
+ * that level. It lets a scan pass what a range tombstone hides ({@link SurvivorSearch}). Marks cost
+ * a store in each level, so they stay 0 until the memtable gets such a tombstone.
  *
  * <p>Single writer, many readers, no locks: a node is filled, then linked from the lowest level up
  * with release stores; readers follow links with acquire loads. So a reader sees a node entirely or
@@ -38,6 +43,9 @@ final class SkipList {
   /** No node; as a predecessor, the head of the list. */
   static final int NONE = 0;
 
+  private static final int LINK_BYTES = 8;
+  private static final int MARK = 4;
+  private static final long NEVER = Long.MAX_VALUE;
   private static final int KEY_LENGTH = 8;
   private static final int VALUE_LENGTH = 12;
   private static final int HEADER_BYTES = 16;
@@ -74,6 +82,15 @@ final class SkipList {
 
   private int newestLevels;
 
+  /** The marks of the head's links; stored with release, loaded with acquire. */
+  private final int[] headMarks = new int[MAX_HEIGHT];
+
+  /** Written by the writer, before it links the node. */
+  private final AtomicLong largestSequence = new AtomicLong();
+
+  /** The sequence from which marks count. Set once, by the writer. */
+  private volatile long marksFrom = NEVER;
+
   SkipList(Arena arena, RandomGenerator random) {
     this.arena = arena;
     this.random = random;
@@ -93,8 +110,15 @@ final class SkipList {
     int node = writeNode(kind, key, sequence, value, levels);
     ByteBuffer slab = arena.slab(node);
     int offset = arena.offset(node);
+    long largest = Math.max(sequence, largestSequence.getPlain());
+    largestSequence.setRelease(largest);
+    int mark = markOf(largest);
     for (int level = 0; level < levels; level++) {
       Arena.publish(slab, nextOffset(offset, level), next(splice[level], level));
+      Arena.publish(slab, nextOffset(offset, level) + MARK, mark);
+    }
+    for (int level = levels; mark > 0 && level < MAX_HEIGHT; level++) {
+      setMark(splice[level], level, mark);
     }
     for (int level = 0; level < levels; level++) {
       link(splice[level], level, node);
@@ -131,7 +155,7 @@ final class SkipList {
   }
 
   private int writeNode(ValueKind kind, Slice key, long sequence, Slice value, int levels) {
-    int towerBytes = (levels * Integer.BYTES + Arena.UNIT_BYTES - 1) & -Arena.UNIT_BYTES;
+    int towerBytes = levels * LINK_BYTES;
     int headBytes = towerBytes + HEADER_BYTES + key.length();
     if (key.length() > MAX_KEY_BYTES) {
       throw new IllegalArgumentException(
@@ -179,11 +203,11 @@ final class SkipList {
   }
 
   private static int nextOffset(int offset, int level) {
-    return offset - Integer.BYTES * (level + 1);
+    return offset - LINK_BYTES * (level + 1);
   }
 
   /** The node after {@code node} in a level; {@link #NONE} at the end. */
-  private int next(int node, int level) {
+  int next(int node, int level) {
     if (node == NONE) {
       return (int) HEAD.getAcquire(head, level);
     }
@@ -195,6 +219,37 @@ final class SkipList {
       HEAD.setRelease(head, level, target);
     } else {
       Arena.publish(arena.slab(node), nextOffset(arena.offset(node), level), target);
+    }
+  }
+
+  /** Keeps marks from now on. Called by the writer only. */
+  void beginMarks() {
+    if (marksFrom == NEVER) {
+      marksFrom = largestSequence.getPlain();
+    }
+  }
+
+  long largestSequence() {
+    return largestSequence.get();
+  }
+
+  /** The least mark of a link that passes an entry with this sequence or a larger one. */
+  int markOf(long sequence) {
+    return (int) Math.max(0, Math.min(sequence - marksFrom, Integer.MAX_VALUE));
+  }
+
+  int mark(int node, int level) {
+    if (node == NONE) {
+      return (int) HEAD.getAcquire(headMarks, level);
+    }
+    return Arena.follow(arena.slab(node), nextOffset(arena.offset(node), level) + MARK);
+  }
+
+  private void setMark(int node, int level, int mark) {
+    if (node == NONE) {
+      HEAD.setRelease(headMarks, level, mark);
+    } else {
+      Arena.publish(arena.slab(node), nextOffset(arena.offset(node), level) + MARK, mark);
     }
   }
 
@@ -265,7 +320,7 @@ final class SkipList {
   }
 
   /** Negative when the node comes before (key, sequence) in internal order. */
-  private int compare(int node, Slice key, long sequence) {
+  int compare(int node, Slice key, long sequence) {
     ByteBuffer slab = arena.slab(node);
     int offset = arena.offset(node);
     int order = compareKey(slab, offset, key);

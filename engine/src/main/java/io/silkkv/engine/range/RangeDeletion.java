@@ -15,4 +15,9 @@ public record RangeDeletion(Slice start, Slice end, long sequence) {
       throw new IllegalArgumentException("a range must not end at " + end + ", before " + start);
     }
   }
+
+  /** Whether it deletes a version of a key. */
+  public boolean hides(Slice key, long version) {
+    return version < sequence && start.compareTo(key) <= 0 && key.compareTo(end) < 0;
+  }
 }

@@ -216,7 +216,7 @@ public final class RangeDeletions {
     return RangeUnion.of(this).allDeletedAt(from, to, sequence);
   }
 
-  private @Nullable Fragment covering(Slice key) {
+  @Nullable Fragment covering(Slice key) {
     int at = lastStartingAtOrBefore(key);
     return at >= 0 && fragments.get(at).compareEndTo(key) > 0 ? fragments.get(at) : null;
   }

@@ -79,6 +79,17 @@ public final class RangeUnion {
     return newest;
   }
 
+  /** The fragment around a key of the deletion that {@link #newestOf} has returned for it. */
+  public RangeDeletion around(Slice key, long sequence) {
+    for (Run run : runs) {
+      Fragment covering = run.partFor(key).covering(key);
+      if (covering != null && covering.newestUpTo(sequence) == sequence) {
+        return new RangeDeletion(covering.start(), covering.end(), sequence);
+      }
+    }
+    throw new IllegalArgumentException(key + " was not deleted at " + sequence);
+  }
+
   /** The oldest deletion of a key that is newer than a sequence; 0 when there is none. */
   public long oldestAfter(Slice key, long sequence) {
     long oldest = 0;

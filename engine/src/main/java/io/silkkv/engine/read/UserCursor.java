@@ -7,6 +7,7 @@ import io.silkkv.engine.base.ExpiringValue;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.range.RangeDeletion;
 import io.silkkv.engine.range.RangeUnion;
 import io.silkkv.engine.sstable.BlobReadAhead;
 import io.silkkv.engine.sstable.BlobReference;
@@ -63,6 +64,15 @@ final class UserCursor implements Cursor {
 
   /** The value behind a reference, once somebody has asked for it. */
   private @Nullable Slice blob;
+
+  /** The sequence of the range tombstone that hid the last dead entry. */
+  private long hiddenBy;
+
+  /** How many entries it has hidden since the last live key, or since {@link #skipped} was set. */
+  private long hiddenInARow;
+
+  /** The fragment of it that is being skipped; null while steps are cheaper. */
+  private @Nullable RangeDeletion skipped;
 
   /**
    * @param state what to read; its reference goes over when this returns
@@ -191,7 +201,7 @@ final class UserCursor implements Cursor {
           entries.seek(passed, OLDEST);
           steps = 0;
         } else {
-          entries.next();
+          pass();
         }
       } else if (entries.sequence() > sequence) {
         Slice newer = at.copy();
@@ -204,8 +214,10 @@ final class UserCursor implements Cursor {
           return;
         }
         steps = 0;
-        entries.next();
+        pass();
       } else {
+        hiddenInARow = 0;
+        skipped = null;
         key = at.copy();
         version = entries.sequence();
         kind = entries.kind();
@@ -283,9 +295,11 @@ final class UserCursor implements Cursor {
       newest = isLive(candidate) ? entries.value().copy() : null;
       newestVersion = entries.sequence();
       kind = entries.kind();
-      entries.prev();
+      pass();
     }
     if (newest != null) {
+      hiddenInARow = 0;
+      skipped = null;
       key = candidate;
       value = newest;
       version = newestVersion;
@@ -364,12 +378,12 @@ final class UserCursor implements Cursor {
 
   /** Whether the entry at hand, which is visible, is a value that nothing has deleted. */
   private boolean isLive(Slice at) {
-    if (entries.kind().isTombstone()) {
+    if (!survivesRanges(at) || entries.kind().isTombstone()) {
       return false;
     }
     long expiresAt =
         entries.kind() == ValueKind.PUT ? 0 : expiresAt(entries.kind(), entries.value());
-    if (VersionedValue.isOver(expiresAt, clock) || !survivesRanges(at)) {
+    if (VersionedValue.isOver(expiresAt, clock)) {
       return false;
     }
     return mode != Mode.EXPIRING
@@ -377,8 +391,29 @@ final class UserCursor implements Cursor {
         || !state.changedOutsideExpiring(at, entries.sequence(), sequence, why);
   }
 
+  /** Also notes when one tombstone hides so many entries that a skip pays. */
   private boolean survivesRanges(Slice at) {
-    return ranges.isEmpty() || ranges.newestOf(at, sequence) <= entries.sequence();
+    long deletedAt = ranges.isEmpty() ? 0 : ranges.newestOf(at, sequence);
+    if (deletedAt == 0 || deletedAt <= entries.sequence()) {
+      return true;
+    }
+    hiddenInARow = deletedAt == hiddenBy ? hiddenInARow + 1 : 1;
+    hiddenBy = deletedAt;
+    if (hiddenInARow > STEPS_BEFORE_SEEK) {
+      skipped = ranges.around(at, deletedAt);
+      hiddenInARow = 0;
+    }
+    return false;
+  }
+
+  /** Leaves the entry at hand, and perhaps many more that a range tombstone hides. */
+  private void pass() {
+    RangeDeletion tombstone = skipped;
+    if (tombstone != null && tombstone.hides(entries.key(), entries.sequence())) {
+      entries.skip(tombstone, forward);
+    } else {
+      entries.step(forward);
+    }
   }
 
   /** Before every move: one that fails leaves no position. */

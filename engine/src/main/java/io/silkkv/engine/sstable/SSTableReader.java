@@ -45,6 +45,7 @@ public final class SSTableReader implements AutoCloseable {
   private final TableBlocks blocks;
   private final long sequenceShift;
   private final List<Long> blobFiles;
+  private final HiddenSpans hidden = new HiddenSpans();
 
   /**
    * What the manifest adds to a file.
@@ -308,9 +309,11 @@ public final class SSTableReader implements AutoCloseable {
    */
   public InternalIterator iterator(IoClass why, boolean fillCache) {
     return fillCache
-        ? new TableIterator(this, new CachedBlocks(this, Kind.META, why), new ScanBlocks(this, why))
+        ? new TableIterator(
+            this, hidden, new CachedBlocks(this, Kind.META, why), new ScanBlocks(this, why))
         : new TableIterator(
             this,
+            hidden,
             new ReadAheadBlocks(file, footer.top(), ReadAheadBlocks.WINDOW_BYTES, why),
             readAhead(why, ReadAheadBlocks.WINDOW_BYTES));
   }

@@ -3,6 +3,7 @@ package io.silkkv.engine.sstable;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.range.RangeDeletion;
 
 /**
  * A position in a table: one in its index and one in the data block that the index entry names.
@@ -12,6 +13,7 @@ final class TableIterator implements InternalIterator {
   private static final long NO_BLOCK = -1;
 
   private final SSTableReader table;
+  private final HiddenSpans hidden;
   private final BlockSource source;
   private final IndexIterator index;
   private final BlockIterator data;
@@ -21,8 +23,9 @@ final class TableIterator implements InternalIterator {
    * @param indexes source of index partitions
    * @param source of data blocks
    */
-  TableIterator(SSTableReader table, BlockSource indexes, BlockSource source) {
+  TableIterator(SSTableReader table, HiddenSpans hidden, BlockSource indexes, BlockSource source) {
     this.table = table;
+    this.hidden = hidden;
     this.source = source;
     this.index = new IndexIterator(table, indexes);
     this.data = new BlockIterator(table.name());
@@ -98,6 +101,15 @@ final class TableIterator implements InternalIterator {
       data.seekToLast();
     } else {
       unload();
+    }
+  }
+
+  @Override
+  public void skip(RangeDeletion tombstone, boolean ascending) {
+    if (table.properties().largestSequence() < tombstone.sequence()) {
+      seekPast(tombstone, ascending);
+    } else {
+      hidden.skip(this, tombstone, ascending);
     }
   }
 

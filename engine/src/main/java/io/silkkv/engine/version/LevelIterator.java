@@ -4,6 +4,7 @@ import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.io.IoClass;
 import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.range.RangeDeletion;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +85,34 @@ public final class LevelIterator implements InternalIterator {
   public void prev() {
     table().prev();
     skipEmptyBackward();
+  }
+
+  @Override
+  public void skip(RangeDeletion tombstone, boolean ascending) {
+    table().skip(tombstone, ascending);
+    if (table().valid()) {
+      return;
+    }
+    int step = ascending ? 1 : -1;
+    int next = at + step;
+    while (next >= 0 && next < shape.size() && hidesAll(tombstone, shape.get(next))) {
+      next += step;
+    }
+    if (!enter(next)) {
+      return;
+    }
+    if (ascending) {
+      table().seekToFirst();
+      skipEmptyForward();
+    } else {
+      table().seekToLast();
+      skipEmptyBackward();
+    }
+  }
+
+  private static boolean hidesAll(RangeDeletion tombstone, TableMetadata table) {
+    return tombstone.hides(table.smallest(), table.largestSequence())
+        && table.endsBefore(tombstone.end());
   }
 
   @Override

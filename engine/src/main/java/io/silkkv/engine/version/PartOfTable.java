@@ -3,6 +3,7 @@ package io.silkkv.engine.version;
 import io.silkkv.engine.api.Slice;
 import io.silkkv.engine.base.ValueKind;
 import io.silkkv.engine.iterator.InternalIterator;
+import io.silkkv.engine.range.RangeDeletion;
 
 /** The entries of a table from a key on. Not thread-safe. */
 final class PartOfTable implements InternalIterator {
@@ -61,6 +62,12 @@ final class PartOfTable implements InternalIterator {
   @Override
   public void prev() {
     all.prev();
+    lookBehind();
+  }
+
+  @Override
+  public void skip(RangeDeletion tombstone, boolean ascending) {
+    all.skip(tombstone, ascending);
     lookBehind();
   }
 

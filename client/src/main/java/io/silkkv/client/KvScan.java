@@ -41,6 +41,7 @@ public final class KvScan implements Iterator<KvEntry>, AutoCloseable {
     if (!hasNext()) {
       throw new NoSuchElementException("the scan is at its end");
     }
+    position.entryTaken();
     return page.next();
   }
 

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ScanOptions {
   private static final ScanOptions ALL =
-      new ScanOptions(ByteString.EMPTY, null, false, 0, false, 256 << 10, false);
+      new ScanOptions(ByteString.EMPTY, null, false, 0, false, 256 << 10, Snapshot.NONE);
   private static final int MAX_PAGE_BYTES = 4 << 20;
 
   private final ByteString start;
@@ -20,7 +20,14 @@ public final class ScanOptions {
   private final long limit;
   private final boolean keysOnly;
   private final int pageBytes;
-  private final boolean snapshot;
+  private final Snapshot snapshot;
+
+  /** For how long a node keeps the state that a scan shows. */
+  private enum Snapshot {
+    NONE,
+    WHILE_READ,
+    UNTIL_CLOSED
+  }
 
   private ScanOptions(
       ByteString start,
@@ -29,7 +36,7 @@ public final class ScanOptions {
       long limit,
       boolean keysOnly,
       int pageBytes,
-      boolean snapshot) {
+      Snapshot snapshot) {
     this.start = start;
     this.end = end;
     this.reverse = reverse;
@@ -48,7 +55,7 @@ public final class ScanOptions {
   public static ScanOptions prefix(byte[] prefix) {
     ByteString start = ByteString.copyFrom(prefix);
     return new ScanOptions(
-        start, KeyOrder.endOfPrefix(start), false, 0, false, ALL.pageBytes, false);
+        start, KeyOrder.endOfPrefix(start), false, 0, false, ALL.pageBytes, Snapshot.NONE);
   }
 
   /** The keys that start with a prefix, given as UTF-8. */
@@ -112,12 +119,21 @@ public final class ScanOptions {
   /**
    * All pages show one state of each shard, that of the scan's first page there; without it each
    * page shows the state of its own moment. The node keeps that state while the scan goes on; when
-   * the scan takes longer over a page than the lease (30 s unless the node is told otherwise), or
+   * the application takes no entry for about the lease (30 s unless the node is told otherwise), or
    * very much is written meanwhile, it fails with {@link KvException.ViewExpired}. Close such a
    * scan when you stop before its end.
    */
   public ScanOptions snapshot() {
-    return new ScanOptions(start, end, reverse, limit, keysOnly, pageBytes, true);
+    return new ScanOptions(start, end, reverse, limit, keysOnly, pageBytes, Snapshot.WHILE_READ);
+  }
+
+  /**
+   * Like {@link #snapshot}, for a reader that may pause for any time. The client renews the lease
+   * until the scan ends or is closed, so a forgotten scan holds its snapshot as long as the client
+   * is open. Nodes before release 0.4.0 ignore renewals.
+   */
+  public ScanOptions snapshotUntilClosed() {
+    return new ScanOptions(start, end, reverse, limit, keysOnly, pageBytes, Snapshot.UNTIL_CLOSED);
   }
 
   ByteString start() {
@@ -145,6 +161,10 @@ public final class ScanOptions {
   }
 
   boolean isSnapshot() {
-    return snapshot;
+    return snapshot != Snapshot.NONE;
+  }
+
+  boolean isKeptUntilClosed() {
+    return snapshot == Snapshot.UNTIL_CLOSED;
   }
 }

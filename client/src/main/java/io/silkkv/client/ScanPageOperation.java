@@ -37,14 +37,20 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
    * @param next where the scan goes on; null when it is at its end
    * @param view what the next page reads; null when it reads the state of its own moment
    * @param keys how many it covers, as entries or counted
+   * @param leaseMillis how long the node keeps the view without a call
    */
-  record Page(List<KvEntry> entries, long keys, @Nullable Range next, @Nullable PinnedView view) {}
+  record Page(
+      List<KvEntry> entries,
+      long keys,
+      @Nullable Range next,
+      @Nullable PinnedView view,
+      int leaseMillis) {}
 
   /** What is left to scan; a null end is no bound. */
   record Range(ByteString start, @Nullable ByteString end) {}
 
   /**
-   * @param range not empty
+   * @param range empty only to renew the lease of the view
    * @param limit most entries; 0 is no limit
    * @param view what the page before left for this one; null when it left nothing
    */
@@ -118,7 +124,8 @@ final class ScanPageOperation extends Operation<ScanPageOperation.Page> {
         entries,
         entries.size() + page.getCount(),
         page.getMore() ? after(page.getResumeKey()) : afterShard(),
-        page.hasView() ? page.getView() : null);
+        page.hasView() ? page.getView() : null,
+        page.getLeaseMillis());
   }
 
   /** A view shows its shard as it was, whatever became of the shard. */

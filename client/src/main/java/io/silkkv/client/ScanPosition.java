@@ -11,6 +11,7 @@ final class ScanPosition {
   private final ScanOptions options;
   private final ReadMode readMode;
   private final long deadlineNanos;
+  private final ScanLease lease;
 
   private ScanPageOperation.@Nullable Range rest;
   private long left;
@@ -23,6 +24,7 @@ final class ScanPosition {
     this.options = options;
     this.readMode = readMode;
     this.deadlineNanos = deadlineNanos;
+    this.lease = new ScanLease(core, options);
     this.rest = ScanPageOperation.nonEmpty(options.start(), options.end());
     this.left = options.limit() == 0 ? Long.MAX_VALUE : options.limit();
   }
@@ -46,7 +48,15 @@ final class ScanPosition {
             view,
             core.deadlineAfter(deadlineNanos));
     page.reading(readMode);
+    if (options.isSnapshot()) {
+      lease.follow(page);
+    }
     return page;
+  }
+
+  /** The reader has taken an entry, so it still wants its snapshot. */
+  void entryTaken() {
+    lease.used();
   }
 
   /** Moves behind a page, and returns its entries. */
@@ -67,6 +77,7 @@ final class ScanPosition {
    * @param ahead the next page, if it was asked for
    */
   void abandon(@Nullable ScanPageOperation ahead) {
+    lease.end();
     PinnedView kept = view;
     rest = null;
     view = null;

@@ -107,6 +107,7 @@ final class ScanSubscription implements Flow.Subscription {
         return false;
       }
       demand.decrementAndGet();
+      position.entryTaken();
       target.onNext(page.next());
     } else if (fetched == null) {
       end();

@@ -27,12 +27,14 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class KvClientSnapshotScanTest {
   private static final PinnedView VIEW = PinnedView.newBuilder().setNodeId("n2").setId(-7).build();
+  private static final PinnedView OTHER_VIEW = VIEW.toBuilder().setId(8).build();
 
   private final FakeCluster cluster = new FakeCluster(3);
   private final KvClient client = cluster.client().build();
   private final List<ScanRequest> pages = new CopyOnWriteArrayList<>();
   private final List<String> nodes = new CopyOnWriteArrayList<>();
   private final Map<Long, String> released = new ConcurrentHashMap<>();
+  private final List<PinnedView> renewed = new CopyOnWriteArrayList<>();
   private volatile boolean expired;
 
   @BeforeEach
@@ -57,6 +59,10 @@ class KvClientSnapshotScanTest {
 
   private StreamReply.Builder answer(String node, StreamCall call) {
     ScanRequest request = call.getScan();
+    if (!request.getEnd().isEmpty() && request.getEnd().equals(request.getStart())) {
+      renewed.add(request.getView());
+      return StreamReply.newBuilder().setScan(ScanPage.getDefaultInstance());
+    }
     pages.add(request);
     nodes.add(node);
     if (expired && request.hasView()) {
@@ -70,7 +76,8 @@ class KvClientSnapshotScanTest {
     if (at < 'f') {
       page.setMore(true).setResumeKey(key(at + 1));
       if (request.getPin()) {
-        page.setView(VIEW).setLeaseMillis(1000);
+        // A scan with an end has a view of its own.
+        page.setView(request.getEnd().isEmpty() ? VIEW : OTHER_VIEW).setLeaseMillis(1000);
       }
     }
     return StreamReply.newBuilder().setScan(page);
@@ -91,6 +98,21 @@ class KvClientSnapshotScanTest {
     assertThat(pages.subList(1, 6)).allMatch(page -> page.getHeader().getShardId() == 0);
     assertThat(nodes.subList(1, 6)).containsOnly("n2");
     assertThat(released).as("it ended with the shard").isEmpty();
+  }
+
+  @Test
+  void aPausedScanIsRenewedOnlyIfItAskedForThatOrItsReaderGoesOn() {
+    try (KvScan idle = client.scan(ScanOptions.all().snapshot());
+        KvScan kept = client.scan(ScanOptions.range("a", "z").snapshotUntilClosed())) {
+      assertThat(idle.hasNext()).isTrue();
+      assertThat(kept.hasNext()).isTrue();
+
+      Awaitility.await().until(() -> renewed.size() >= 3);
+      assertThat(renewed).containsOnly(OTHER_VIEW);
+
+      assertThat(idle.next().keyText()).isEqualTo("a");
+      Awaitility.await().until(() -> renewed.contains(VIEW));
+    }
   }
 
   @Test

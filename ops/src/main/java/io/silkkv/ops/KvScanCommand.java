@@ -73,7 +73,7 @@ final class KvScanCommand implements Callable<Integer> {
 
   @Option(
       names = "--snapshot",
-      description = "Read each shard from one snapshot, however many pages it takes.")
+      description = "Read each shard from one snapshot, however long that takes.")
   private boolean snapshot;
 
   @Mixin private Priority priority = new Priority();
@@ -125,7 +125,7 @@ final class KvScanCommand implements Callable<Integer> {
     }
     ScanOptions options = ScanOptions.range(from.toByteArray(), to.toByteArray());
     options = reverse ? options.reversed() : options;
-    options = snapshot ? options.snapshot() : options;
+    options = snapshot ? options.snapshotUntilClosed() : options;
     options = keysOnly ? options.keysOnly() : options;
     return options.limit(limit);
   }

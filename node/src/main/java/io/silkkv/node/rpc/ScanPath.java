@@ -67,12 +67,12 @@ final class ScanPath {
       call.fail(fault);
       return;
     }
-    if (!KeyOrder.isBefore(request.getStart(), request.getEnd())) {
-      call.answer(StreamReply.newBuilder().setScan(ScanPage.getDefaultInstance()));
-      return;
-    }
     if (request.hasView()) {
       pageOfView(call, request);
+      return;
+    }
+    if (isEmpty(request)) {
+      answerEmpty(call);
       return;
     }
     ShardMap map = locator.map();
@@ -123,7 +123,13 @@ final class ScanPath {
       return;
     }
     Pinned pin = views.take(named.getId());
-    if (pin == null) {
+    if (isEmpty(request)) {
+      // This is how a slow reader renews the lease.
+      if (pin != null) {
+        views.giveBack(pin);
+      }
+      answerEmpty(call);
+    } else if (pin == null) {
       call.fail(Failures.viewExpired(views.leaseMillis()));
     } else if (isOutside(request, pin.shard())) {
       views.giveBack(pin);
@@ -133,6 +139,14 @@ final class ScanPath {
     } else {
       submit(call, new PinnedPage(call, pin));
     }
+  }
+
+  private static boolean isEmpty(ScanRequest request) {
+    return !KeyOrder.isBefore(request.getStart(), request.getEnd());
+  }
+
+  private static void answerEmpty(PendingCall call) {
+    call.answer(StreamReply.newBuilder().setScan(ScanPage.getDefaultInstance()));
   }
 
   private static boolean isOutside(ScanRequest request, Shard shard) {

@@ -184,6 +184,31 @@ class ScanViewTest {
   }
 
   @Test
+  void aPageOfAnEmptyRangeRenewsTheLease() throws Exception {
+    cluster.close();
+    use(
+        new TestCluster(
+            1,
+            options ->
+                RequestPathOptions.of(
+                    options.limits(),
+                    options.requests(),
+                    new ViewOptions(Duration.ofHours(3), 2, 1 << 20),
+                    Duration.ZERO)));
+    ScanPage renewed = page(stream, pinned("k", "l"));
+    ScanPage forgotten = page(stream, pinned("k", "l"));
+
+    for (int hours = 0; hours < 4; hours++) {
+      cluster.node(1).skippedNanos.addAndGet(Duration.ofHours(1).toNanos());
+      assertThat(page(stream, pinned("k", "k").setView(renewed.getView())).getEntriesList())
+          .isEmpty();
+    }
+
+    assertThat(page(stream, next(renewed, "l")).getEntriesList()).isNotEmpty();
+    assertThat(refusal(stream, next(forgotten, "l"))).isEqualTo(Reason.VIEW_EXPIRED);
+  }
+
+  @Test
   void moreViewsThanAllowedAreRefused() throws Exception {
     cluster.close();
     use(

@@ -45,6 +45,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 
 /**
@@ -185,7 +186,12 @@ final class TestCluster implements AutoCloseable {
     }
 
     final EngineSettings engine;
-    private final ControlLoop loop = new ControlLoop(Platform.system(System::nanoTime));
+
+    /** How far a test has put its clock forward. */
+    final AtomicLong skippedNanos = new AtomicLong();
+
+    private final ControlLoop loop =
+        new ControlLoop(Platform.system(() -> System.nanoTime() + skippedNanos.get()));
 
     private Node(String nodeId, int port, ShardMap known, RequestPathOptions options)
         throws IOException {

@@ -151,7 +151,9 @@ class EngineReadCostTest {
   @Test
   void theCursorForTtlsHaltsAmongDeletedKeys() {
     fill(1);
-    fixture.write(new WriteBatch().deleteRange(key(0), key(KEYS - 1)));
+    for (int i = 0; i < KEYS - 1; i++) {
+      fixture.write(new WriteBatch().deleteRange(key(i), key(i + 1)));
+    }
 
     try (ReadView view = fixture.engine.view()) {
       assertHaltsAndShows(view.expiring(Slice.EMPTY), key(KEYS - 1));

@@ -110,7 +110,10 @@ class ScanPagesModelTest {
       for (boolean reverse : new boolean[] {false, true}) {
         ScanRequest dead =
             Requests.scan("key120", "key121").toBuilder().setReverse(reverse).build();
-        assertThat(page(engine, dead).getMore()).as("%s", dead).isTrue();
+        // The keys under one range tombstone are passed in a single move.
+        assertThat(page(engine, dead).getMore())
+            .as("%s", dead)
+            .isEqualTo(death != Death.RANGE_DELETE);
         check(engine, dead);
       }
       for (int i = 0; i < 50; i++) {

@@ -294,7 +294,8 @@ public final class KvClientBuilder {
   /**
    * A client with these settings.
    *
-   * @throws IllegalArgumentException when no endpoint was given, or a TLS file cannot be used
+   * @throws IllegalArgumentException when no endpoint was given, or TLS cannot use a file or a host
+   *     name
    */
   public KvClient build() {
     return new KvClient(ClientCore.start(options(), ClientRuntime.system()));
@@ -330,6 +331,12 @@ public final class KvClientBuilder {
   private ChannelCredentials credentials() {
     if (!tls) {
       return InsecureChannelCredentials.create();
+    }
+    for (HostPort endpoint : endpoints) {
+      String unusable = ClientTls.unusable(endpoint.host());
+      if (unusable != null) {
+        throw new IllegalArgumentException(unusable);
+      }
     }
     ChannelCredentials encrypted = ClientTls.load(ca, cert, key).credentials();
     return token == null ? encrypted : CompositeChannelCredentials.create(encrypted, token);

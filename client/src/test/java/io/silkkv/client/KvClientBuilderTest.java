@@ -26,6 +26,13 @@ class KvClientBuilderTest {
   }
 
   @Test
+  void anUnderscoreIsRefusedOnlyWithTls() {
+    KvClientBuilder builder = KvClient.builder().endpoint("shop_kv:7400");
+    assertThat(builder.options().endpoints()).containsExactly(new HostPort("shop_kv", 7400));
+    assertThatThrownBy(builder.tls()::build).hasMessageContainingAll("'shop_kv'", "alias");
+  }
+
+  @Test
   void endpointsMayStandInOneText() {
     assertThat(KvClient.builder().endpoint("a:1, [::1]:2").options().endpoints())
         .containsExactly(new HostPort("a", 1), new HostPort("::1", 2));

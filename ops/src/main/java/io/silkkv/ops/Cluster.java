@@ -14,6 +14,7 @@ import io.silkkv.ops.local.ClusterWish;
 import io.silkkv.router.HostPort;
 import io.silkkv.router.names.ClusterIdentity;
 import io.silkkv.router.names.ClusterPin;
+import io.silkkv.router.tls.ClientTls;
 import io.silkkv.router.tls.CredentialFileException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,8 +101,8 @@ final class Cluster {
     if (pin == null) {
       String stated = clusterId != null ? clusterId : inherited(CLUSTER_VARIABLE);
       if (clusterId != null || !stated.isEmpty()) {
-        check(
-            clusterId != null ? "--cluster-id" : CLUSTER_VARIABLE, stated, ClusterIdentity::parse);
+        String source = clusterId != null ? "--cluster-id" : CLUSTER_VARIABLE;
+        stated = parse(source, stated, ClusterIdentity::parse).toString();
       }
       pin = new ClusterPin(new AtomicReference<>(stated));
     }
@@ -115,7 +116,12 @@ final class Cluster {
     }
     List<String> addresses = List.of(given.strip().split("\\s*,\\s*", -1));
     String source = endpoints.isEmpty() ? ENDPOINT_VARIABLE : "--endpoint";
-    addresses.forEach(address -> check(source, address, HostPort::parse));
+    for (String address : addresses) {
+      String unusable = ClientTls.unusable(parse(source, address, HostPort::parse).host());
+      if (unusable != null && !credentials().equals(Credentials.PLAINTEXT)) {
+        throw new OpsException(ExitCode.BAD_INPUT, source + ": " + unusable);
+      }
+    }
     return addresses;
   }
 
@@ -123,9 +129,9 @@ final class Cluster {
     return environment.getOrDefault(variable, "").strip();
   }
 
-  private static void check(String source, String text, Function<String, ?> parser) {
+  private static <T> T parse(String source, String text, Function<String, T> parser) {
     try {
-      var unused = parser.apply(text);
+      return parser.apply(text);
     } catch (IllegalArgumentException e) {
       throw new OpsException(ExitCode.BAD_INPUT, source + ": " + e.getMessage(), e);
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.DescriptorProtos.FileDescriptorProto;
@@ -24,12 +25,16 @@ import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.silkkv.node.admin.AdminHttp;
 import io.silkkv.router.KvErrors;
+import io.silkkv.router.names.Addressee;
 import io.silkkv.router.tls.BearerToken;
 import io.silkkv.router.tls.NodeTls;
 import io.silkkv.v1.AccessGrpc;
+import io.silkkv.v1.AdminGrpc;
 import io.silkkv.v1.CreateTokenRequest;
 import io.silkkv.v1.CreateTokenResponse;
 import io.silkkv.v1.ErrorDetail;
+import io.silkkv.v1.FlushRequest;
+import io.silkkv.v1.GetNodeStatusRequest;
 import io.silkkv.v1.GetRulesRequest;
 import io.silkkv.v1.KvGrpc;
 import io.silkkv.v1.Mutation;
@@ -192,6 +197,29 @@ class AccessControlTest {
             .isEqualTo(expected(method, caller));
       }
     }
+  }
+
+  @Test
+  void aRelayLendsNoRight() {
+    for (String caller : CALLERS) {
+      var admin =
+          AdminGrpc.newBlockingStub(nodes.channel(caller, 0))
+              .withInterceptors(Addressee.relayedTo("n2"));
+      assertRelayed(
+          "GetNodeStatus",
+          caller,
+          () ->
+              assertThat(admin.getNodeStatus(GetNodeStatusRequest.getDefaultInstance()).getNodeId())
+                  .isEqualTo("n2"));
+      assertRelayed("Flush", caller, () -> admin.flush(FlushRequest.getDefaultInstance()));
+    }
+  }
+
+  private static void assertRelayed(String method, String caller, ThrowingCallable call) {
+    Throwable failure = catchThrowableOfType(Throwable.class, call);
+    assertThat(failure == null ? Status.Code.OK : Status.fromThrowable(failure).getCode())
+        .as("%s by %s: %s", method, caller, failure)
+        .isEqualTo(expected("silkkv.v1.Admin/" + method, caller));
   }
 
   private static List<String> registeredMethods() throws Exception {

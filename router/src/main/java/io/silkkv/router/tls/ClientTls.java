@@ -44,6 +44,18 @@ public final class ClientTls {
     return new ClientTls(nodes::latest, new CurrentKey(own::latest));
   }
 
+  /**
+   * Why no handshake with a host can succeed; null if one can. The JDK matches no certificate to a
+   * name with an underscore.
+   */
+  public static @Nullable String unusable(String host) {
+    return host.contains("_")
+        ? "TLS cannot verify the host name '"
+            + host
+            + "', because it has an underscore; use an alias without one, or the IP address"
+        : null;
+  }
+
   /** For gRPC channels. */
   public ChannelCredentials credentials() {
     TlsChannelCredentials.Builder tls = TlsChannelCredentials.newBuilder().trustManager(trust);

@@ -45,6 +45,10 @@ record NodeCertificates(Identity own, Authority nodes, @Nullable Authority clien
           jdk.checkClientTrusted(chain, Authority.ANY_EXCHANGE);
         });
     for (String host : hosts) {
+      String unusable = ClientTls.unusable(host);
+      if (unusable != null) {
+        throw new CertificateException(unusable);
+      }
       if (!Names.covers(own.leaf(), host)) {
         throw Authority.refusal(
             own.leaf(),

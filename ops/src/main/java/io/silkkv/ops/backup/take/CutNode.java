@@ -116,8 +116,6 @@ final class CutNode {
               ExitCode.BAD_INPUT, id + " runs a release without backups; upgrade all nodes first");
       case ABORTED -> new Setback(Setback.Kind.CHANGED, said);
       case DATA_LOSS -> new Setback(Setback.Kind.DAMAGED, said);
-      case UNAVAILABLE, DEADLINE_EXCEEDED ->
-          new Setback(Setback.Kind.FAILED, id + " does not answer");
       default -> new Setback(Setback.Kind.FAILED, said);
     };
   }

@@ -174,6 +174,7 @@ class LauncherTest {
         .contains(
             "-XX:+UseCompactObjectHeaders",
             "-XX:-AOTAdapterCaching",
+            "-XX:-OmitStackTraceInFastThrow",
             "--enable-final-field-mutation=ALL-UNNAMED",
             "--sun-misc-unsafe-memory-access=allow",
             "--enable-native-access=ALL-UNNAMED")

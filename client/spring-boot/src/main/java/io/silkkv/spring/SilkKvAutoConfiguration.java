@@ -53,13 +53,17 @@ public final class SilkKvAutoConfiguration {
       LOG.warn("The SilkKV client ignores the unknown property " + name + "; check its spelling.");
     }
     KvClientBuilder builder = KvClient.builder();
-    properties.applyTo(builder);
+    properties.applyTo(builder, environment);
     customizers.orderedStream().forEach(customizer -> customizer.customize(builder));
     KvClient client = builder.build();
     try {
       client.withDeadline(CONNECT_LIMIT).connect();
     } catch (KvException e) {
-      LOG.warn("Cannot connect to SilkKV yet; the first call will try again: " + e.getMessage());
+      LOG.warn(
+          "Cannot connect to SilkKV yet; the first call will try again: "
+              + e.getMessage()
+              + ". Check silkkv.endpoints. Nodes with TLS need silkkv.tls.ca, and either"
+              + " silkkv.tls.cert with silkkv.tls.key, or silkkv.token.");
     }
     return client;
   }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import net.javacrumbs.shedlock.core.AbstractSimpleLock;
 import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
@@ -24,6 +25,7 @@ import org.apache.commons.logging.LogFactory;
  */
 public final class SilkKvLockProvider implements ExtensibleLockProvider {
   private static final Log LOG = LogFactory.getLog(SilkKvLockProvider.class);
+  private static final Duration RETRY_PAUSE = Duration.ofMillis(100);
 
   private final KvClient client;
   private final String prefix;
@@ -124,7 +126,26 @@ public final class SilkKvLockProvider implements ExtensibleLockProvider {
     protected Optional<SimpleLock> doExtend(LockConfiguration longer) {
       KvBatch touch =
           fence.guard(KvBatch.create()).touch(fence.key, ttl(longer.getLockAtMostFor()));
-      return isApplied(touch) ? Optional.of(new JobLock(longer, runner, fence)) : Optional.empty();
+      // KeepAliveLockProvider neither logs an exception, nor extends the lock again after one.
+      while (true) {
+        try {
+          return isApplied(touch)
+              ? Optional.of(new JobLock(longer, runner, fence))
+              : Optional.empty();
+        } catch (KvException failure) {
+          if (!Failures.isTransient(failure)
+              || Thread.currentThread().isInterrupted()
+              || !ClockProvider.now().isBefore(lockConfiguration.getLockAtMostUntil())) {
+            LOG.warn(
+                "Cannot extend the lock of the job "
+                    + runner.name
+                    + ", so another instance may run it too: "
+                    + failure.getMessage());
+            throw failure;
+          }
+          LockSupport.parkNanos(RETRY_PAUSE.toNanos());
+        }
+      }
     }
 
     private boolean isApplied(KvBatch guarded) {

@@ -1,5 +1,6 @@
 package io.silkkv.spring;
 
+import io.silkkv.client.ErrorReason;
 import io.silkkv.client.KvClient;
 import io.silkkv.client.KvException;
 import io.silkkv.client.KvLock;
@@ -12,14 +13,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import java.util.function.Supplier;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 import org.springframework.integration.support.locks.LockRegistry;
 
 /**
  * Spring Integration's locks, as {@link KvLock}s. They are reentrant, belong to a thread, and are
- * renewed until they are unlocked. Thread-safe.
+ * renewed until they are unlocked. Threads get a lock in the order in which they asked, and
+ * instances take turns. Thread-safe.
  *
  * <p>A holder that is paused or cut off loses its lock. That is logged, its next {@code tryLock}
  * returns false, and {@code lock} and {@code unlock} throw a {@link
@@ -28,6 +29,8 @@ import org.springframework.integration.support.locks.LockRegistry;
  */
 public final class SilkKvLockRegistry implements LockRegistry<Lock> {
   private static final Log LOG = LogFactory.getLog(SilkKvLockRegistry.class);
+  private static final long WARNING_PERIOD_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long FOR_EVER = Long.MAX_VALUE;
 
   private final KvClient client;
   private final String prefix;
@@ -36,12 +39,27 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
   /** Only what is held takes memory. An entry is changed by its owner alone. */
   private final Map<Owner, Hold> holds = new ConcurrentHashMap<>();
 
+  private final LocalQueues queues = new LocalQueues();
+
+  /** When each kind of failure was last logged. Changed only by compute. */
+  private final Map<ErrorReason, Long> warnedNanos = new ConcurrentHashMap<>();
+
   private record Owner(String name, Thread thread) {}
 
   /**
    * @param told whether the owner has learned that it has lost the lock
    */
-  private record Hold(KvLock lock, int depth, boolean told) {}
+  private record Hold(KvLock lock, LocalQueues.Turn turn, int depth, boolean told) {
+    Hold deeper(int by) {
+      return new Hold(lock, turn, depth + by, told);
+    }
+
+    /** Frees the key of a lost lock, which a late renewal may have kept alive. Idempotent. */
+    void abandon() {
+      lock.close();
+      turn.end();
+    }
+  }
 
   /**
    * @param prefix of the keys, which the locks' names follow
@@ -86,45 +104,40 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
       this.name = name;
     }
 
-    private LockOptions options() {
-      return LockOptions.key(prefix + name).ttl(ttl);
-    }
-
     private Owner owner() {
       return new Owner(name, Thread.currentThread());
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-      if (!acquire(() -> Optional.of(client.lock(options())))) {
+      if (!acquire(FOR_EVER)) {
         throw lost();
       }
     }
 
     @Override
     public boolean tryLock(long time, TimeUnit unit) throws InterruptedException {
-      Duration wait = Duration.ofNanos(Math.max(0, unit.toNanos(time)));
-      return acquire(() -> client.tryLock(options(), wait));
+      return acquire(Math.max(0, unit.toNanos(time)));
     }
 
     @Override
     public void lock() {
-      if (!acquireUninterruptibly(() -> Optional.of(client.lock(options())))) {
+      if (!acquireUninterruptibly(FOR_EVER)) {
         throw lost();
       }
     }
 
     @Override
     public boolean tryLock() {
-      return acquireUninterruptibly(() -> client.tryLock(options(), Duration.ZERO));
+      return acquireUninterruptibly(0);
     }
 
-    private boolean acquireUninterruptibly(Supplier<Optional<KvLock>> take) {
+    private boolean acquireUninterruptibly(long waitNanos) {
       boolean interrupted = false;
       try {
         while (true) {
           try {
-            return acquire(take);
+            return acquire(waitNanos);
           } catch (InterruptedException e) {
             interrupted = true;
           }
@@ -136,30 +149,75 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
       }
     }
 
-    private boolean acquire(Supplier<Optional<KvLock>> take) throws InterruptedException {
+    private boolean acquire(long waitNanos) throws InterruptedException {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
       Hold hold = holds.get(owner());
-      if (hold != null && !hold.told) {
-        // A leader election learns of a loss this way, and later tries again without unlocking.
-        boolean held = hold.lock.isHeld();
-        holds.put(owner(), new Hold(hold.lock, hold.depth + (held ? 1 : 0), !held));
-        return held;
+      if (hold == null || hold.told) {
+        return take(waitNanos);
       }
+      if (hold.lock.isHeld()) {
+        holds.put(owner(), hold.deeper(1));
+        return true;
+      }
+      // A leader election learns of a loss this way, and later tries again without unlocking.
+      holds.put(owner(), new Hold(hold.lock, hold.turn, hold.depth, true));
+      // The release would cancel a loss that the client has yet to report.
+      hold.lock.lost().complete("it was not renewed in time");
+      hold.abandon();
+      return false;
+    }
+
+    private boolean take(long waitNanos) throws InterruptedException {
+      long began = System.nanoTime();
+      LocalQueues.Turn turn = queues.await(name, waitNanos).orElse(null);
+      if (turn == null) {
+        return false;
+      }
+      Optional<KvLock> taken = Optional.empty();
       try {
-        Optional<KvLock> taken = take.get();
-        taken.ifPresent(this::keep);
+        long left = waitNanos - (System.nanoTime() - began);
+        taken = new Contender(client, prefix + name, ttl).take(left);
+        taken.ifPresent(lock -> keep(lock, turn));
         return taken.isPresent();
-      } catch (KvException.Interrupted e) {
-        var unused = Thread.interrupted();
-        throw new InterruptedException("while waiting for the lock " + name);
+      } catch (KvException failure) {
+        warn(failure);
+        throw failure;
+      } finally {
+        if (taken.isEmpty()) {
+          turn.end();
+        }
       }
     }
 
-    private void keep(KvLock lock) {
-      holds.put(owner(), new Hold(lock, 1, false));
-      var unused = lock.lost().thenAccept(why -> LOG.warn("The lock " + name + " is lost: " + why));
+    private void keep(KvLock lock, LocalQueues.Turn turn) {
+      holds.put(owner(), new Hold(lock, turn, 1, false));
+      var unused =
+          lock.lost()
+              .thenAccept(
+                  why -> {
+                    turn.end();
+                    LOG.warn("The lock " + name + " is lost: " + why);
+                  });
+    }
+
+    /** A leader election swallows each failure, and tries again many times a second. */
+    private void warn(KvException failure) {
+      long now = System.nanoTime();
+      long warned =
+          warnedNanos.compute(
+              failure.reason(),
+              (reason, last) -> last == null || now - last >= WARNING_PERIOD_NANOS ? now : last);
+      if (warned == now) {
+        String remedy =
+            failure.reason() == ErrorReason.PERMISSION_DENIED
+                ? ". Run `silkkv role grant ROLE readwrite "
+                    + prefix
+                    + "`, or change silkkv.locks.prefix."
+                : "";
+        LOG.warn("Cannot take the lock " + name + ": " + failure.getMessage() + remedy);
+      }
     }
 
     @Override
@@ -170,18 +228,23 @@ public final class SilkKvLockRegistry implements LockRegistry<Lock> {
       }
       boolean held = hold.lock.isHeld();
       if (hold.depth > 1) {
-        holds.put(owner(), new Hold(hold.lock, hold.depth - 1, hold.told));
-      } else {
-        held &= release(hold.lock);
+        holds.put(owner(), hold.deeper(-1));
+      } else if (held) {
+        held = release(hold);
       }
       if (!held) {
+        hold.abandon();
         throw lost();
       }
     }
 
     /** False if another had taken the key. Without an answer, the key expires. */
-    private boolean release(KvLock lock) {
-      return lock.release().exceptionally(failure -> true).join();
+    private boolean release(Hold hold) {
+      try {
+        return hold.lock.release().exceptionally(failure -> true).join();
+      } finally {
+        hold.turn.end();
+      }
     }
 
     private ConcurrentModificationException lost() {

@@ -43,9 +43,10 @@ record SilkKvProperties(
    * Encryption.
    *
    * @param enabled Whether to use TLS. By default it is on with a TLS file or a token.
-   * @param ca PEM file with the CAs to trust, instead of those of the JVM.
-   * @param cert PEM file with the client's certificate.
-   * @param key PEM file with the key of that certificate.
+   * @param ca PEM file with the CAs to trust, instead of those of the JVM. The default is the
+   *     variable SILKKV_CACERT.
+   * @param cert PEM file with the client's certificate. The default is the variable SILKKV_CERT.
+   * @param key PEM file with the key of that certificate. The default is the variable SILKKV_KEY.
    */
   record Tls(
       @Nullable Boolean enabled, @Nullable Path ca, @Nullable Path cert, @Nullable Path key) {}
@@ -61,11 +62,15 @@ record SilkKvProperties(
   /**
    * The locks of Spring Integration and of ShedLock.
    *
+   * @param enabled Whether to add a LockRegistry and a LockProvider where there is none.
+   * @param preferred Whether to add them ahead of starters that Spring Boot orders after this one.
    * @param prefix Start of the keys of Spring Integration's locks.
    * @param ttl How long such a lock outlasts an instance that has died.
    * @param jobPrefix Start of the keys of ShedLock's locks.
    */
   record Locks(
+      @DefaultValue("true") boolean enabled,
+      @DefaultValue("false") boolean preferred,
       @DefaultValue("locks/") String prefix,
       @DefaultValue("15s") Duration ttl,
       @DefaultValue("shedlock/") String jobPrefix) {}
@@ -96,7 +101,7 @@ record SilkKvProperties(
     return List.of();
   }
 
-  void applyTo(KvClientBuilder builder) {
+  void applyTo(KvClientBuilder builder, Environment environment) {
     if (addresses().isEmpty()) {
       throw invalid("endpoints", "", "Name at least one node, as host:port.");
     }
@@ -105,16 +110,17 @@ record SilkKvProperties(
       builder.deadline(deadline);
     }
     if (!Boolean.FALSE.equals(tls.enabled())) {
-      applyTls(builder);
+      applyTls(builder, environment);
       applyToken(builder);
     } else if (StringUtils.hasText(token) || tokenFile != null) {
       throw invalid("tls.enabled", false, "A token needs TLS. Remove it, or turn TLS on.");
     }
   }
 
-  private void applyTls(KvClientBuilder builder) {
-    if (tls.ca() != null) {
-      builder.tls(tls.ca());
+  private void applyTls(KvClientBuilder builder, Environment environment) {
+    Path ca = tls.ca() != null ? tls.ca() : fileIn(environment, "SILKKV_CACERT");
+    if (ca != null) {
+      builder.tls(ca);
     } else if (tls.enabled() != null) {
       builder.tls();
     }
@@ -124,7 +130,34 @@ record SilkKvProperties(
       throw invalid("tls.cert", tls.cert(), "Set silkkv.tls.key too.");
     } else if (tls.key() != null) {
       throw invalid("tls.key", tls.key(), "Set silkkv.tls.cert too.");
+    } else if (!hasOwnToken(environment)) {
+      applyCertificateVariables(builder, environment);
     }
+  }
+
+  /** As on the command line, a configured user is never mixed with that of the variables. */
+  private boolean hasOwnToken(Environment environment) {
+    return (StringUtils.hasText(token) && !token.equals(environment.getProperty("SILKKV_TOKEN")))
+        || (tokenFile != null && fileIn(environment, "SILKKV_TOKEN_FILE") == null);
+  }
+
+  private static void applyCertificateVariables(KvClientBuilder builder, Environment environment) {
+    Path cert = fileIn(environment, "SILKKV_CERT");
+    Path key = fileIn(environment, "SILKKV_KEY");
+    if (cert != null && key != null) {
+      builder.certificate(cert, key);
+    } else if (cert != null) {
+      throw new InvalidConfigurationPropertyValueException(
+          "SILKKV_CERT", cert, "Set SILKKV_KEY too.");
+    } else if (key != null) {
+      throw new InvalidConfigurationPropertyValueException(
+          "SILKKV_KEY", key, "Set SILKKV_CERT too.");
+    }
+  }
+
+  private static @Nullable Path fileIn(Environment environment, String variable) {
+    String file = environment.getProperty(variable, "");
+    return file.isEmpty() ? null : Path.of(file);
   }
 
   private void applyToken(KvClientBuilder builder) {

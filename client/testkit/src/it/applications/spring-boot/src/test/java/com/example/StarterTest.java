@@ -59,7 +59,7 @@ class StarterTest {
         .run(context -> assertThat(context).hasNotFailed());
 
     assertThat(log)
-        .contains("no shard map from " + NOBODY, "unknown property silkkv.tokn")
+        .contains("no shard map from " + NOBODY, "silkkv.tls.ca", "unknown property silkkv.tokn")
         .doesNotContain("secret", "unknown property silkkv.endpoint");
   }
 
@@ -135,6 +135,9 @@ class StarterTest {
     "silkkv.tls.ca=absent.crt, absent.crt",
     "silkkv.tls.cert=client.crt, silkkv.tls.key",
     "silkkv.tls.key=client.key, silkkv.tls.cert",
+    "SILKKV_CACERT=absent.crt, absent.crt",
+    "SILKKV_CERT=client.crt, SILKKV_KEY",
+    "SILKKV_KEY=client.key, SILKKV_CERT",
     "silkkv.token-file=absent.token, absent.token",
     "silkkv.token=secret silkkv.token-file=token, silkkv.token is set too",
     "silkkv.token=secret silkkv.tls.enabled=false, A token needs TLS"
@@ -162,11 +165,29 @@ class StarterTest {
               "silkkv.endpoints=" + node.endpoint(),
               "silkkv.deadline=1m",
               "silkkv.token=",
+              "SILKKV_CACERT=overridden",
+              "SILKKV_CERT=overridden",
               "silkkv.tls.ca=" + dir + "/node-ca.crt",
               "silkkv.tls.cert=" + dir + "/client.crt",
               "silkkv.tls.key=" + dir + "/client.key")
           .run(context -> assertThat(context.getBean(KvClient.class).put("a", "b")).isPositive());
+      application
+          .withPropertyValues(
+              "silkkv.endpoints=" + node.endpoint(),
+              "silkkv.deadline=1m",
+              "SILKKV_CACERT=" + dir + "/node-ca.crt",
+              "SILKKV_CERT=" + dir + "/client.crt",
+              "SILKKV_KEY=" + dir + "/client.key")
+          .run(context -> assertThat(context.getBean(KvClient.class).get("a")).isPresent());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"silkkv.tls.enabled=false", "silkkv.token=secret"})
+  void aPropertyDisplacesTheCertificateOfTheVariables(String property) {
+    application
+        .withPropertyValues(property, "SILKKV_CERT=absent.crt", "SILKKV_KEY=absent.key")
+        .run(context -> assertThat(context).hasNotFailed());
   }
 
   @Test

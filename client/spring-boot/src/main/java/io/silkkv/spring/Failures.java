@@ -1,0 +1,17 @@
+package io.silkkv.spring;
+
+import io.silkkv.client.KvException;
+
+/** Sorts the client's failures for the locks, which wait longer than one call's deadline. */
+final class Failures {
+  private Failures() {}
+
+  /** Whether the same call may succeed later, with no change on the caller's side. */
+  static boolean isTransient(KvException failure) {
+    return failure instanceof KvException.DeadlineExceeded
+        || failure instanceof KvException.Overloaded
+        || failure instanceof KvException.Unavailable
+        || failure instanceof KvException.SessionExpired
+        || failure instanceof KvException.NodeFault;
+  }
+}

@@ -47,6 +47,9 @@ final class SampleData {
         } else if (release == Release.THIRD) {
           new SampleLevelSix(cluster).write(build);
         } else {
+          if (release != Release.FOURTH) {
+            new SampleRecording(cluster).write();
+          }
           SampleLevelSeven sample = new SampleLevelSeven(cluster);
           sample.write(build);
           sample.killWhileASplitIsPrepared();
@@ -55,7 +58,7 @@ final class SampleData {
     }
     if (release == Release.THIRD) {
       SampleIntents.LEVEL_SIX.write(dir, build);
-    } else if (release == Release.FOURTH) {
+    } else if (release.compareTo(Release.FOURTH) >= 0) {
       SampleIntents.LEVEL_SEVEN.write(dir, build);
     }
   }

@@ -59,9 +59,11 @@ class StoredDataIT {
     }
   }
 
-  @Test
-  void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores() throws Exception {
-    Release.FOURTH.unpackCluster(dir);
+  @ParameterizedTest
+  @CsvSource({"FOURTH, false", "FIFTH, true"})
+  void aClusterKilledWhileItPreparedASplitFinishesItAndItsBackupRestores(
+      Release release, boolean hasRecordings) throws Exception {
+    release.unpackCluster(dir);
     assertThat(SampleLevelSeven.earlyChildren(dir)).hasSize(2);
     ClusterWish single = ClusterWish.exactly(1, TestPorts.inARow(10), 1);
     try (TestCluster cluster = TestCluster.inThisJvm(dir, SampleData.STORED_CLUSTER);
@@ -70,12 +72,15 @@ class StoredDataIT {
       assertReplayed(cluster);
       sample.assertSplitEndsAndAllIsWhole();
       sample.assertRestoresInto(empty);
+      if (hasRecordings) {
+        new SampleRecording(cluster).assertWhole();
+      }
       assertVersionsGoOn(cluster);
     }
   }
 
   @ParameterizedTest
-  @CsvSource({"THIRD, LEVEL_SIX", "FOURTH, LEVEL_SEVEN"})
+  @CsvSource({"THIRD, LEVEL_SIX", "FOURTH, LEVEL_SEVEN", "FIFTH, LEVEL_SEVEN"})
   void transactionsThatAReleaseLeftOpenEndAsTheirVotesSay(Release release, SampleIntents intents)
       throws Exception {
     release.unpackCluster(dir);

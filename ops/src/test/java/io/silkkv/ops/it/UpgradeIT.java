@@ -126,11 +126,29 @@ class UpgradeIT {
   }
 
   @Test
+  void transactionsAndALockGoOnThroughAnUpgradeFromTheFourthRelease() throws Exception {
+    try (TestCluster cluster = oldClusterForSamples(Release.FOURTH)) {
+      SampleLevelSeven sample = new SampleLevelSeven(cluster);
+      sample.write(Release.FOURTH.launcher());
+      upgradeUnderTransactions(Release.FOURTH, 7, cluster, sample::assertWhole);
+    }
+  }
+
+  @Test
   void transactionsAndALockGoOnThroughAnUpgradeFromTheLatestRelease() throws Exception {
     try (TestCluster cluster = oldClusterForSamples(Release.latest())) {
+      SampleRecording recording = new SampleRecording(cluster);
+      recording.writeSlowCall();
       SampleLevelSeven sample = new SampleLevelSeven(cluster);
       sample.write(Release.latest().launcher());
-      upgradeUnderTransactions(Release.latest(), 7, cluster, sample::assertWhole);
+      upgradeUnderTransactions(
+          Release.latest(),
+          7,
+          cluster,
+          () -> {
+            sample.assertWhole();
+            recording.assertHasSlowCall();
+          });
     }
   }
 
@@ -195,6 +213,11 @@ class UpgradeIT {
     assertSplitsAndMergesFailNoCall(Release.FOURTH);
   }
 
+  @Test
+  void splitsAndMergesGoOnThroughAnUpgradeFromTheFifthRelease() throws Exception {
+    assertSplitsAndMergesFailNoCall(Release.FIFTH);
+  }
+
   private void assertSplitsAndMergesFailNoCall(Release release) throws Exception {
     Launcher current = TestCluster.launcher();
     try (TestCluster cluster = oldCluster(release, 1, List.of());
@@ -238,6 +261,11 @@ class UpgradeIT {
   @Test
   void checkpointsPassToAndFromTheFourthRelease() throws Exception {
     assertCheckpointsPassBothWays(Release.FOURTH);
+  }
+
+  @Test
+  void checkpointsPassToAndFromTheFifthRelease() throws Exception {
+    assertCheckpointsPassBothWays(Release.FIFTH);
   }
 
   private void assertCheckpointsPassBothWays(Release release) throws Exception {

@@ -5,33 +5,37 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
-import io.silkkv.v1.AccessGrpc;
-import io.silkkv.v1.AdminGrpc;
-import io.silkkv.v1.BackupGrpc;
-import io.silkkv.v1.IngestGrpc;
-import io.silkkv.v1.KvGrpc;
-import io.silkkv.v1.TransferGrpc;
-import io.silkkv.v1.WatchGrpc;
 import java.util.Locale;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Calls, fields and constants of {@code silkkv.v1}. Names count too: JSON and Java use them. */
 final class WireApi {
+  /** For nodes and their own page. Every other service is promised, also a new one. */
+  private static final Set<String> INTERNAL = Set.of("silkkv.v1.Console", "silkkv.v1.PeerHealth");
+
   private WireApi() {}
 
   static Stream<String> facts() {
-    return Stream.of(
-            KvGrpc.getServiceDescriptor(),
-            AdminGrpc.getServiceDescriptor(),
-            AccessGrpc.getServiceDescriptor(),
-            BackupGrpc.getServiceDescriptor(),
-            IngestGrpc.getServiceDescriptor(),
-            TransferGrpc.getServiceDescriptor(),
-            WatchGrpc.getServiceDescriptor())
-        .map(service -> (ProtoFileDescriptorSupplier) service.getSchemaDescriptor())
-        .flatMap(schema -> file(schema.getFileDescriptor()));
+    return new ClassFileImporter()
+        .importPackages("io.silkkv.v1").stream()
+            .filter(type -> type.getSimpleName().endsWith("Grpc"))
+            .map(type -> service(type.reflect()))
+            .filter(service -> !INTERNAL.contains(service.getName()))
+            .map(service -> (ProtoFileDescriptorSupplier) service.getSchemaDescriptor())
+            .flatMap(schema -> file(schema.getFileDescriptor()));
+  }
+
+  private static ServiceDescriptor service(Class<?> stubs) {
+    try {
+      return (ServiceDescriptor) stubs.getMethod("getServiceDescriptor").invoke(null);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError(stubs + " is not a generated gRPC class", e);
+    }
   }
 
   private static Stream<String> file(FileDescriptor file) {

@@ -24,6 +24,8 @@ import org.springframework.util.StringUtils;
  * @param endpoints Nodes to ask for the shard map, as host:port. The default is 127.0.0.1:7400.
  * @param endpoint Another name for endpoints, as in the variable SILKKV_ENDPOINT. It applies only
  *     if endpoints is not set.
+ * @param clusterId Id of the cluster that the endpoints must belong to, as silkkv status shows it.
+ *     The default is the variable SILKKV_EXPECTED_CLUSTER_ID.
  * @param deadline Limit for a call with its retries. The client's default is 5s.
  * @param token Bearer token. Implies TLS.
  * @param tokenFile File with the bearer token, which may change. Implies TLS.
@@ -32,6 +34,7 @@ import org.springframework.util.StringUtils;
 record SilkKvProperties(
     @Nullable List<String> endpoints,
     @Nullable List<String> endpoint,
+    @Nullable String clusterId,
     @Nullable Duration deadline,
     @Nullable String token,
     @Nullable Path tokenFile,
@@ -106,6 +109,7 @@ record SilkKvProperties(
       throw invalid("endpoints", "", "Name at least one node, as host:port.");
     }
     builder.endpoints(addresses());
+    applyClusterId(builder, environment);
     if (deadline != null) {
       builder.deadline(deadline);
     }
@@ -114,6 +118,20 @@ record SilkKvProperties(
       applyToken(builder);
     } else if (StringUtils.hasText(token) || tokenFile != null) {
       throw invalid("tls.enabled", false, "A token needs TLS. Remove it, or turn TLS on.");
+    }
+  }
+
+  private void applyClusterId(KvClientBuilder builder, Environment environment) {
+    String expected =
+        StringUtils.hasText(clusterId)
+            ? clusterId
+            : environment.getProperty("SILKKV_EXPECTED_CLUSTER_ID", "");
+    if (!expected.isEmpty()) {
+      try {
+        builder.clusterId(expected.strip());
+      } catch (IllegalArgumentException e) {
+        throw invalid("cluster-id", expected, "Give the UUID that `silkkv status` shows.");
+      }
     }
   }
 

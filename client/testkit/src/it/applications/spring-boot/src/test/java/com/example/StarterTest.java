@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.spi.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -31,6 +32,7 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 class StarterTest {
   private static final String NOBODY = "127.0.0.1:1";
@@ -131,6 +133,7 @@ class StarterTest {
   @CsvSource({
     "silkkv.endpoints=, silkkv.endpoints",
     "silkkv.endpoints=nowhere, nowhere",
+    "silkkv.cluster-id=staging, silkkv.cluster-id",
     "silkkv.deadline=0s, deadline",
     "silkkv.tls.ca=absent.crt, absent.crt",
     "silkkv.tls.cert=client.crt, silkkv.tls.key",
@@ -146,6 +149,31 @@ class StarterTest {
     application
         .withPropertyValues(properties.split(" "))
         .run(context -> assertThat(context).getFailure().hasMessageContaining(message));
+  }
+
+  @Test
+  void callsReachOnlyTheStatedCluster() {
+    String own = new UUID(1, 1).toString();
+    String other = new UUID(2, 2).toString();
+    try (EmbeddedSilkKv node = EmbeddedSilkKv.start(Map.of("cluster.id", own))) {
+      ApplicationContextRunner connected =
+          application.withPropertyValues(
+              "silkkv.endpoints=" + node.endpoint(), "silkkv.deadline=1m");
+      for (String variable : List.of("SILKKV_CLUSTER_ID", "SILKKV_EXPECTED_CLUSTER_ID")) {
+        var variables =
+            new SystemEnvironmentPropertySource("systemEnvironment", Map.of(variable, other));
+        connected
+            .withInitializer(
+                context -> context.getEnvironment().getPropertySources().addLast(variables))
+            .run(
+                context ->
+                    assertThatThrownBy(() -> context.getBean(KvClient.class).put("a", "b"))
+                        .hasMessageContainingAll(own, other));
+      }
+      connected
+          .withPropertyValues("silkkv.cluster-id=" + own)
+          .run(context -> assertThat(context.getBean(KvClient.class).get("a")).isEmpty());
+    }
   }
 
   @Test

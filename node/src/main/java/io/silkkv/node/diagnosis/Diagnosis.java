@@ -98,6 +98,7 @@ final class Diagnosis {
     double refused = bad.stream().mapToDouble(Intervals::refusals).sum();
     // A call that is forwarded may be slow, but is no read or write of its node.
     double calls = Math.max(slow, refused + all.stream().mapToDouble(Intervals::calls).sum());
+    double leastWork = Rise.LEAST_WORK * (double) Intervals.length(stretch.span()) / 1e3;
     return SlowPeriod.newBuilder()
         .setFromMillis(stretch.fromMillis())
         .setToMillis(stretch.toMillis())
@@ -106,7 +107,10 @@ final class Diagnosis {
         .setRefusedCalls(Math.round(refused))
         .setSlowestMillis(Math.round(1e3 * sum.getSlowest()))
         .setPauseMillis(Math.round(1e3 * Intervals.standstill(sum)))
-        .addAllClients(Clients.heaviest(all))
+        .addAllClients(
+            Clients.heaviest(all).stream()
+                .filter(each -> (double) each.getWork() >= leastWork)
+                .toList())
         .putAllStages(shares(sum.getSlowSecondsMap()))
         .addAllBusiest(sum.getBusiestList())
         .addAllContended(sum.getContendedList());

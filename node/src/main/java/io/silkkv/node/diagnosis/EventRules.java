@@ -71,7 +71,7 @@ final class EventRules {
                     default -> Cause.SLOW_DISK;
                   },
                   node,
-                  VERDICT * waitedFor(node),
+                  VERDICT * waitedFor(reported),
                   "it was marked slow: " + reported.detail("detail")));
       case "link_cut" ->
           Optional.of(
@@ -82,9 +82,10 @@ final class EventRules {
     };
   }
 
-  /** The share of the delay that may have been a wait for a node. */
-  private double waitedFor(String node) {
-    return node.equals(symptoms.node()) ? 1 : symptoms.reachOfOthers();
+  /** The share of the delay that may have been a wait for what was marked slow. */
+  private double waitedFor(Reported mark) {
+    boolean own = mark.node().equals(symptoms.node()) && !mark.detail("reason").equals("network");
+    return own ? 1 : symptoms.reachOfOthers();
   }
 
   private static Suspect abdication(Reported reported) {
@@ -114,7 +115,9 @@ final class EventRules {
       return Optional.of(new Suspect(Cause.LEADER_CHANGE, previous, score, "it handed " + what));
     }
     long time = reported.event().getUnixMillis();
-    boolean gone = !past.outlived(previous, time - Intervals.PERIOD.toMillis());
+    boolean gone =
+        !past.outlived(previous, time - Intervals.PERIOD.toMillis())
+            && !wasHeardAfter(previous, time);
     return Optional.of(
         new Suspect(
             Cause.LEADER_CHANGE,
@@ -125,15 +128,29 @@ final class EventRules {
 
   /** It ranks above the leader changes that are a part of it. */
   private Optional<Suspect> reshaping(Reported reported, String evidence) {
-    // Each new leader logs its group's members again.
+    // Each new leader logs its group's members again, and so does a node that replays its log.
     boolean routine =
         reported.is("members_changed")
-            && nearby.stream().anyMatch(each -> each.is(RecordedEvents.LEADER_CHANGED));
+            && (nearby.stream().anyMatch(each -> each.is(RecordedEvents.LEADER_CHANGED))
+                || isStarting(reported));
     // A cluster that starts takes up the moves that were under way or due.
     double score = LoadRules.hasJustStarted(symptoms.interval()) ? POSSIBLE : 1.1 * DECISIVE;
     return routine || !isDuring(reported)
         ? Optional.empty()
         : Optional.of(new Suspect(Cause.SPLIT_OR_MOVE, symptoms.node(), score, evidence));
+  }
+
+  /** For a node that cannot be asked now. */
+  private boolean wasHeardAfter(String node, long millis) {
+    return !past.nodes().contains(node)
+        && past.during(millis, millis + DELAY_MILLIS).stream()
+            .anyMatch(each -> Intervals.start(each) > millis && Intervals.heard(each, node));
+  }
+
+  private boolean isStarting(Reported reported) {
+    return past.during(reported.node(), reported.event().getUnixMillis(), Long.MAX_VALUE).stream()
+        .limit(1)
+        .anyMatch(LoadRules::hasJustStarted);
   }
 
   private boolean hasReported(String node, String kind) {

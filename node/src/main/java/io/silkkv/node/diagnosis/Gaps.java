@@ -21,7 +21,7 @@ final class Gaps {
       List.of(Duration.ofMinutes(15), Duration.ofHours(6), Duration.ofDays(45));
 
   /** A node that begins to record later after its start has lost records. */
-  private static final long STARTING_MILLIS = 120_000;
+  static final long STARTING_MILLIS = 120_000;
 
   /** Merged intervals that are read again to place their gaps. Further gaps are placed roughly. */
   private static final int MOST_REREAD = 20;

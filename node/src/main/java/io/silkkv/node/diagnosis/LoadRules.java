@@ -136,12 +136,11 @@ final class LoadRules {
             Cause.OVERLOAD,
             symptoms.node(),
             clear ? Suspect.CERTAIN : 0.7,
-            rise.map(each -> each.evidence() + "; ").orElse("")
-                + "the cluster served "
-                + Math.round(rateDuring)
-                + " calls/s, after "
+            rise.map(Rise::evidence)
+                    .orElse("the cluster served " + Math.round(rateDuring) + " calls/s")
+                + ", after "
                 + Math.round(rateBefore)
-                + " before; the node shed "
+                + " calls/s in all before; the node shed "
                 + Math.round(slow.getShed())
                 + " calls/s, and used "
                 + cpus(slow.getCpuUsed(), slow.getCpuLimit())));
@@ -165,7 +164,7 @@ final class LoadRules {
   }
 
   static String started(Interval figures) {
-    return "it had started "
+    return "it had begun to serve "
         + time((double) figures.getUptimeMillis() / 1e3)
         + " before"
         + (figures.hasCpuWait()

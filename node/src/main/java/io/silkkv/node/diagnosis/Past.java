@@ -34,15 +34,34 @@ final class Past {
     new TreeMap<>(recordings)
         .forEach(
             (node, recording) -> {
-              NavigableMap<Long, Interval> own = new TreeMap<>();
-              recording.getIntervalsList().forEach(each -> own.put(each.getEndMillis(), each));
-              intervals.put(node, own);
+              intervals.put(node, byEnd(recording.getIntervalsList()));
               for (Event event : recording.getEventsList()) {
                 events
                     .computeIfAbsent(event.getUnixMillis(), time -> new ArrayList<>())
                     .add(new Reported(node, event));
               }
             });
+  }
+
+  /**
+   * Uptimes count from the first record of each process here. It may have opened its data for long,
+   * and is cold when it begins to serve.
+   */
+  private static NavigableMap<Long, Interval> byEnd(List<Interval> recorded) {
+    NavigableMap<Long, Interval> own = new TreeMap<>();
+    long opening = 0;
+    for (Interval each : recorded) {
+      long uptime = each.getUptimeMillis();
+      if (own.isEmpty() || each.getEndMillis() - uptime > own.lastKey()) {
+        opening = uptime < Gaps.STARTING_MILLIS ? Math.max(0, uptime - each.getMillis()) : 0;
+      }
+      own.put(
+          each.getEndMillis(),
+          opening > 0 && uptime > opening
+              ? each.toBuilder().setUptimeMillis(uptime - opening).build()
+              : each);
+    }
+    return own;
   }
 
   Set<String> nodes() {

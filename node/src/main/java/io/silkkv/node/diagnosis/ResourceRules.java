@@ -144,7 +144,8 @@ final class ResourceRules {
       if (other == null || !past.outlived(link.getKey(), Intervals.start(symptoms.interval()))) {
         continue;
       }
-      if (isSlowToAnswer(figures) || isSlowToAnswer(other)) {
+      if (isSlowToAnswer(node, figures, link.getValue())
+          || isSlowToAnswer(link.getKey(), other, link.getValue())) {
         continue;
       }
       double delay = withoutPauses(withoutPauses(link.getValue(), figures), other);
@@ -169,9 +170,14 @@ final class ResourceRules {
     }
   }
 
-  /** Such a node delays probes by itself. */
-  private static boolean isSlowToAnswer(Interval figures) {
-    return LoadRules.hasJustStarted(figures) || figures.getCpuWait() >= STARVED;
+  /** Such a node delays probes by itself, also those that were sent before its figures begin. */
+  private boolean isSlowToAnswer(String node, Interval figures, double roundTrip) {
+    long sent =
+        Intervals.start(figures) - Intervals.PERIOD.toMillis() - Math.round(1e3 * roundTrip);
+    return LoadRules.hasJustStarted(figures)
+        || figures.getCpuWait() >= STARVED
+        || past.during(node, sent, figures.getEndMillis()).stream()
+            .anyMatch(each -> Intervals.standstill(each) > 0);
   }
 
   /** A node that stands still measures a slow disk and slow links too. */

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
  */
 record Rise(ClientLoad load, double seconds, double bytesBefore) {
   /** Per second. Less troubles no node, however idle it was before. */
-  private static final double LEAST_WORK = 100;
+  static final double LEAST_WORK = 100;
 
   /**
    * The greatest at a node and its neighbours, during its symptoms and the interval on each side:

@@ -116,6 +116,24 @@ class InquiryTest extends MadeUpCluster {
   }
 
   @Test
+  void aProbeThatWasSentDuringAPauseIsNoSlowNetwork() {
+    has("b", INCIDENT - 4_000, INCIDENT - 2_000, "writes: 0 longest_cpu_wait: 2");
+    has("a", INCIDENT - 2_000, INCIDENT, "round_trips {key: 'b' value: 1.3}");
+    has("a", INCIDENT, INCIDENT + 2_000, slowIn("leader"));
+
+    assertThat(firstCause()).doesNotStartWith("NETWORK");
+  }
+
+  @Test
+  void aNodeIsColdFromWhenItServesHoweverLongItTookToOpenItsData() {
+    wasDown("a", INCIDENT - 60_000, INCIDENT - 40_000);
+    lacksRecords("a", INCIDENT - 40_000, INCIDENT);
+    has("a", INCIDENT, slowIn("cpu"));
+
+    assertThat(firstCause()).isEqualTo("COLD_START a");
+  }
+
+  @Test
   void aFightGoesOnWhileMostWritesSucceed() {
     has("a", INCIDENT, "contended {key: 'k' count: 200 changes: 100}");
     has("a", INCIDENT + 2_000, INCIDENT + 8_000, "contended {key: 'k' count: 80 changes: 200}");
